@@ -22,6 +22,13 @@ public final class JavaScript {
               + "return short.charAt(1) == 'e' ? number.toExponential(1) : short;")
   public static native String digits(double number);
 
+  @JSBody(script = "return performance;")
+  static native JSObject performance();
+
+  /** Returns milliseconds since some moment. */
+  @JSBody(params = "clock", script = "return clock.now();")
+  static native double now(JSObject clock);
+
   @JSBody(params = "text", script = "return text;")
   public static native JSObject shared(String text);
 

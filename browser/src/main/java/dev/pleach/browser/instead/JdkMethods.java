@@ -1,5 +1,8 @@
 package dev.pleach.browser.instead;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Strings;
 import java.io.ByteArrayOutputStream;
 import java.io.UnsupportedEncodingException;
@@ -9,6 +12,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +76,24 @@ public final class JdkMethods {
       }
     }
     return (aTo - aFrom) - (bTo - bFrom);
+  }
+
+  /** TeaVM's own copies byte by byte. */
+  @InsteadOf(Arrays.class)
+  public static byte[] copyOf(byte[] bytes, int length) {
+    byte[] copy = new byte[length];
+    System.arraycopy(bytes, 0, copy, 0, Math.min(length, bytes.length));
+    return copy;
+  }
+
+  private static final class Clock {
+    static final JSObject PERFORMANCE = JavaScript.performance();
+  }
+
+  /** TeaVM's own looks the clock up by its name each time, which takes longer than reading it. */
+  @InsteadOf(System.class)
+  public static long nanoTime() {
+    return (long) (JavaScript.now(Clock.PERFORMANCE) * MILLI_NANOS);
   }
 
   @InsteadOf(Collections.class)
@@ -273,6 +295,24 @@ public final class JdkMethods {
   @InsteadOf(value = String.class, isStatic = false)
   public static String formatted(String format, Object[] arguments) {
     return format(format, arguments);
+  }
+
+  /** TeaVM's own makes an encoder with buffers for each text; most are short, and ASCII. */
+  @InsteadOf(value = String.class, isStatic = false)
+  public static byte[] getBytes(String text, Charset charset) {
+    byte[] bytes = new byte[text.length()];
+    int all = 0;
+    for (int i = 0; i < bytes.length; i++) {
+      all |= text.charAt(i);
+      bytes[i] = (byte) text.charAt(i);
+    }
+    if (all < 0x80 && (charset.equals(UTF_8) || charset.equals(US_ASCII))) {
+      return bytes;
+    }
+    ByteBuffer encoded = charset.encode(CharBuffer.wrap(text.toCharArray()));
+    bytes = new byte[encoded.remaining()];
+    encoded.get(bytes);
+    return bytes;
   }
 
   /** TeaVM's own brings its formatters, and all the time zones of the world. */

@@ -8,6 +8,14 @@ import org.teavm.jso.typedarrays.Int8Array;
 
 /** A private file of the page's origin ({@code FileSystemSyncAccessHandle}). */
 public final class OpfsFile implements DiskFile {
+  private static final String FULL = "the browser gives this site no more room";
+
+  /** Each browser has other words for a full disk. */
+  private static final String CATCH =
+      "catch (e) { return e.name === 'QuotaExceededError' ? '"
+          + FULL
+          + "' : String(e.message || e); }";
+
   private final JSObject handle;
 
   @JSBody(params = "handle", script = "return handle.getSize();")
@@ -23,21 +31,18 @@ public final class OpfsFile implements DiskFile {
       params = {"handle", "bytes", "at"},
       script =
           "try { var n = handle.write(bytes, { at: at });"
-              + "return n === bytes.length ? '' : 'the browser gives this site no more room'; }"
-              + "catch (e) { return String(e && e.message || e); }")
+              + "return n === bytes.length ? '' : '"
+              + FULL
+              + "'; }"
+              + CATCH)
   private static native String write(JSObject handle, Int8Array bytes, double at);
 
   @JSBody(
       params = {"handle", "size"},
-      script =
-          "try { handle.truncate(size); return ''; }"
-              + "catch (e) { return String(e && e.message || e); }")
+      script = "try { handle.truncate(size); return ''; }" + CATCH)
   private static native String truncate(JSObject handle, double size);
 
-  @JSBody(
-      params = "handle",
-      script =
-          "try { handle.flush(); return ''; } catch (e) { return String(e && e.message || e); }")
+  @JSBody(params = "handle", script = "try { handle.flush(); return ''; }" + CATCH)
   private static native String flush(JSObject handle);
 
   @JSBody(params = "handle", script = "handle.close();")
@@ -60,17 +65,25 @@ public final class OpfsFile implements DiskFile {
 
   @Override
   public int read(byte[] into, int from, int length, long position) {
-    Int8Array part = new Int8Array(length);
-    int count = read(handle, part, position);
-    System.arraycopy(part.copyToJavaArray(), 0, into, from, count);
-    return count;
+    int done = 0;
+    while (done < length) {
+      Int8Array part = PageBytes.shared(Math.min(PageBytes.SHARED_BYTES, length - done));
+      int count = read(handle, part, position + done);
+      if (count == 0) {
+        break;
+      }
+      PageBytes.take(into, from + done, count);
+      done += count;
+    }
+    return done;
   }
 
   @Override
   public void write(byte[] bytes, int from, int length, long position) {
-    byte[] part = new byte[length];
-    System.arraycopy(bytes, from, part, 0, length);
-    require(write(handle, Int8Array.copyFromJavaArray(part), position));
+    for (int done = 0; done < length; done += PageBytes.SHARED_BYTES) {
+      int count = Math.min(PageBytes.SHARED_BYTES, length - done);
+      require(write(handle, PageBytes.share(bytes, from + done, count), position + done));
+    }
   }
 
   @Override

@@ -47,14 +47,14 @@ final class WebSocket {
             url,
             () -> EventLoop.execute(opened),
             data -> {
-              byte[] bytes = new Int8Array(data).copyToJavaArray();
+              byte[] bytes = PageBytes.toJava(new Int8Array(data));
               EventLoop.execute(() -> received.accept(bytes));
             },
             () -> EventLoop.execute(closed));
   }
 
   void send(byte[] data) {
-    send(socket, Int8Array.copyFromJavaArray(data));
+    send(socket, PageBytes.toPage(data));
   }
 
   void close() {

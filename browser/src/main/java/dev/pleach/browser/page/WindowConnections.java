@@ -70,7 +70,7 @@ final class WindowConnections implements PeerConnections {
   }
 
   private static byte[] bytes(ArrayBuffer message) {
-    return new Int8Array(message).copyToJavaArray();
+    return PageBytes.toJava(new Int8Array(message));
   }
 
   private static Document shown(IceServer server) {
@@ -143,7 +143,7 @@ final class WindowConnections implements PeerConnections {
 
     @Override
     public boolean send(byte[] message) {
-      return !closed && connection.send(Int8Array.copyFromJavaArray(message));
+      return !closed && connection.send(PageBytes.toPage(message));
     }
 
     @Override

@@ -39,8 +39,8 @@ final class Merger {
     int untouched = untouched(older, newer.segments().get(0).first());
     List<Segment> merged = new ArrayList<>(older.segments().subList(0, untouched));
     List<Segment> rest = older.segments().subList(untouched, older.segments().size());
-    Cursor fromNewer = new RunCursor(file, newer, Keys.LEAST, true);
-    Cursor fromOlder = new RunCursor(file, Run.of(rest), Keys.LEAST, true);
+    Cursor fromNewer = RunCursor.toMerge(file, newer);
+    Cursor fromOlder = RunCursor.toMerge(file, Run.of(rest));
     merged.addAll(merge(fromNewer, fromOlder, rest, at + 2 == runs.size()));
     merged.addAll(rest(older, fromOlder));
     List<Run> changed = new ArrayList<>(runs);

@@ -7,6 +7,7 @@ final class RunCursor implements Cursor {
   private final SegmentFile file;
   private final List<Segment> segments;
   private final int step;
+  private final boolean isKept;
   private int segment;
   private int block;
   private List<Entry> entries = List.of();
@@ -14,7 +15,17 @@ final class RunCursor implements Cursor {
 
   /** Goes up from a key, included, or down from it, excluded. */
   RunCursor(SegmentFile file, Run run, byte[] key, boolean isUp) {
+    this(file, run, key, isUp, true);
+  }
+
+  /** Goes up through a run that is about to be replaced: its blocks would only fill the cache. */
+  static RunCursor toMerge(SegmentFile file, Run run) {
+    return new RunCursor(file, run, Keys.LEAST, true, false);
+  }
+
+  private RunCursor(SegmentFile file, Run run, byte[] key, boolean isUp, boolean isKept) {
     this.file = file;
+    this.isKept = isKept;
     segments = run.segments();
     step = isUp ? 1 : -1;
     segment = run.floor(key);
@@ -27,7 +38,7 @@ final class RunCursor implements Cursor {
     } else {
       block = file.blockOf(segments.get(segment), key);
     }
-    entries = file.block(segments.get(segment), block);
+    entries = file.block(segments.get(segment), block, isKept);
     at = Keys.ceiling(entries, key) - (isUp ? 0 : 1);
     findEntry();
   }
@@ -54,7 +65,7 @@ final class RunCursor implements Cursor {
       if (isDone()) {
         return;
       }
-      entries = file.block(segments.get(segment), block);
+      entries = file.block(segments.get(segment), block, isKept);
       at = step > 0 ? 0 : entries.size() - 1;
     }
   }

@@ -108,7 +108,7 @@ final class SegmentFile {
       return Optional.empty();
     }
     Segment segment = run.segments().get(at);
-    List<Entry> entries = block(segment, blockOf(segment, key));
+    List<Entry> entries = block(segment, blockOf(segment, key), true);
     int found = Keys.ceiling(entries, key);
     return found < entries.size() && Keys.compare(entries.get(found).key(), key) == 0
         ? Optional.of(entries.get(found))
@@ -129,13 +129,13 @@ final class SegmentFile {
     return Keys.floor(index(segment), key);
   }
 
-  /** Returns the entries of a block that count. */
-  List<Entry> block(Segment segment, int number) {
+  /** Returns the entries of a block that count; the cache keeps them if it is told to. */
+  List<Entry> block(Segment segment, int number, boolean isKept) {
     List<Entry> index = index(segment);
     int from = number == 0 ? 0 : end(index.get(number - 1));
     int to = end(index.get(number));
     int checksum = ByteBuffer.wrap(index.get(number).value()).getInt(Integer.BYTES);
-    List<Entry> entries = entries(segment, from, to, checksum);
+    List<Entry> entries = entries(segment, from, to, checksum, isKept);
     return number == firstBlock(segment)
         ? entries.subList(Keys.ceiling(entries, segment.first()), entries.size())
         : entries;
@@ -147,10 +147,10 @@ final class SegmentFile {
 
   private List<Entry> index(Segment segment) {
     int from = segment.dataBytes();
-    return entries(segment, from, from + segment.indexBytes(), segment.checksum());
+    return entries(segment, from, from + segment.indexBytes(), segment.checksum(), true);
   }
 
-  private List<Entry> entries(Segment segment, int from, int to, int checksum) {
+  private List<Entry> entries(Segment segment, int from, int to, int checksum, boolean isKept) {
     BlockCache.Name name = new BlockCache.Name(segment.place(), from, checksum);
     return cache
         .get(name)
@@ -166,7 +166,8 @@ final class SegmentFile {
                         + " and "
                         + to);
               }
-              return cache.put(name, EntryBuffer.entries(bytes, 0, bytes.length));
+              List<Entry> entries = EntryBuffer.entries(bytes, 0, bytes.length);
+              return isKept ? cache.put(name, entries) : entries;
             });
   }
 

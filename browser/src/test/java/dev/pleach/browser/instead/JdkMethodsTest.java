@@ -1,9 +1,14 @@
 package dev.pleach.browser.instead;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.BaseEncoding;
+import java.nio.charset.Charset;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -24,6 +29,14 @@ class JdkMethodsTest {
       })
   void instant_isPrintedAsOnJvm(String text) {
     assertThat(JdkMethods.toString(Instant.parse(text))).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "plain\u007f", "\u0080", "Grüße", "\u0141", "\ud83c\udf33"})
+  void bytes_areThoseOfJvm(String text) {
+    for (Charset charset : List.of(UTF_8, US_ASCII, UTF_16BE)) {
+      assertThat(JdkMethods.getBytes(text, charset)).isEqualTo(text.getBytes(charset));
+    }
   }
 
   @Test

@@ -51,7 +51,9 @@ public class TInflater {
   private int[] literalTable;
   private int[] distanceTable;
 
-  private final byte[] window = new byte[WINDOW];
+  /** Grows up to {@link #WINDOW}: most of what is inflated is one small document. */
+  private byte[] window = new byte[WINDOW >> 6];
+
   private long written;
 
   public TInflater(boolean isRaw) {
@@ -125,6 +127,9 @@ public class TInflater {
   }
 
   private byte keep(int value) {
+    if (written == window.length && written < WINDOW) {
+      window = Arrays.copyOf(window, 4 * window.length);
+    }
     window[(int) written++ & WINDOW - 1] = (byte) value;
     return (byte) value;
   }
@@ -342,10 +347,10 @@ public class TInflater {
     read = 0;
   }
 
-  /** Reads a symbol by a table with a row for each value of the next 15 bits: symbol and length. */
+  /** Reads a symbol by a table with a row for each value of the next bits: symbol and length. */
   private int symbol(int[] table) throws DataFormatException {
     fetch(CODE_BITS_MAX);
-    int row = table[(int) (pool >>> read) & (1 << CODE_BITS_MAX) - 1];
+    int row = table[(int) (pool >>> read) & table.length - 1];
     int length = row & 15;
     if (length == 0 && held - read >= CODE_BITS_MAX) {
       throw new DataFormatException("no such code");
@@ -359,10 +364,13 @@ public class TInflater {
 
   /** Makes the table of a canonical code; only a code of one symbol may leave rows empty. */
   private int[] table(int from, int count, boolean mayBeSingle) throws DataFormatException {
-    int[] table = new int[1 << CODE_BITS_MAX];
-    int code = 0; // of 15 bits, the first in the highest place
     int longest = 0;
-    for (int length = 1; length <= CODE_BITS_MAX; length++) {
+    for (int symbol = 0; symbol < count; symbol++) {
+      longest = Math.max(longest, lengths[from + symbol]);
+    }
+    int[] table = new int[1 << longest];
+    int code = 0; // of 15 bits, the first in the highest place
+    for (int length = 1; length <= longest; length++) {
       for (int symbol = 0; symbol < count; symbol++) {
         if (lengths[from + symbol] != length) {
           continue;
@@ -375,7 +383,6 @@ public class TInflater {
           table[row] = symbol << 4 | length;
         }
         code += 1 << CODE_BITS_MAX - length;
-        longest = length;
       }
     }
     if (code < 1 << CODE_BITS_MAX && longest != 0 && (longest > 1 || !mayBeSingle)

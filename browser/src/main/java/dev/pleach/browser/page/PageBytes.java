@@ -1,0 +1,57 @@
+package dev.pleach.browser.page;
+
+import java.nio.ByteBuffer;
+import org.teavm.jso.JSBody;
+import org.teavm.jso.typedarrays.Int8Array;
+
+/**
+ * Copies bytes to JavaScript and back. It cannot see arrays of Java, and TeaVM's own copies call it
+ * for each byte; these go through the module's linear memory, which both sides see.
+ */
+final class PageBytes {
+  /** A segment of the store fits. */
+  static final int SHARED_BYTES = 512 << 10;
+
+  private static final ByteBuffer SHARED = ByteBuffer.allocateDirect(SHARED_BYTES);
+
+  private PageBytes() {}
+
+  @JSBody(
+      params = {"bytes", "from", "count"},
+      script = "return bytes.subarray(from, from + count);")
+  private static native Int8Array part(Int8Array bytes, int from, int count);
+
+  /** Returns the first bytes of the shared ones, good until the next call of this class. */
+  static Int8Array shared(int count) {
+    return part(Int8Array.fromJavaBuffer(SHARED.clear()), 0, count);
+  }
+
+  /** Fills the shared bytes, and returns them. */
+  static Int8Array share(byte[] bytes, int from, int count) {
+    SHARED.clear().put(bytes, from, count);
+    return shared(count);
+  }
+
+  /** Copies the first of the shared bytes to a place in an array. */
+  static void take(byte[] into, int from, int count) {
+    SHARED.clear().get(into, from, count);
+  }
+
+  static Int8Array toPage(byte[] bytes) {
+    Int8Array copy = new Int8Array(bytes.length);
+    for (int done = 0; done < bytes.length; done += SHARED_BYTES) {
+      copy.set(share(bytes, done, Math.min(SHARED_BYTES, bytes.length - done)), done);
+    }
+    return copy;
+  }
+
+  static byte[] toJava(Int8Array bytes) {
+    byte[] copy = new byte[bytes.getLength()];
+    for (int done = 0; done < copy.length; done += SHARED_BYTES) {
+      int count = Math.min(SHARED_BYTES, copy.length - done);
+      shared(count).set(part(bytes, done, count), 0);
+      take(copy, done, count);
+    }
+    return copy;
+  }
+}
