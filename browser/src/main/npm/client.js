@@ -35,6 +35,9 @@ export class Client {
     await this.#opened
   }
 
+  /** Tells the engine that somebody looks at this tab again. */
+  seen () { this.#line.postMessage({ seen: true }) }
+
   #heard (data) {
     if (data.failed) {
       this.#open.reject(new PleachError(data.failed.kind, data.failed.message))

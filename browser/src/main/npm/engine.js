@@ -10,8 +10,9 @@ import { load } from './runtime.js'
  * @param {string[]} signals signalling servers
  * @param {object} connections makes WebRTC connections, as {@link connectionsOf} returns it
  * @param {(observation: string, result: string) => void} told hears of observations
- * @returns {Promise<{ call: (name: string, args: string) => Promise<string>, online: () => void, close: () => void }>} what answers
- *   calls, in JSON as they are, and is told when the device is back in a network
+ * @returns {Promise<{ call: (name: string, args: string) => Promise<string>, online: () => void, seen: () => void,
+ *   close: () => void }>} what answers calls, in JSON as they are, and is told when the device is back in a network,
+ *   or somebody looks at a page again
  */
 export async function openEngine (code, files, signals, connections, told) {
   const java = (await load(code)).exports
@@ -25,6 +26,7 @@ export async function openEngine (code, files, signals, connections, told) {
   return {
     call: (name, args) => answered(give => java.call(name, args, give)),
     online: () => java.online(),
+    seen: () => java.seen(),
     close: () => java.close()
   }
 }

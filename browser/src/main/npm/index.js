@@ -17,6 +17,15 @@ function holdLock (client) {
   })
 }
 
+/** Passes on what windows alone are told, in Chromium `online` too; returns what ends this. */
+function passEvents (worker, client) {
+  const end = new AbortController()
+  const { signal } = end
+  addEventListener('online', () => worker.postMessage({ online: true }), { signal })
+  globalThis.document?.addEventListener('visibilitychange', () => document.hidden || client.seen(), { signal })
+  return () => end.abort()
+}
+
 /** Opens the peer of this site; all its tabs share one. */
 export async function open ({ name = 'default', peers = [], signals = [], persist = true } = {}) {
   if (!globalThis.navigator?.locks || !navigator.storage?.getDirectory) {
@@ -27,9 +36,17 @@ export async function open ({ name = 'default', peers = [], signals = [], persis
   const worker = new Worker(new URL('./worker.js', import.meta.url), { type: 'module' })
   serveConnections(worker)
   worker.postMessage({ open: { name, signals } })
-  await client.open()
+  await client.open().catch(e => {
+    client.close()
+    worker.terminate()
+    throw e
+  })
   if (persist) navigator.storage.persist()
-  const pleach = new Pleach(client, () => worker.terminate())
+  const endEvents = passEvents(worker, client)
+  const pleach = new Pleach(client, () => {
+    endEvents()
+    worker.terminate()
+  })
   for (const peer of peers) await pleach.addPeer(peer)
   return pleach
 }

@@ -4,6 +4,9 @@ import { openEngine } from './engine.js'
 /** Those of PageStore.FILES. */
 export const FILES = ['manifest-0', 'manifest-1', 'log', 'segments']
 
+/** As OpfsFile says it. */
+const FULL = 'the browser gives this site no more room'
+
 /**
  * Opens an engine and serves it on a line.
  *
@@ -12,7 +15,7 @@ export const FILES = ['manifest-0', 'manifest-1', 'log', 'segments']
  * @param {string | BufferSource} code the address or the bytes of pleach.wasm
  * @param {() => Promise<{ keys: object, data: object[] }>} openFiles
  * @param {(client: string, ended: () => void) => void} awaitEnd tells when a client has gone
- * @returns {Promise<{ online: () => void, close: () => void }>}
+ * @returns {Promise<{ online: () => void, seen: () => void, close: () => void }>}
  */
 export async function serve ({ line, name, code, openFiles, signals, connections, awaitEnd }) {
   const engine = crypto.randomUUID()
@@ -24,7 +27,9 @@ export async function serve ({ line, name, code, openFiles, signals, connections
   try {
     java = await openEngine(code, await openFiles(), signals, connections, tell)
   } catch (e) {
-    line.postMessage({ failed: { kind: e.kind ?? e.name, message: `cannot open '${name}': ${e.message}` } })
+    const isFull = e.name === 'QuotaExceededError' || e.message.endsWith(FULL)
+    const why = isFull ? `${FULL}: make room on this device and try again` : e.message
+    line.postMessage({ failed: { kind: isFull ? 'Store' : e.kind ?? e.name, message: `cannot open '${name}': ${why}` } })
     throw e
   }
 
@@ -42,6 +47,7 @@ export async function serve ({ line, name, code, openFiles, signals, connections
 
   line.onmessage = ({ data }) => {
     if (data.hello) line.postMessage({ engine })
+    if (data.seen) java.seen()
     if (data.call === undefined || data.engine !== engine) return
     welcome(data.from)
     if (data.observation) clients.get(data.from).add(data.observation)

@@ -115,6 +115,10 @@ export function connectionsOf (scope) {
     if (data.webrtc !== undefined) connections.get(data.webrtc)?.heard(...data.event)
   })
   return {
+    /** The browser would take many seconds to find that they are dead. */
+    endAll () {
+      for (const connection of connections.values()) connection.heard('ended', 'this device has left the network')
+    },
     connect (configuration, offers, told) {
       const id = ++last
       const waiting = new Map()

@@ -3,14 +3,28 @@
 import { FILES, serve } from './serve.js'
 import { connectionsOf } from './webrtc.js'
 
-const BEAT_MILLIS = 1000
+const BEAT_MILLIS = 250
 const ASLEEP_MILLIS = 5000
+const RETRY_MILLIS = 50
+const TRIES_MAX = 200
+
+/** A worker that has ended may lose its lock a moment before its files. */
+async function access (file) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await file.createSyncAccessHandle()
+    } catch (e) {
+      if (e.name !== 'NoModificationAllowedError' || tries === TRIES_MAX) throw e
+      await new Promise(resolve => setTimeout(resolve, RETRY_MILLIS))
+    }
+  }
+}
 
 async function openFiles (name) {
   const site = await navigator.storage.getDirectory()
   const folder = await (await site.getDirectoryHandle('pleach', { create: true }))
     .getDirectoryHandle(encodeURIComponent(name), { create: true })
-  const open = async file => (await folder.getFileHandle(file, { create: true })).createSyncAccessHandle()
+  const open = async file => access(await folder.getFileHandle(file, { create: true }))
   return { keys: await open('keys'), data: await Promise.all(FILES.map(open)) }
 }
 
@@ -21,7 +35,7 @@ function tellOfNetworks (online) {
     if (Date.now() - last > ASLEEP_MILLIS) online()
     last = Date.now()
   }, BEAT_MILLIS)
-  addEventListener('online', () => online())
+  addEventListener('message', ({ data }) => data.online && online())
 }
 
 const connections = connectionsOf(self)
@@ -39,8 +53,14 @@ self.addEventListener('message', ({ data }) => {
       signals,
       connections,
       awaitEnd: (client, ended) => navigator.locks.request(`pleach:tab:${client}`, ended)
+    }).catch(e => {
+      self.close() // gives the files back, for the next one that tries
+      throw e
     })
-    tellOfNetworks(engine.online)
+    tellOfNetworks(() => {
+      connections.endAll()
+      engine.online()
+    })
     await new Promise(() => {})
   })
 }, { once: true })

@@ -85,6 +85,12 @@ public final class Exports {
     PageNetwork.changed();
   }
 
+  /** Somebody looks at a page again: peers that did not answer are dialled now. */
+  @JSExport
+  public static void seen() {
+    PageNetwork.dialSoon();
+  }
+
   /** Ends the peer; a worker that is ended needs no such call. */
   @JSExport
   public static void close() {

@@ -58,7 +58,9 @@ final class PageTransports {
             LOG::warn,
             new PageSockets(),
             Reach::isPublic);
-    return new Libp2pTransport(host, options);
+    Libp2pTransport transport = new Libp2pTransport(host, options);
+    PageNetwork.dialBy(transport::networkChanged);
+    return transport;
   }
 
   private static Transport webRtc(

@@ -35,6 +35,8 @@ final class SignalSockets implements Sockets {
 
   @Override
   public Socket open(URI server, Listener listener) {
+    Runnable ending = () -> listener.ended("this device has left the network");
+    PageNetwork.note(ending);
     JSObject socket =
         open(
             server.toString(),
@@ -49,6 +51,7 @@ final class SignalSockets implements Sockets {
 
       @Override
       public void close() {
+        PageNetwork.forget(ending);
         SignalSockets.close(socket);
       }
     };

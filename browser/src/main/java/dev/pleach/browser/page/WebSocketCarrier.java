@@ -25,6 +25,7 @@ final class WebSocketCarrier implements Carrier {
   private final Consumer<String> failed;
   private final Function<Carrier, Link> connected;
   private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+  private final Runnable ending = this::abandon;
   private Optional<Link> link = Optional.empty();
   private boolean over;
 
@@ -37,6 +38,7 @@ final class WebSocketCarrier implements Carrier {
     this.connected = connected;
     this.failed = failed;
     this.socket = new WebSocket(url, this::opened, this::received, this::closed);
+    PageNetwork.note(ending);
   }
 
   static void connect(
@@ -54,6 +56,9 @@ final class WebSocketCarrier implements Carrier {
   // ---- what the browser tells
 
   private void opened() {
+    if (over) {
+      return;
+    }
     Link made = connected.apply(this);
     link = Optional.of(made);
     made.pump();
@@ -83,11 +88,18 @@ final class WebSocketCarrier implements Carrier {
       return;
     }
     over = true;
+    PageNetwork.forget(ending);
     if (link.isPresent()) {
       link.get().lost(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
     } else {
       failed.accept("the browser could not connect");
     }
+  }
+
+  /** A browser tells of the end only once the other side has agreed, or after a long wait. */
+  private void abandon() {
+    socket.close();
+    closed();
   }
 
   // ---- for the link
