@@ -7,8 +7,10 @@ import dev.pleach.node.internal.process.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A headless Chromium for one test, which is skipped where there is none. */
@@ -54,6 +56,30 @@ final class Chromium implements AutoCloseable {
   /** Opens a page in a new tab. */
   Tab open(String page) throws IOException, InterruptedException {
     return Tab.open(port, page);
+  }
+
+  /** Opens the empty page of a site in a new tab, and waits until it is there. */
+  Tab open(Site site) throws Exception {
+    Tab tab = open(site.origin());
+    tab.awaitSeen("location.origin + document.readyState", site.origin() + "complete");
+    return tab;
+  }
+
+  /** Returns the processor time that its processes have used, of those that are still there. */
+  long cpuMillis() {
+    return processes()
+        .mapToLong(one -> one.info().totalCpuDuration().orElse(Duration.ZERO).toMillis())
+        .sum();
+  }
+
+  /** Sends a signal to all its processes: {@code STOP} and {@code CONT} are a sleep to it. */
+  void signal(String name) throws IOException, InterruptedException {
+    String ids = processes().map(one -> " " + one.pid()).collect(Collectors.joining());
+    new ProcessBuilder("sh", "-c", "kill -" + name + ids).start().waitFor();
+  }
+
+  private Stream<ProcessHandle> processes() {
+    return Stream.concat(Stream.of(process.toHandle()), process.descendants());
   }
 
   /** Ends it in the middle of whatever it does, as a phone that needs memory does with a page. */

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A tab of a running Chromium, by its debugging protocol. */
-final class Tab implements WebSocket.Listener, AutoCloseable {
+final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ final class Tab implements WebSocket.Listener, AutoCloseable {
   private final StringBuilder partial = new StringBuilder();
   private final WebSocket socket;
 
-  private Tab(URI debugger) {
+  Tab(URI debugger) {
     socket = CLIENT.newWebSocketBuilder().buildAsync(debugger, this).join();
   }
 
@@ -53,7 +53,7 @@ final class Tab implements WebSocket.Listener, AutoCloseable {
     ObjectNode message = Json.node("id", id, "method", method);
     message.set("params", parameters);
     socket.sendText(message.toString(), true).get(30, TimeUnit.SECONDS);
-    return answer.get(30, TimeUnit.SECONDS).path("result");
+    return answer.get(150, TimeUnit.SECONDS).path("result");
   }
 
   /** Returns what an expression gives, as text. */
@@ -63,6 +63,13 @@ final class Tab implements WebSocket.Listener, AutoCloseable {
             "Runtime.evaluate",
             Json.node("expression", "String(" + expression + ")", "awaitPromise", true));
     return result.path("result").path("value").asText();
+  }
+
+  @Override
+  public String evaluate(String promise) throws Exception {
+    JsonNode result =
+        ask("Runtime.evaluate", Json.node("expression", promise, "awaitPromise", true));
+    return result.path("result").path("value").asText(result.toString());
   }
 
   /** Waits until an expression gives this text. */

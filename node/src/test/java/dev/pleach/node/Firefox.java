@@ -1,0 +1,117 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.node.internal.process.Pause;
+import dev.pleach.node.internal.text.Json;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A headless Firefox for one test, by WebDriver BiDi; the test is skipped where there is none. */
+final class Firefox implements AutoCloseable {
+  private static final Path PROGRAM = Path.of("/usr/bin/firefox-esr");
+  private static final Pattern LISTENING = Pattern.compile("BiDi listening on (ws://\\S+)\\s");
+
+  private final Process process;
+
+  /** Requests and answers have the same form as those of Chromium. */
+  private final Tab session;
+
+  Firefox(Path folder) throws Exception {
+    assumeTrue(
+        Files.isExecutable(PROGRAM), "Firefox skipped: it is not installed (Debian: firefox-esr)");
+    Path profile = Files.createDirectories(folder.resolve("firefox"));
+    Path log = folder.resolve("firefox.log");
+    ProcessBuilder command =
+        new ProcessBuilder(
+            PROGRAM.toString(),
+            "--headless",
+            "--no-remote",
+            "--remote-debugging-port=0",
+            "--profile",
+            profile.toString());
+    command.environment().put("HOME", profile.toString());
+    process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      session = new Tab(URI.create(awaitAddress(log) + "/session"));
+      session.ask("session.new", with(Json.node(), "capabilities", Json.node()));
+    } catch (Exception | AssertionError e) {
+      end();
+      throw e;
+    }
+  }
+
+  private String awaitAddress(Path log) throws Exception {
+    while (true) {
+      String said = Files.readString(log);
+      Matcher listening = LISTENING.matcher(said);
+      if (listening.find()) {
+        return listening.group(1);
+      }
+      assertThat(process.isAlive()).as("Firefox runs: %s", said).isTrue();
+      Pause.millis(50);
+    }
+  }
+
+  private static ObjectNode with(ObjectNode object, String name, JsonNode value) {
+    return object.set(name, value);
+  }
+
+  /** Opens a page in a new tab. */
+  Page open(String address) throws Exception {
+    JsonNode made = session.ask("browsingContext.create", Json.node("type", "tab"));
+    Page page = new Page(made.path("context").asText());
+    page.go(address);
+    return page;
+  }
+
+  /** A tab. */
+  final class Page implements Scripts {
+    private final String id;
+
+    private Page(String id) {
+      this.id = id;
+    }
+
+    void go(String address) throws Exception {
+      session.ask(
+          "browsingContext.navigate", Json.node("context", id, "url", address, "wait", "complete"));
+    }
+
+    void reload() throws Exception {
+      session.ask("browsingContext.reload", Json.node("context", id, "wait", "complete"));
+    }
+
+    void close() throws Exception {
+      session.ask("browsingContext.close", Json.node("context", id));
+    }
+
+    @Override
+    public String evaluate(String promise) throws Exception {
+      ObjectNode what = Json.node("expression", promise, "awaitPromise", true);
+      JsonNode result =
+          session.ask("script.evaluate", with(what, "target", Json.node("context", id)));
+      return result.path("result").path("value").asText(result.toString());
+    }
+  }
+
+  private void end() throws InterruptedException {
+    List<ProcessHandle> others = process.descendants().toList();
+    process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+    others.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    session.close();
+    end();
+  }
+}

@@ -1,0 +1,76 @@
+package dev.pleach.node;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Forwards connections to a port on loopback, and can forget them, as a router does. */
+final class Forwarder implements AutoCloseable {
+  private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+  private final List<Socket> all = new CopyOnWriteArrayList<>();
+  private final List<Socket> forgotten = new CopyOnWriteArrayList<>();
+
+  Forwarder(int port) throws IOException {
+    begin(
+        () -> {
+          while (!server.isClosed()) {
+            Socket near = server.accept();
+            Socket far = new Socket(InetAddress.getLoopbackAddress(), port);
+            all.addAll(List.of(near, far));
+            begin(() -> forward(near, far));
+            begin(() -> forward(far, near));
+          }
+        });
+  }
+
+  private interface Work {
+    void run() throws IOException;
+  }
+
+  private static void begin(Work work) {
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                work.run();
+              } catch (IOException e) {
+                // a socket was closed
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void forward(Socket from, Socket to) throws IOException {
+    to.setTcpNoDelay(true);
+    byte[] bytes = new byte[1 << 16];
+    int count = from.getInputStream().read(bytes);
+    while (count >= 0 && !forgotten.contains(from)) {
+      to.getOutputStream().write(bytes, 0, count);
+      count = from.getInputStream().read(bytes);
+    }
+    if (!forgotten.contains(from)) {
+      to.close();
+    }
+  }
+
+  int port() {
+    return server.getLocalPort();
+  }
+
+  /** The connections of now carry nothing any more, and neither end is told. */
+  void forget() {
+    forgotten.addAll(all);
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+    for (Socket socket : all) {
+      socket.close();
+    }
+  }
+}

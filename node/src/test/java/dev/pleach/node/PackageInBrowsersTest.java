@@ -1,0 +1,148 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.node.internal.process.Pause;
+import dev.pleach.node.internal.text.Json;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What only a real browser shows of the npm package: its files, sockets, locks and events. */
+@Tag("interop")
+@Timeout(300)
+class PackageInBrowsersTest {
+  private static final String REOPEN =
+      Site.OPEN + "\nwindow.todos = (await pleach.databases())[0].collection('todos')";
+
+  /** Inserts until that fails; {@code written} counts what was acknowledged. */
+  private static final String FILL =
+      """
+      for (window.written = 0; written < 1000; written++) {
+        const bytes = crypto.getRandomValues(new Uint8Array(50000))
+        try {
+          await todos.insertOne({ _id: written, bytes })
+        } catch (e) {
+          return `${e.kind}: ${e.message}`
+        }
+      }
+      """;
+
+  @TempDir private Path folder;
+
+  private static void awaitAtNode(Site site, long documents) {
+    while (site.todos().countDocuments() < documents) {
+      Pause.millis(20);
+    }
+  }
+
+  private static void limit(Tab tab, Site site, int bytes) throws Exception {
+    tab.ask(
+        "Storage.overrideQuotaForOrigin", Json.node("origin", site.origin(), "quotaSize", bytes));
+  }
+
+  @Test
+  void firefox_syncsWithANode_andKeepsDocuments_acrossTabsAndReloads() throws Exception {
+    try (Site site = new Site(folder);
+        Firefox browser = new Firefox(folder)) {
+      site.todos().insertOne(Document.of("title", "eggs"));
+      Firefox.Page first = browser.open(site.origin());
+      first.run(Site.OPEN);
+      first.run(site.join(site.nodePort()));
+      first.await(Site.TITLES, "eggs");
+
+      Firefox.Page second = browser.open(site.origin());
+      second.run(REOPEN);
+      second.run("await todos.insertOne({ title: 'hedge' })");
+      assertThat(first.run("return " + Site.TITLES)).isEqualTo("eggs,hedge");
+      awaitAtNode(site, 2);
+
+      site.endNode(); // what is there from now on comes from the files
+      first.close();
+      second.await(Site.TITLES, "eggs,hedge");
+      second.run("await todos.insertOne({ title: 'milk' })");
+      second.reload();
+      second.run(REOPEN);
+      assertThat(second.run("return " + Site.TITLES)).isEqualTo("eggs,hedge,milk");
+    }
+  }
+
+  @Test
+  void fullDisk_isTold_losesNothing_andWritingGoesOnOnceThereIsRoom() throws Exception {
+    try (Site site = new Site(folder);
+        Chromium browser = Chromium.start(folder);
+        Tab tab = browser.open(site)) {
+      limit(tab, site, 1_000);
+      assertThat(
+              tab.run("try { " + Site.OPEN + " } catch (e) { return `${e.kind}: ${e.message}` }"))
+          .startsWith("Store: ")
+          .contains("no more room", "make room");
+
+      limit(tab, site, 6 << 20);
+      tab.run(Site.OPEN);
+      tab.run(site.join(site.nodePort()));
+
+      assertThat(tab.run(FILL)).startsWith("Store: ").contains("no more room", "make room");
+      int written = Integer.parseInt(tab.run("return written"));
+      assertThat(written).isPositive();
+      assertThat(tab.run("return todos.countDocuments()")).isEqualTo(String.valueOf(written));
+      awaitAtNode(site, written);
+      site.todos().insertOne(Document.of("title", "eggs", "bytes", new byte[200_000]));
+
+      limit(tab, site, 100 << 20);
+      tab.run("await todos.insertOne({ _id: written })");
+      String all = String.valueOf(written + 2);
+      tab.await("todos.countDocuments()", all);
+      awaitAtNode(site, written + 2);
+
+      tab.run("pleach.close()");
+      tab.run(REOPEN);
+      assertThat(tab.run("return (await todos.find()).length")).isEqualTo(all);
+    }
+  }
+
+  /** More than goes to a file at once, and more than the log holds. */
+  @Test
+  void largeAttachment_isTheSame_inTheNextWorker() throws Exception {
+    try (Site site = new Site(folder);
+        Chromium browser = Chromium.start(folder);
+        Tab tab = browser.open(site)) {
+      tab.run(Site.OPEN);
+      tab.run(
+          """
+          window.bytes = new Uint8Array(3000001).map(() => 256 * Math.random())
+          window.photo = await pleach.putAttachment(bytes)
+          pleach.close()
+          """);
+      tab.run(Site.OPEN);
+      String same =
+          """
+          const again = new Uint8Array(await (await pleach.getAttachment(photo)).arrayBuffer())
+          return again.length === bytes.length && again.every((one, at) => one === bytes[at])
+          """;
+      assertThat(tab.run(same)).isEqualTo("true");
+    }
+  }
+
+  @Test
+  void page_leavesASilentConnection_whenItsWindowIsOnlineAgain() throws Exception {
+    try (Site site = new Site(folder);
+        Forwarder router = new Forwarder(site.nodePort());
+        Chromium browser = Chromium.start(folder);
+        Tab tab = browser.open(site)) {
+      tab.run(Site.OPEN);
+      tab.run(site.join(router.port()));
+
+      router.forget();
+      site.todos().insertOne(Document.of("title", "eggs"));
+      tab.run("await todos.insertOne({ title: 'hedge' })");
+      tab.run("dispatchEvent(new Event('online'))");
+
+      tab.await(Site.TITLES, "eggs,hedge");
+      awaitAtNode(site, 2);
+    }
+  }
+}

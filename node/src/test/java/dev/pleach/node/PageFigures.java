@@ -1,0 +1,118 @@
+package dev.pleach.node;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.node.internal.process.Pause;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Prints the figures of web pages in docs/benchmarks.md. It runs only if it is named. */
+@Timeout(900)
+class PageFigures {
+  private static final int DOCUMENTS = 10_000;
+  private static final int RUNS = Integer.getInteger("pleach.runs", 5);
+
+  /** Longer than a page takes for a sleep. */
+  private static final int ASLEEP_MILLIS = 6_000;
+
+  @TempDir private Path folder;
+
+  private interface Work {
+    void run() throws Exception;
+  }
+
+  private static void measure(String what, Chromium browser, Work work) throws Exception {
+    long cpu = browser.cpuMillis();
+    long begin = System.nanoTime();
+    work.run();
+    long millis = (System.nanoTime() - begin) / 1_000_000;
+    System.out.printf(
+        "%s: %d ms, %d ms of processor time%n", what, millis, browser.cpuMillis() - cpu);
+  }
+
+  /** A browser that has just started has work of its own. */
+  private static void awaitIdle(Chromium browser) {
+    long before;
+    do {
+      before = browser.cpuMillis();
+      Pause.millis(1_000);
+    } while (browser.cpuMillis() - before > 50);
+  }
+
+  private Chromium start(int run) throws IOException {
+    return Chromium.start(Files.createDirectory(folder.resolve("run" + run)));
+  }
+
+  /** Some 270 bytes as JSON. */
+  private static Document todo(int n) {
+    return Document.of(
+        "title", "todo " + n, "n", n, "done", n % 2 == 0, "notes", "%020d".formatted(n).repeat(10));
+  }
+
+  @Test
+  void firstSync() throws Exception {
+    try (Site site = new Site(folder)) {
+      for (int n = 0; n < DOCUMENTS; n += 500) {
+        site.todos().insertMany(IntStream.range(n, n + 500).mapToObj(PageFigures::todo).toList());
+      }
+      for (int run = 0; run < RUNS; run++) {
+        try (Chromium browser = start(run);
+            Tab tab = browser.open(site)) {
+          awaitIdle(browser);
+          measure("open(), first visit", browser, () -> tab.run(Site.OPEN));
+          measure(
+              DOCUMENTS + " documents",
+              browser,
+              () -> {
+                tab.run(site.join(site.nodePort()) + "await pleach.awaitInSync({ timeout: 1e5 })");
+                tab.await("todos.countDocuments()", String.valueOf(DOCUMENTS));
+              });
+          tab.run("pleach.close()");
+          try (Tab again = browser.open(site)) {
+            awaitIdle(browser);
+            measure("open(), with the documents", browser, () -> again.run(Site.OPEN));
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void wakingUp() throws Exception {
+    try (Site site = new Site(folder);
+        Forwarder router = new Forwarder(site.nodePort());
+        Chromium browser = start(0);
+        Tab tab = browser.open(site)) {
+      tab.run(Site.OPEN);
+      tab.run(site.join(router.port()));
+      for (int run = 0; run < RUNS; run++) {
+        awaitIdle(browser);
+        browser.signal("STOP");
+        router.forget();
+        site.todos().insertOne(todo(2 * run));
+        Pause.millis(ASLEEP_MILLIS);
+        browser.signal("CONT");
+        measure("up to date after a sleep", browser, () -> awaitAll(site, tab));
+
+        awaitIdle(browser);
+        router.forget();
+        site.todos().insertOne(todo(2 * run + 1));
+        measure(
+            "up to date in another network",
+            browser,
+            () -> {
+              tab.run("dispatchEvent(new Event('online'))");
+              awaitAll(site, tab);
+            });
+      }
+    }
+  }
+
+  private static void awaitAll(Site site, Tab tab) throws Exception {
+    tab.await("todos.countDocuments()", String.valueOf(site.todos().countDocuments()));
+  }
+}

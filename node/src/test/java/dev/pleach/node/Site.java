@@ -1,0 +1,98 @@
+package dev.pleach.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Settings;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** An empty page beside the npm package, and a node with the collection {@code todos}. */
+final class Site implements AutoCloseable {
+  static final Path PACKAGE =
+      Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
+
+  /** Sets {@code pleach} in a page. Firefox would ask a person whether to keep the files. */
+  static final String OPEN =
+      "window.pleach = await (await import('/index.js')).open({ persist: false })";
+
+  /** The titles that a page has, in order. */
+  static final String TITLES = "(await todos.find()).map(todo => todo.title).sort().join()";
+
+  private final HttpServer server;
+  private final NodeRuntime node;
+  private final Database database;
+  private final Collection todos;
+
+  Site(Path folder) throws IOException {
+    assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
+    NodeParts parts =
+        new NodeParts(
+            new NodeParts.Choice(NodeParts.STORE, Settings.NONE),
+            List.of(new NodeParts.Choice(NodeParts.TRANSPORT, Settings.NONE)),
+            List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0/ws")));
+    node = NodeRuntime.open(folder.resolve("node"), parts, List.of());
+    database = node.pleach().createDatabase();
+    todos = database.createCollection("todos");
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", Site::answer);
+    server.start();
+  }
+
+  private static void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String name = exchange.getRequestURI().getPath().substring(1);
+      boolean isFile = name.matches("\\w+\\.(js|wasm)");
+      byte[] body =
+          isFile ? Files.readAllBytes(PACKAGE.resolve(name)) : "<!doctype html>".getBytes(UTF_8);
+      String type = name.endsWith(".js") ? "text/javascript" : "application/wasm";
+      exchange.getResponseHeaders().set("Content-Type", isFile ? type : "text/html");
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  String origin() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Returns the collection as the node has it. */
+  Collection todos() {
+    return todos;
+  }
+
+  /** Returns the port at which the node listens. */
+  int nodePort() {
+    return Integer.parseInt(database.invite().peers().get(0).text().split("/")[4]);
+  }
+
+  /** Returns a script that sets {@code todos} in a page, which reaches the node at a port. */
+  String join(int port) {
+    return """
+        window.database = await pleach.join('%s')
+        await pleach.addPeer('/ip4/127.0.0.1/tcp/%d/ws')
+        window.todos = await database.awaitCollection('todos', { timeout: 120000 })
+        """
+        .formatted(database.address(), port);
+  }
+
+  void endNode() {
+    node.close();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    node.close();
+  }
+}
