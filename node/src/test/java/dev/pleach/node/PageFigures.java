@@ -81,33 +81,34 @@ class PageFigures {
     }
   }
 
+  /** Each time in a new browser: one that dials again may find the node past the router. */
   @Test
   void wakingUp() throws Exception {
     try (Site site = new Site(folder);
-        Forwarder router = new Forwarder(site.nodePort());
-        Chromium browser = start(0);
-        Tab tab = browser.open(site)) {
-      tab.run(Site.OPEN);
-      tab.run(site.join(router.port()));
-      for (int run = 0; run < RUNS; run++) {
-        awaitIdle(browser);
-        browser.signal("STOP");
-        router.forget();
-        site.todos().insertOne(todo(2 * run));
-        Pause.millis(ASLEEP_MILLIS);
-        browser.signal("CONT");
-        measure("up to date after a sleep", browser, () -> awaitAll(site, tab));
-
-        awaitIdle(browser);
-        router.forget();
-        site.todos().insertOne(todo(2 * run + 1));
-        measure(
-            "up to date in another network",
-            browser,
-            () -> {
-              tab.run("dispatchEvent(new Event('online'))");
-              awaitAll(site, tab);
-            });
+        Forwarder router = new Forwarder(site.nodePort())) {
+      for (int run = 0; run < 2 * RUNS; run++) {
+        try (Chromium browser = start(run);
+            Tab tab = browser.open(site)) {
+          tab.run(Site.OPEN);
+          tab.run(site.join(router.port()));
+          awaitIdle(browser);
+          router.forget();
+          site.todos().insertOne(todo(run));
+          if (run % 2 == 0) {
+            browser.signal("STOP");
+            Pause.millis(ASLEEP_MILLIS);
+            browser.signal("CONT");
+            measure("up to date after a sleep", browser, () -> awaitAll(site, tab));
+          } else {
+            measure(
+                "up to date in another network",
+                browser,
+                () -> {
+                  tab.run("dispatchEvent(new Event('online'))");
+                  awaitAll(site, tab);
+                });
+          }
+        }
       }
     }
   }
