@@ -98,6 +98,11 @@ public final class DocumentEditor {
     return block;
   }
 
+  /** The events of the document; after {@link #goOn()} the last is the block that has ended. */
+  Events<?> events() {
+    return state.causality().events();
+  }
+
   /** Returns whether further blocks may follow this one. */
   boolean canGoOn() {
     return next.isPresent();

@@ -70,7 +70,7 @@ public final class CanonicalReader {
       case TEXT -> marked(content, beside);
       case REGISTER -> register(list(content), beside);
       case NUMBER ->
-          new Node.OfNumber(list(content).stream().map(CanonicalReader::number).toList());
+          new Node.OfNumber(list(content).stream().map(CanonicalReader::number).toList(), 0);
       case COUNTER -> new Node.OfCounter(number(content));
       case SET -> new Node.OfSet(list(content));
       case TREE -> tree(list(content));
@@ -136,7 +136,8 @@ public final class CanonicalReader {
     List<Node.Slot> slots = slots(content);
     List<List<Node.Slot>> others = new ArrayList<>();
     lost.forEach(array -> others.add(slots(array)));
-    return new Node.OfList(slots, new long[slots.size()], new TreeMap<>(), others);
+    long[] unknown = new long[slots.size()];
+    return new Node.OfList(slots, unknown, unknown, new TreeMap<>(), others);
   }
 
   private static List<Node.Slot> slots(Value places) {

@@ -113,10 +113,12 @@ final class ListContainer extends SequenceContainer {
     if (beside < log.size()) {
       apartFrom = Math.min(apartFrom, walker.idOf(beside, 0));
     }
+    long fingerprint = causality.fingerprint(first);
     for (int i = 0; i < run.length(); i++) {
       Element element = null;
       if (counts) {
         element = new Element(this, elements.size(), first + i, isWhole ? whole : -1, isOnce);
+        element.fingerprint = fingerprint + i;
         element.write(first + i, Op.value(OpKind.SET, ContainerRef.ROOT, run.values().get(i)));
         count++;
       }
@@ -197,6 +199,7 @@ final class ListContainer extends SequenceContainer {
     Twins twins = twins(lostWholes);
     List<Node.Slot> slots = new ArrayList<>(ids.size());
     long[] ops = new long[ids.size()];
+    long[] fingerprints = new long[ids.size()];
     SortedMap<Integer, Node.Hidden> hidden = new TreeMap<>();
     SortedMap<Long, List<Node.Slot>> lost =
         new TreeMap<>((left, right) -> causality.compare(right, left));
@@ -213,10 +216,11 @@ final class ListContainer extends SequenceContainer {
         hidden.put(i, Node.Hidden.LOST);
       } else {
         ops[slots.size()] = element.op;
+        fingerprints[slots.size()] = element.fingerprint;
         slots.add(element.node());
       }
     }
-    return new Node.OfList(slots, ops, hidden, List.copyOf(lost.values()));
+    return new Node.OfList(slots, ops, fingerprints, hidden, List.copyOf(lost.values()));
   }
 
   private @Nullable Element standingAt(int id) {
@@ -338,6 +342,8 @@ final class ListContainer extends SequenceContainer {
     /** The op that inserted it, which is its name. */
     private final long op;
 
+    private long fingerprint;
+
     /** The op that began the array it was written with; -1 if it was inserted by itself. */
     private final long whole;
 
@@ -362,6 +368,7 @@ final class ListContainer extends SequenceContainer {
       this.list = list;
       id = original.id;
       op = original.op;
+      fingerprint = original.fingerprint;
       whole = original.whole;
       isOnce = original.isOnce;
       place = original.place;

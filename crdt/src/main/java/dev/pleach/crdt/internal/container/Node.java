@@ -53,10 +53,10 @@ public sealed interface Node {
   static Node empty(ContainerType type) {
     return switch (type) {
       case MAP -> new OfMap(new TreeMap<>(Value.KEY_ORDER));
-      case LIST -> new OfList(List.of(), new long[0], new TreeMap<>(), List.of());
+      case LIST -> new OfList(List.of(), new long[0], new long[0], new TreeMap<>(), List.of());
       case TEXT -> new OfText("", List.of(), List.of());
       case REGISTER -> new OfRegister(List.of(), -1, Map.of());
-      case NUMBER -> new OfNumber(List.of());
+      case NUMBER -> new OfNumber(List.of(), 0);
       case COUNTER -> new OfCounter(BigDecimal.ZERO);
       case SET -> new OfSet(List.of());
       case TREE -> new OfTree(List.of());
@@ -169,6 +169,7 @@ public sealed interface Node {
 
     private final List<Slot> slots;
     private final long[] ids;
+    private final long[] fingerprints;
     private final SortedMap<Integer, Hidden> hidden;
     private final List<List<Slot>> lost;
 
@@ -181,9 +182,15 @@ public sealed interface Node {
      * @param hidden elements that are not shown, by their index among all
      * @param lost the elements of each array that lost, greatest order key first
      */
-    OfList(List<Slot> slots, long[] ids, SortedMap<Integer, Hidden> hidden, List<List<Slot>> lost) {
+    OfList(
+        List<Slot> slots,
+        long[] ids,
+        long[] fingerprints,
+        SortedMap<Integer, Hidden> hidden,
+        List<List<Slot>> lost) {
       this.slots = List.copyOf(slots);
       this.ids = ids;
+      this.fingerprints = fingerprints;
       this.hidden = hidden;
       this.lost = lost;
     }
@@ -206,6 +213,11 @@ public sealed interface Node {
     /** The op that inserted the element. */
     public long id(int index) {
       return ids[index];
+    }
+
+    /** That op as all states of the document know it; 0 if it is not known. */
+    public long fingerprint(int index) {
+      return fingerprints[index];
     }
 
     @Override
@@ -322,8 +334,13 @@ public sealed interface Node {
     }
   }
 
-  /** A number: what it is, and what it would be had another concurrent write won. */
-  record OfNumber(List<BigDecimal> values) implements Node {
+  /**
+   * A number.
+   *
+   * @param values what it is, and what it would be had another concurrent write won
+   * @param write the fingerprint of the op that set the first; 0 if none did or it is not known
+   */
+  record OfNumber(List<BigDecimal> values, long write) implements Node {
     @Override
     public ContainerType type() {
       return ContainerType.NUMBER;

@@ -71,15 +71,14 @@ final class NumberContainer extends Container {
   @Override
   Node build() {
     if (writes.isEmpty()) {
-      return new Node.OfNumber(List.of(adds.total()));
+      return new Node.OfNumber(List.of(adds.total()), 0);
     }
     List<BigDecimal> totals = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
       totals.add(writes.content(i).add(adds.totalBeside(writes.op(i))));
     }
+    List<Integer> ranked = writes.outcomes(Comparator.comparing(totals::get), causality);
     return new Node.OfNumber(
-        writes.outcomes(Comparator.comparing(totals::get), causality).stream()
-            .map(totals::get)
-            .toList());
+        ranked.stream().map(totals::get).toList(), causality.fingerprint(writes.op(ranked.get(0))));
   }
 }

@@ -139,6 +139,14 @@ public final class Causality {
     return events.compare(event(op), number(op), event(other), number(other));
   }
 
+  /**
+   * A hash of an op that is the same in whatever order events were appended; never 0, and one more
+   * for the next op of the event.
+   */
+  public long fingerprint(long op) {
+    return ((long) events.id(event(op)).hashCode() << Integer.SIZE) + number(op) + 1;
+  }
+
   /** False if the op is of an event that is skipped. */
   public boolean counts(long op) {
     return events.counts(event(op));

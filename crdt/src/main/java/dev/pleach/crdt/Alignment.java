@@ -1,0 +1,280 @@
+package dev.pleach.crdt;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What two sequences have in common: the most there is (Myers: An O(ND) Difference Algorithm and
+ * Its Variations). Where they differ in more than {@value #EDITS_MAX} items, those that are in each
+ * exactly once are matched first, and the pieces between them by themselves. Pure functions.
+ */
+public final class Alignment {
+  /** Items that may differ in one piece. It bounds time and memory. */
+  private static final int EDITS_MAX = 512;
+
+  private final int[] left;
+  private final int[] right;
+  private final int[] partners;
+  private final int kinds;
+
+  private <T> Alignment(List<T> before, List<T> after) {
+    Map<T, Integer> numbers = new HashMap<>();
+    left = numbered(before, numbers);
+    right = numbered(after, numbers);
+    kinds = numbers.size();
+    partners = none(left.length);
+  }
+
+  /**
+   * Returns for each item of a sequence the index of an equal one in another, or -1; the indexes
+   * ascend.
+   */
+  public static <T> int[] partners(List<T> before, List<T> after) {
+    Alignment alignment = new Alignment(before, after);
+    if (!alignment.compare(0, before.size(), 0, after.size())) {
+      alignment.compareInPieces();
+    }
+    return alignment.partners;
+  }
+
+  /**
+   * Returns the words of a text, which make it when they are joined. A word has the spaces before
+   * it with it: by themselves they would be found everywhere.
+   */
+  public static List<String> words(String text) {
+    List<String> words = new ArrayList<>();
+    boolean continues = true;
+    int start = 0;
+    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      int letter = text.codePointAt(i);
+      boolean isInWord = Character.isLetterOrDigit(letter) && !Character.isIdeographic(letter);
+      if (i > 0 && (!continues || !(isInWord || text.charAt(i - 1) == ' '))) {
+        words.add(text.substring(start, i));
+        start = i;
+      }
+      continues = isInWord || letter == ' ';
+    }
+    if (!text.isEmpty()) {
+      words.add(text.substring(start));
+    }
+    return words;
+  }
+
+  /** As {@link #partners} for code points: those of equal words, and what is left of the others. */
+  static int[] letters(String before, String after) {
+    List<String> left = words(before);
+    List<String> right = words(after);
+    int[] words = partners(left, right);
+    int[] starts = starts(left);
+    int[] startsAfter = starts(right);
+    int[] old = before.codePoints().toArray();
+    int[] changed = after.codePoints().toArray();
+    int[] letters = none(old.length);
+    int x = 0;
+    int y = 0;
+    for (int i = 0; i <= words.length; i++) {
+      int partner = i < words.length ? words[i] : right.size();
+      if (partner >= 0) {
+        pairRest(old, x, starts[i], changed, y, startsAfter[partner], letters);
+        x = starts[i];
+        y = startsAfter[partner];
+        while (i < words.length && x < starts[i + 1]) {
+          letters[x++] = y++;
+        }
+      }
+    }
+    return letters;
+  }
+
+  private static int[] starts(List<String> words) {
+    int[] starts = new int[words.size() + 1];
+    for (int i = 0; i < words.size(); i++) {
+      starts[i + 1] = starts[i] + words.get(i).codePointCount(0, words.get(i).length());
+    }
+    return starts;
+  }
+
+  /**
+   * Pairs what two pieces have in common at their ends, the longer end first so that words stay
+   * whole; and what is between if letters were only typed there, or only deleted.
+   */
+  private static void pairRest(
+      int[] old, int x, int xEnd, int[] changed, int y, int yEnd, int[] letters) {
+    int shorter = Math.min(xEnd - x, yEnd - y);
+    int first = 0;
+    while (first < shorter && old[x + first] == changed[y + first]) {
+      letters[x + first] = y + first;
+      first++;
+    }
+    int last = 0;
+    while (last < shorter && old[xEnd - 1 - last] == changed[yEnd - 1 - last]) {
+      last++;
+    }
+    first = last > first ? Math.min(first, shorter - last) : first;
+    last = Math.min(last, shorter - first);
+    Arrays.fill(letters, x + first, xEnd, -1);
+    int found = first + last;
+    for (int i = x + first, j = y + first; i < xEnd - last && j < yEnd - last; ) {
+      if (old[i] == changed[j]) {
+        letters[i++] = j++;
+        found++;
+      } else if (xEnd - x > shorter) {
+        i++;
+      } else {
+        j++;
+      }
+    }
+    if (found < shorter) {
+      Arrays.fill(letters, x + first, xEnd, -1);
+    }
+    for (int i = 1; i <= last; i++) {
+      letters[xEnd - i] = yEnd - i;
+    }
+  }
+
+  /** Returns the most of these partners that ascend, and -1 for the others. */
+  static int[] ascending(int[] partners) {
+    int[] ends = new int[partners.length]; // of the best row of each length
+    int[] before = new int[partners.length];
+    int longest = 0;
+    for (int i = 0; i < partners.length; i++) {
+      if (partners[i] >= 0) {
+        int low = 0;
+        for (int high = longest; low < high; ) {
+          int middle = (low + high) >>> 1;
+          if (partners[ends[middle]] < partners[i]) {
+            low = middle + 1;
+          } else {
+            high = middle;
+          }
+        }
+        before[i] = low == 0 ? -1 : ends[low - 1];
+        ends[low] = i;
+        longest = Math.max(longest, low + 1);
+      }
+    }
+    int[] kept = none(partners.length);
+    for (int i = longest == 0 ? -1 : ends[longest - 1]; i >= 0; i = before[i]) {
+      kept[i] = partners[i];
+    }
+    return kept;
+  }
+
+  /** Returns the partners of the other sequence, which has this size. */
+  static int[] inverse(int[] partners, int size) {
+    int[] inverse = none(size);
+    for (int i = 0; i < partners.length; i++) {
+      if (partners[i] >= 0) {
+        inverse[partners[i]] = i;
+      }
+    }
+    return inverse;
+  }
+
+  static int[] none(int size) {
+    int[] partners = new int[size];
+    Arrays.fill(partners, -1);
+    return partners;
+  }
+
+  private static <T> int[] numbered(List<T> items, Map<T, Integer> numbers) {
+    return items.stream()
+        .mapToInt(item -> numbers.computeIfAbsent(item, any -> numbers.size()))
+        .toArray();
+  }
+
+  private void compareInPieces() {
+    int[] inLeft = onlyPlaces(left);
+    int[] inRight = onlyPlaces(right);
+    int[] anchors =
+        ascending(Arrays.stream(left).map(kind -> inLeft[kind] < 0 ? -1 : inRight[kind]).toArray());
+    Arrays.fill(partners, -1);
+    int x = 0;
+    int y = 0;
+    for (int i = 0; i < left.length; i++) {
+      if (anchors[i] >= 0) {
+        compare(x, i, y, anchors[i]);
+        partners[i] = anchors[i];
+        x = i + 1;
+        y = anchors[i] + 1;
+      }
+    }
+    compare(x, left.length, y, right.length);
+  }
+
+  /** Where each kind of item is; negative unless it is there once. */
+  private int[] onlyPlaces(int[] items) {
+    int[] places = none(kinds);
+    for (int i = 0; i < items.length; i++) {
+      places[items[i]] = places[items[i]] == -1 ? i : -2;
+    }
+    return places;
+  }
+
+  /** Pairs the items of a piece; false if they differ too much, and only its ends are paired. */
+  private boolean compare(int leftStart, int leftEnd, int rightStart, int rightEnd) {
+    int x = leftStart;
+    int y = rightStart;
+    while (x < leftEnd && y < rightEnd && left[x] == right[y]) {
+      partners[x++] = y++;
+    }
+    int xEnd = leftEnd;
+    int yEnd = rightEnd;
+    while (xEnd > x && yEnd > y && left[xEnd - 1] == right[yEnd - 1]) {
+      partners[--xEnd] = --yEnd;
+    }
+    return x == xEnd || y == yEnd || follow(x, xEnd, y - x, yEnd);
+  }
+
+  /**
+   * Follows, for each number of edits, how far the left sequence is matched on each diagonal (place
+   * left minus place right, from 0 at the start); the way back names the pairs.
+   *
+   * @param shift how much later the piece begins on the right
+   */
+  private boolean follow(int first, int leftEnd, int shift, int rightEnd) {
+    List<int[]> reached = new ArrayList<>();
+    int diagonalOfEnd = leftEnd + shift - rightEnd;
+    for (int edits = 0; edits <= EDITS_MAX; edits++) {
+      int[] now = new int[2 * edits + 1];
+      reached.add(now);
+      for (int diagonal = -edits; diagonal <= edits; diagonal += 2) {
+        int x = edits == 0 ? first : next(reached.get(edits - 1), edits, diagonal);
+        int toRight = shift - diagonal;
+        while (x < leftEnd && x + toRight < rightEnd && left[x] == right[x + toRight]) {
+          x++;
+        }
+        now[diagonal + edits] = x;
+        if (diagonal == diagonalOfEnd && x >= leftEnd) {
+          goBack(reached, diagonal, shift);
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isInsertion(int[] last, int edits, int diagonal) {
+    int at = diagonal + edits - 1; // the same diagonal in the array of one edit less
+    return diagonal == -edits || (diagonal != edits && last[at - 1] < last[at + 1]);
+  }
+
+  private static int next(int[] last, int edits, int diagonal) {
+    int at = diagonal + edits - 1;
+    return isInsertion(last, edits, diagonal) ? last[at + 1] : last[at - 1] + 1;
+  }
+
+  private void goBack(List<int[]> reached, int diagonalOfEnd, int shift) {
+    int diagonal = diagonalOfEnd;
+    for (int edits = reached.size() - 1; edits > 0; edits--) {
+      int[] last = reached.get(edits - 1);
+      for (int x = next(last, edits, diagonal); x < reached.get(edits)[diagonal + edits]; x++) {
+        partners[x] = x + shift - diagonal;
+      }
+      diagonal += isInsertion(last, edits, diagonal) ? 1 : -1;
+    }
+  }
+}
