@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes what nodes show into containers that hold nothing. */
 final class NodeCopy {
-  /** Code points in one op: a block has room for four bytes each. */
-  private static final int LETTERS_MAX = 32_768;
+  /** Code points in one op: a block has room for two such ops, or for one of four bytes each. */
+  private static final int LETTERS_MAX = 32_000;
 
   /** Elements in one op. */
   private static final int ELEMENTS_MAX = 60_000;

@@ -52,6 +52,17 @@ final class Replica {
     return commit(editor.finish());
   }
 
+  /** Makes an edit of as many blocks as it takes, and returns their number. */
+  int editInBlocks(Consumer<DocumentEditor> edit) {
+    int before = blocks.size();
+    DocumentEditor editor = DocumentEditor.on(state, full -> commit(full.finish()));
+    edit.accept(editor.writtenAt(clock));
+    if (!editor.isEmpty()) {
+      commit(editor.finish());
+    }
+    return blocks.size() - before;
+  }
+
   /** Asks an editor without editing. */
   <T> T ask(Function<DocumentEditor, T> question) {
     return question.apply(DocumentEditor.on(state));

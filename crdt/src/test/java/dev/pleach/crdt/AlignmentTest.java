@@ -1,0 +1,44 @@
+package dev.pleach.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+class AlignmentTest {
+  @Property(tries = 100)
+  void partnersAreEqualAndAscend(@ForAll long seed) {
+    Random random = new Random(seed);
+    int kinds = 1 + random.nextInt(1 << random.nextInt(12));
+    List<Integer> before = random.ints(random.nextInt(900), 0, kinds).boxed().toList();
+    List<Integer> after = random.ints(random.nextInt(900), 0, kinds).boxed().toList();
+    int[] partners = Alignment.partners(before, after);
+    int last = -1;
+    for (int i = 0; i < partners.length; i++) {
+      if (partners[i] >= 0) {
+        assertThat(partners[i]).isGreaterThan(last);
+        assertThat(after.get(partners[i])).isEqualTo(before.get(i));
+        last = partners[i];
+      }
+    }
+  }
+
+  @Property(tries = 100)
+  void whereItemsWereOnlyPutInEachHasAPartner(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<Integer> before = random.ints(random.nextInt(50), 0, 4).boxed().toList();
+    List<Integer> after = new ArrayList<>(before);
+    for (int i = random.nextInt(50); i > 0; i--) {
+      after.add(random.nextInt(after.size() + 1), random.nextInt(4));
+    }
+    assertThat(Alignment.partners(before, after)).doesNotContain(-1);
+  }
+
+  @Property(tries = 100)
+  void wordsMakeTheText(@ForAll String text) {
+    assertThat(String.join("", Alignment.words(text))).isEqualTo(text);
+  }
+}

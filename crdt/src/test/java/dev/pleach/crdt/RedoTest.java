@@ -1,0 +1,266 @@
+package dev.pleach.crdt;
+
+import static dev.pleach.crdt.TranscriptTest.assertShows;
+import static dev.pleach.crdt.TranscriptTest.once;
+import static dev.pleach.crdt.TranscriptTest.transcript;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import net.jqwik.api.Assume;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** Edits of a former document are written into its transcript. */
+class RedoTest {
+  private static final Path A = Path.of("a");
+  private static final Path LIST = Path.of("list");
+  private static final Path TEXT = Path.of("text");
+  private static final Path N = Path.of("n");
+
+  private static int redo(DocumentSnapshot without, DocumentSnapshot with, Replica next) {
+    return next.editInBlocks(editor -> Transcript.redo(without, with, next.snapshot(), editor));
+  }
+
+  /** The transcript of a document after edits of others, and own ones of the former document. */
+  private static Replica merged(
+      Consumer<DocumentEditor> base,
+      Consumer<DocumentEditor> own,
+      Consumer<DocumentEditor> others) {
+    Replica old = Replica.map(1);
+    old.editInBlocks(base);
+    Replica next = transcript(5, old.snapshot());
+    next.editInBlocks(others);
+    Replica device = Replica.map(2).pull(old);
+    device.editInBlocks(own);
+    redo(device.without(device), device.snapshot(), next);
+    return next;
+  }
+
+  private static Value.MapValue item(String name, boolean isDone) {
+    return (Value.MapValue) Value.of(Map.of("name", Value.of(name), "done", Value.of(isDone)));
+  }
+
+  private static Value one(String key, Value value) {
+    return Value.of(Map.of(key, value));
+  }
+
+  @Property(tries = 300)
+  void aTranscriptThatNobodyEditedShowsTheOwnState(@ForAll long seed, @ForAll ContainerType root) {
+    RandomEdits edits = new RandomEdits(new Random(seed));
+    Replica old = edits.document(root);
+    DocumentSnapshot without = old.snapshot();
+    edits.edit(old, 25);
+    Replica next = transcript(5, without);
+    redo(without, old.snapshot(), next);
+    assertShows(next, old.snapshot());
+  }
+
+  @Property(tries = 100)
+  void soDoesOneThatWasWrittenTwice(@ForAll long seed) {
+    RandomEdits edits = new RandomEdits(new Random(seed));
+    Replica old = edits.document(ContainerType.MAP);
+    DocumentSnapshot without = old.snapshot();
+    // A counter goes on beyond what it shows, and the number that it becomes does not.
+    Assume.that(!RandomEdits.shape(without).toString().contains("COUNTER"));
+    edits.edit(old, 25);
+    Replica next = once(5, without).pull(once(6, without));
+    redo(without, old.snapshot(), next);
+    assertThat(next.value()).isEqualTo(old.value());
+  }
+
+  @Property(tries = 100)
+  void noEditWritesNothing(@ForAll long seed, @ForAll ContainerType root) {
+    RandomEdits edits = new RandomEdits(new Random(seed));
+    Replica old = edits.document(root);
+    Replica next = transcript(5, old.snapshot());
+    edits.edit(next, 20);
+    DocumentSnapshot reordered = new Replica(3, root).pull(old).replayed();
+    assertThat(redo(reordered, old.snapshot(), next)).isZero();
+  }
+
+  @Property(tries = 250)
+  void anyThreeStatesAreTaken(@ForAll long seed, @ForAll ContainerType root) {
+    RandomEdits edits = new RandomEdits(new Random(seed));
+    ContainerType other = edits.pick(List.of(ContainerType.values()));
+    Replica old = edits.document(root);
+    DocumentSnapshot base = old.snapshot();
+    edits.edit(old, 25);
+    Replica next =
+        edits.pick(
+            List.of(transcript(5, base), once(5, base).pull(once(6, base)), edits.document(root)));
+    edits.edit(next, 25);
+    redo(
+        edits.pick(List.of(base, base, edits.document(other).snapshot())),
+        edits.pick(List.of(old.snapshot(), old.snapshot(), edits.document(other).snapshot())),
+        next);
+    assertThat(next.replayed().canonicalBytes()).isEqualTo(next.snapshot().canonicalBytes());
+  }
+
+  @Property(tries = 100)
+  void editsMadeApartAreAllThereAsInATrueMerge(@ForAll long seed, @ForAll boolean isOnce) {
+    Random random = new Random(seed);
+    Replica old = Replica.map(1);
+    old.edit(
+        e ->
+            e.insertText(TEXT, 0, " one two three two")
+                .set(N, Value.of(7))
+                .push(LIST, List.of(Value.of(1))));
+    DocumentSnapshot base = old.snapshot();
+    Replica next = isOnce ? once(5, base) : transcript(5, base);
+    Replica device = Replica.map(2).pull(old);
+    for (int i = random.nextInt(10); i > 0; i--) {
+      device.edit(apart(random, "own" + i, device));
+      Consumer<DocumentEditor> edit = apart(random, "other" + i, old);
+      old.edit(edit);
+      next.edit(edit);
+    }
+    redo(base, device.snapshot(), next);
+    assertThat(unordered(next)).isEqualTo(unordered(old.pull(device)));
+  }
+
+  private static Consumer<DocumentEditor> apart(Random random, String name, Replica replica) {
+    String text = ((Value.Text) replica.get("text")).value() + " ";
+    int gap = text.indexOf(' ', random.nextInt(text.length()));
+    Value number = Value.of(random.nextInt(3));
+    List<Consumer<DocumentEditor>> edits =
+        List.of(
+            e -> e.set(A.key(name), number),
+            e -> e.increment(N, number),
+            e -> e.increment(Path.of("sum"), Value.of(1)),
+            e -> e.addToCounter(Path.of("counter"), 2),
+            e -> e.addToSet(Path.of("set"), number),
+            e -> e.push(LIST, List.of(number)),
+            e -> e.push(Path.of("new"), List.of(Value.of(name))),
+            e -> e.addNode(Path.of("tree"), name, item(name, false), TreePlace.top()),
+            e -> e.insertText(TEXT, gap, " " + name),
+            e -> e.insertText(TEXT, gap, " " + name));
+    return edits.get(random.nextInt(edits.size()));
+  }
+
+  /** Each field; of what is put at one place apart, either may come first. */
+  private static Map<String, List<String>> unordered(Replica replica) {
+    return ((Value.MapValue) replica.value())
+        .entries().entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, field -> parts(field.getValue())));
+  }
+
+  private static List<String> parts(Value value) {
+    if (value instanceof Value.Text text) {
+      return Arrays.stream(text.value().split(" ")).sorted().toList();
+    }
+    return value instanceof Value.ListValue list
+        ? list.values().stream().map(Value::toString).sorted().toList()
+        : List.of(value.toString());
+  }
+
+  @Example
+  void aNumberThatWasSetIsSetAndOneThatWasAddedToIsAddedTo() {
+    Consumer<DocumentEditor> base = e -> e.set(N, Value.of(5)).push(LIST, List.of(Value.of(5)));
+    Consumer<DocumentEditor> others =
+        e -> e.set(N, Value.of(100)).increment(LIST.index(0), Value.of(10));
+    assertThat(merged(base, e -> e.set(N, Value.of(7)), others).get("n")).isEqualTo(Value.of(7));
+    Replica added =
+        merged(
+            base, e -> e.increment(N, Value.of(2)).increment(LIST.index(0), Value.of(2)), others);
+    assertThat(added.get("n")).isEqualTo(Value.of(102));
+    assertThat(added.get("list.0")).isEqualTo(Value.of(17));
+  }
+
+  @Example
+  void elementsAreFoundAgainWhereOthersHaveChangedAndMovedThem() {
+    Replica next =
+        merged(
+            e -> e.push(LIST, List.of(item("a", false), item("b", false), item("c", false))),
+            e ->
+                e.set(LIST.index(1).key("name"), Value.of("B"))
+                    .removeAt(LIST, 2, 1)
+                    .push(LIST, List.of(item("d", false))),
+            e -> e.set(LIST.index(1).key("done"), Value.of(true)).move(LIST, 1, 0));
+    assertThat(next.get("list"))
+        .isEqualTo(Value.of(List.of(item("B", true), item("a", false), item("d", false))));
+  }
+
+  @Example
+  void lettersAndMarksStayAmongThoseOfOthers() {
+    Value yes = Value.of(true);
+    Replica next =
+        merged(
+            e -> e.insertText(TEXT, 0, "the red fox runs"),
+            e ->
+                e.insertText(TEXT, 16, " home")
+                    .markText(TEXT, 8, 3, "bold", yes)
+                    .deleteText(TEXT, 4, 4),
+            e -> e.insertText(TEXT, 12, "never ").insertText(TEXT, 0, "so "));
+    assertThat(next.snapshot().spans(TEXT).orElseThrow())
+        .containsExactly(
+            one("insert", Value.of("so the ")),
+            Value.of(Map.of("insert", Value.of("fox"), "attributes", one("bold", yes))),
+            one("insert", Value.of(" never runs home")));
+  }
+
+  @Example
+  void manyChangesOfALongTextAreEachAtTheirPlace() {
+    String text =
+        IntStream.range(0, 4_000).mapToObj(i -> " w" + (1_000 + i)).collect(Collectors.joining());
+    Replica next =
+        merged(
+            e -> e.insertText(TEXT, 0, text),
+            e -> IntStream.range(0, 1_000).forEach(i -> e.insertText(TEXT, 24 * (999 - i), " own")),
+            e ->
+                IntStream.range(0, 1_000).forEach(i -> e.deleteText(TEXT, 24 * (999 - i) + 12, 6)));
+    assertThat(next.get("text"))
+        .isEqualTo(Value.of(text.replaceAll("(.{12}).{6}(.{6})", " own$1$2")));
+  }
+
+  @Example
+  void anEditInWhatOthersTookOutStandsThereAlone() {
+    Path tree = Path.of("tree");
+    Consumer<DocumentEditor> base =
+        e ->
+            e.set(A, item("secret", false))
+                .insertText(TEXT, 0, "secret")
+                .set(Path.of("string"), Value.of("secret"))
+                .set(N, Value.of(40))
+                .push(LIST, List.of(item("secret", false), item("secret too", false)))
+                .addNode(tree, "x", item("secret", false), TreePlace.top())
+                .addNode(tree, "secret", item("secret", false), TreePlace.top());
+    Value yes = Value.of(true);
+    Consumer<DocumentEditor> own =
+        e ->
+            e.set(A.key("done"), yes)
+                .insertText(TEXT, 6, " own")
+                .insertText(Path.of("string"), 0, "own ")
+                .increment(N, Value.of(2))
+                .set(LIST.index(0).key("done"), yes)
+                .set(tree.key("x").key("done"), yes);
+    Value node =
+        Value.of(Map.of("_id", Value.of("x"), "done", yes, "children", Value.of(List.of())));
+    assertThat(merged(base, own, DocumentEditor::clear).value())
+        .isEqualTo(
+            Value.of(
+                Map.of(
+                    "a", one("done", yes),
+                    "text", Value.of(" own"),
+                    "string", Value.of("own "),
+                    "n", Value.of(2),
+                    "list", Value.of(List.of(one("done", yes))),
+                    "tree", Value.of(List.of(node)))));
+  }
+
+  @Example
+  void whatOthersWroteOutlivesAnUnsetAndADelete() {
+    Consumer<DocumentEditor> base = e -> e.set(A, item("a", false)).set(N, Value.of(1));
+    Consumer<DocumentEditor> others = e -> e.set(A.key("more"), Value.of(1));
+    assertThat(merged(base, e -> e.unset(A), others).get("a")).isEqualTo(one("more", Value.of(1)));
+    assertThat(merged(base, DocumentEditor::clear, others).get("a.name")).isEqualTo(Value.of("a"));
+    assertThat(merged(base, DocumentEditor::clear, e -> {}).snapshot().exists()).isFalse();
+  }
+}
