@@ -1,6 +1,7 @@
 package dev.pleach.dag.history.internal.columns;
 
 import dev.pleach.dag.codec.MalformedException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
@@ -11,6 +12,9 @@ public final class RawDeflate {
   /** Most bytes that one deflated byte may become. */
   public static final int RATIO_MAX = 64;
 
+  /** A stored block of no bytes that is not the last (RFC 1951, 3.2.4). */
+  private static final byte[] EMPTY_BLOCK = {0, 0, 0, -1, -1};
+
   private RawDeflate() {}
 
   /**
@@ -19,16 +23,20 @@ public final class RawDeflate {
    * @param level of the JDK's deflater: -1, or 0 to 9
    */
   public static byte[] deflate(byte[] raw, int level) {
-    byte[] deflated = deflate(raw, level, Deflater.DEFAULT_STRATEGY);
-    return (long) deflated.length * RATIO_MAX < raw.length
-        ? deflate(raw, level, Deflater.HUFFMAN_ONLY) // at most 8:1
-        : deflated;
+    byte[] deflated = shortest(raw, level);
+    // The deflater of web pages knows no other strategy, so what is too short is filled up.
+    int lacking = (raw.length + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
+    int blocks = Math.max(0, (lacking + EMPTY_BLOCK.length - 1) / EMPTY_BLOCK.length);
+    ByteBuffer out = ByteBuffer.allocate(blocks * EMPTY_BLOCK.length + deflated.length);
+    for (int i = 0; i < blocks; i++) {
+      out.put(EMPTY_BLOCK);
+    }
+    return out.put(deflated).array();
   }
 
-  private static byte[] deflate(byte[] raw, int level, int strategy) {
+  private static byte[] shortest(byte[] raw, int level) {
     Deflater deflater = new Deflater(level, true);
     try {
-      deflater.setStrategy(strategy);
       deflater.setInput(raw);
       deflater.finish();
       byte[] out = new byte[raw.length / 2 + 64];
