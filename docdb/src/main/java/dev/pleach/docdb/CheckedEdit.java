@@ -59,7 +59,10 @@ final class CheckedEdit {
 
   private Optional<Document> document(DocumentSnapshot state) {
     return state.exists()
-        ? scope.naming().inState(edit.name().documentId(), state).map(id -> Naming.shown(id, state))
+        ? scope
+            .naming()
+            .inState(scope.naming().current(edit.name()).documentId(), state)
+            .map(id -> Naming.shown(id, state))
         : Optional.empty();
   }
 }

@@ -46,10 +46,12 @@ import java.util.stream.Stream;
 public final class Collection {
   private final CollectionScope scope;
   private final Writer writer;
+  private final Updates updates;
 
   Collection(CollectionScope scope) {
     this.scope = scope;
     this.writer = new Writer(scope);
+    this.updates = new Updates(scope, writer);
   }
 
   /** Returns the name. */
@@ -185,7 +187,8 @@ public final class Collection {
   /** As {@link #updateOne(Filter, Update, UpdateOptions)}. */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(() -> change(find(filter), update, options)).thenApply(Writer.Touched::updated);
+    return start(() -> updates.change(find(filter), update, options))
+        .thenApply(Writer.Touched::updated);
   }
 
   /** Updates every document that matches, in one atomic commit. */
@@ -225,7 +228,7 @@ public final class Collection {
                   result ->
                       result.matchedCount() > 0 || !options.isUpsert()
                           ? CompletableFuture.completedFuture(result)
-                          : upsert(filter, call).thenApply(Writer.Touched::updated));
+                          : updates.upsert(filter, call).thenApply(Writer.Touched::updated));
         });
   }
 
@@ -247,7 +250,8 @@ public final class Collection {
   /** As {@link #replaceOne(Filter, Document, UpdateOptions)}. */
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
-    return start(() -> replace(find(filter), document, options)).thenApply(Writer.Touched::updated);
+    return start(() -> updates.replace(find(filter), document, options))
+        .thenApply(Writer.Touched::updated);
   }
 
   /** Updates the first document that matches, in the order of the sort, and returns it. */
@@ -255,7 +259,7 @@ public final class Collection {
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return await(
         () ->
-            start(() -> change(find(filter).sort(sort), update, options))
+            start(() -> updates.change(find(filter).sort(sort), update, options))
                 .thenApply(touched -> touched.pick(returned)));
   }
 
@@ -278,7 +282,7 @@ public final class Collection {
       Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return await(
         () ->
-            start(() -> replace(find(filter).sort(sort), document, options))
+            start(() -> updates.replace(find(filter).sort(sort), document, options))
                 .thenApply(touched -> touched.pick(returned)));
   }
 
@@ -385,6 +389,40 @@ public final class Collection {
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
     return start(() -> new BulkWrite(this, List.copyOf(writes), options).run());
+  }
+
+  // ---------------------------------------------------------------- erase
+
+  /**
+   * Erases the document with this {@code _id}, deleted or not, with its history: for good, on all
+   * devices, with edits that they have made meanwhile. In a closed database it takes an admin. The
+   * {@code _id} may be used again. See docs/ERASING.md.
+   *
+   * @return false if it was not here; it is erased wherever it is all the same
+   */
+  public boolean eraseById(Object id) {
+    return new Erasing(scope).erase(List.of(Ids.require(Values.at(Document.ID, id)))) > 0;
+  }
+
+  /**
+   * As {@link #eraseById}, in several commits: the documents that match, and deleted ones that
+   * matched last. Returns how many they were.
+   */
+  public long erase(FilterLike filter) {
+    return new Erasing(scope).erase(Filter.of(filter));
+  }
+
+  /** As {@link #erase}, with all deleted documents: they take no room any more. */
+  public long eraseDeleted() {
+    return new Erasing(scope).eraseDeleted();
+  }
+
+  /**
+   * Erases all that the documents that match were before; they stay as they are, and edits that
+   * others have made meanwhile are kept. Returns how many they were. Else as {@link #erase}.
+   */
+  public long forgetHistory(FilterLike filter) {
+    return new Erasing(scope).forgetHistory(Filter.of(filter));
   }
 
   // ---------------------------------------------------------------- indexes
@@ -549,39 +587,7 @@ public final class Collection {
   }
 
   UpdateCall call(Filter filter, Update update, UpdateOptions options) {
-    return new UpdateCall(update, filter, options, scope.engine().clock());
-  }
-
-  private CompletionStage<Writer.Touched> change(Find find, Update update, UpdateOptions options) {
-    UpdateCall call = call(find.filter(), update, options);
-    return orElse(writer.changeOne(find, call), options, () -> upsert(find.filter(), call));
-  }
-
-  private CompletionStage<Writer.Touched> upsert(Filter filter, UpdateCall call) {
-    return writer.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
-  }
-
-  private CompletionStage<Writer.Touched> replace(
-      Find find, Document document, UpdateOptions options) {
-    Filter filter = find.filter();
-    Writer.Change replacement = Writer.replacement(document);
-    return orElse(
-        writer.changeOne(find, replacement),
-        options,
-        () ->
-            writer.upsert(
-                filter, Upsert.replacement(filter, document), replacement, Upsert.NOTHING_MORE));
-  }
-
-  private static CompletionStage<Writer.Touched> orElse(
-      CompletionStage<Writer.Touched> change,
-      UpdateOptions options,
-      Supplier<CompletionStage<Writer.Touched>> upsert) {
-    return change.thenCompose(
-        touched ->
-            touched.isMatched() || !options.isUpsert()
-                ? CompletableFuture.completedFuture(touched)
-                : upsert.get());
+    return updates.call(filter, update, options);
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {

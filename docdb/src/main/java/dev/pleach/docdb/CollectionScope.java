@@ -35,6 +35,7 @@ final class CollectionScope {
   private final String name;
   private final ScopeMembership membership;
   private final Naming naming;
+  private final ScopeId list;
   private final Shown shown;
   private final Documents documents;
   private final Indexes indexes;
@@ -48,7 +49,8 @@ final class CollectionScope {
     this.engine = engine;
     this.name = name;
     membership = secrets.membership(name);
-    naming = new Naming(secrets.documents(name), membership.scopeId());
+    naming = new Naming(secrets.documents(name), membership.scopeId(), engine.replica().erasures());
+    list = secrets.membership("").scopeId();
     shown = new Shown(naming);
     documents = new Documents(shown, engine, naming);
     indexes = new Indexes(this, shown);
@@ -73,6 +75,11 @@ final class CollectionScope {
 
   ScopeId id() {
     return membership.scopeId();
+  }
+
+  /** Returns the scope in whose list erasures are written: the catalogue's, which all have. */
+  ScopeId erasureList() {
+    return list;
   }
 
   Indexes indexes() {
@@ -209,6 +216,10 @@ final class CollectionScope {
       return;
     }
     DocumentId document = change.document();
+    if (change.heads().isEmpty()) {
+      erased(change);
+      return;
+    }
     Optional<Document> after = shown(document, change.after());
     if (!change.added().isEmpty()) {
       tell(shown(document, change.before()), after, change.isLocal());
@@ -222,6 +233,14 @@ final class CollectionScope {
             .or(() -> naming.inHistory(document, engine.replica().historyOnLane(document)))
             .flatMap(this::get);
     engine.lane().run(() -> tell(before, after, false));
+  }
+
+  /** If another document stands in its place, the change to that one is told instead. */
+  private void erased(DocumentChange change) {
+    Naming.ofErased(change.before())
+        .filter(id -> get(id).isEmpty())
+        .map(id -> Naming.shown(id, change.before()))
+        .ifPresent(before -> tell(Optional.of(before), Optional.empty(), change.isLocal()));
   }
 
   private Optional<Document> shown(DocumentId document, DocumentSnapshot state) {

@@ -6,6 +6,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -33,6 +34,11 @@ final class CollectionView {
   /** Returns the value that a document has under a key. */
   Optional<byte[]> get(byte[] key, DocumentId document) {
     return patiently(() -> view.get(key, document));
+  }
+
+  /** Returns the rows of a key. */
+  List<ViewRow> get(byte[] key) {
+    return patiently(() -> view.get(key));
   }
 
   /** Returns the last row whose key is less than another. */

@@ -26,7 +26,7 @@ final class Cursors {
 
   Cursors(CollectionScope scope, Value id, FieldPath field) {
     this.scope = scope;
-    this.document = scope.naming().name(id);
+    this.document = scope.naming().first(id);
     this.field = field;
     this.path = new Path(field.parts());
   }

@@ -76,6 +76,19 @@ final class DocumentHistory {
             replica.hidden(document), (blocks, hidden) -> replay(below(blocks, heads), hidden));
   }
 
+  /** Returns what a document showed before it was deleted. */
+  CompletionStage<Optional<Document>> last() {
+    return replica.history(document).thenCombine(replica.hidden(document), this::last);
+  }
+
+  private Optional<Document> last(List<Block> blocks, Set<Cid> hidden) {
+    Optional<Document> shown = Optional.empty();
+    for (int end = blocks.size(); end > 0 && shown.isEmpty(); end--) {
+      shown = replay(blocks.subList(0, end), hidden);
+    }
+    return shown;
+  }
+
   /** Returns the heads and all they stand on, still in topological order. */
   private static List<Block> below(List<Block> blocks, Frontier heads) {
     Set<Cid> wanted = new HashSet<>(heads.heads());

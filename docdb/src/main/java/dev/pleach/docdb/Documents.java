@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.internal.value.Ids;
@@ -65,8 +66,14 @@ final class Documents implements ViewFunction {
     if (!Ids.isValid(id)) {
       return Optional.empty();
     }
-    DocumentId document = naming.name(id).documentId();
-    return view.get(OrderedKey.of(id), document).flatMap(value -> read(document, value));
+    DocumentName first = naming.first(id);
+    byte[] key = OrderedKey.of(id);
+    DocumentId document = first.documentId();
+    Optional<Document> found = view.get(key, document).flatMap(value -> read(document, value));
+    // The name may change at any moment, and the rows of a key are read at one.
+    return found.isPresent() || naming.current(first).equals(first)
+        ? found
+        : view.get(key).stream().findFirst().flatMap(row -> read(row.document(), row.value()));
   }
 
   private Optional<Document> read(DocumentId document, byte[] value) {

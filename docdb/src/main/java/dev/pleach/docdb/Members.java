@@ -156,7 +156,10 @@ public final class Members {
   private List<Value> ids(String collection, List<DocumentId> documents) {
     Secrets secrets = database.require().secrets();
     Naming naming =
-        new Naming(secrets.documents(collection), secrets.membership(collection).scopeId());
+        new Naming(
+            secrets.documents(collection),
+            secrets.membership(collection).scopeId(),
+            engine.replica().erasures());
     List<Value> ids = new ArrayList<>();
     for (DocumentId document : documents) {
       await(

@@ -15,6 +15,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.replica.Erasures;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
  * The two directions between a document's {@code _id} and its id on the wire, which is a keyed hash
  * of it. Backwards there is only one test: does the hash agree? So the {@code _id} of a document is
  * not what its field says, which anybody may have written, but the one value ever written there
- * whose hash is the document's. Immutable; for any thread.
+ * whose hash is the document's. After an erasure the {@code _id} has another name, and documents
+ * under all others show nothing. For any thread.
  */
 final class Naming {
   private static final Path ID_PATH = Path.of(Document.ID);
@@ -35,19 +37,36 @@ final class Naming {
 
   private final ScopeSecret secret;
   private final ScopeId scope;
+  private final Erasures erasures;
 
-  Naming(ScopeSecret secret, ScopeId scope) {
+  Naming(ScopeSecret secret, ScopeId scope, Erasures erasures) {
+    this.erasures = erasures;
     this.secret = secret;
     this.scope = scope;
   }
 
+  /** Returns the name that holds the document now. */
   DocumentName name(Value id) {
+    return current(first(id));
+  }
+
+  DocumentName current(DocumentName first) {
+    return erasures.current(first);
+  }
+
+  /** Returns the name before any erasure, which edits are given: the engine follows from there. */
+  DocumentName first(Value id) {
     return new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
   }
 
   /** Finds the {@code _id} in what is merged. */
   Optional<Value> inState(DocumentId document, DocumentSnapshot state) {
     return find(document, state.conflicts(ID_PATH).stream());
+  }
+
+  /** Returns the {@code _id} that a document had, whose name has passed to another one. */
+  static Optional<Value> ofErased(DocumentSnapshot state) {
+    return state.get(ID_PATH).filter(Ids::isValid);
   }
 
   /** Finds the {@code _id} in what was ever written. */

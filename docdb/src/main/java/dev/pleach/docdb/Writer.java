@@ -138,7 +138,7 @@ final class Writer {
   /** Dates and the like are maps, but one value each: two written concurrently are never mixed. */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
     return new DocumentEdit(
-        scope.naming().name(id),
+        scope.naming().first(id),
         (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
   }
 

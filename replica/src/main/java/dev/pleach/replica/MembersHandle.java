@@ -158,4 +158,9 @@ public final class MembersHandle {
                 log.entries().removeDevice(log.state(), device, engine.seenOfDevice(log, device)))
         .thenAccept(done -> {});
   }
+
+  /** Writes the first entry. */
+  CompletionStage<MembersHandle> begin(byte[] entry) {
+    return write((entries, none) -> List.of(entry)).thenApply(done -> this);
+  }
 }

@@ -35,11 +35,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A replica: documents of the scopes it has joined, kept durable, merged, and in agreement with its
@@ -125,6 +123,19 @@ public final class Replica implements AutoCloseable {
     return run(() -> engine.leave(scope));
   }
 
+  /**
+   * Leaves a scope and deletes its documents and views here, with changes that no peer has;
+   * completes when they are gone, and goes on after a crash. Joined again, it comes from peers.
+   */
+  public CompletionStage<Void> discard(ScopeId scope) {
+    return lane.call(() -> engine.discard(scope)).thenCompose(done -> done);
+  }
+
+  /** Returns what takes documents away for good, everywhere. */
+  public Erasures erasures() {
+    return new Erasures(lane, engine);
+  }
+
   /** Returns the scopes joined. */
   public CompletionStage<Set<ScopeId>> scopes() {
     return lane.call(() -> Set.copyOf(engine.committer().scopes().all().keySet()));
@@ -180,18 +191,11 @@ public final class Replica implements AutoCloseable {
     return lane.call(
             () ->
                 MemberEntries.found(
-                    ports.keys().peerKey(),
-                    engine.committer().author().id(),
-                    name,
-                    ports.entropy()::fill))
+                    ports.keys().peerKey(), authorId(), name, ports.entropy()::fill))
         .thenCompose(
-            founding ->
-                members(DatabaseId.closed(founding.database().bytes()))
-                    .thenCompose(
-                        members ->
-                            members
-                                .write((entries, none) -> List.of(founding.entry()))
-                                .thenApply(done -> members)));
+            first ->
+                members(DatabaseId.closed(first.database().bytes()))
+                    .thenCompose(log -> log.begin(first.entry())));
   }
 
   /**
@@ -294,19 +298,7 @@ public final class Replica implements AutoCloseable {
    * or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
-    CompletableFuture<Changes> result = new CompletableFuture<>();
-    run(() -> engine.awaitChanges(scope, after, max, result))
-        .whenComplete((done, failure) -> failIf(failure, result));
-    return result;
-  }
-
-  private static void failIf(@Nullable Throwable failure, CompletableFuture<?> result) {
-    if (failure != null) {
-      result.completeExceptionally(
-          failure instanceof CompletionException e && e.getCause() != null
-              ? e.getCause()
-              : failure);
-    }
+    return lane.until(result -> engine.awaitChanges(scope, after, max, result));
   }
 
   /**

@@ -4,12 +4,14 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.Policy;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,12 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
 
   /** Root type of the member log's document: it is merged by nobody but {@code MemberLog}. */
   private static final int LOG_TYPE = 16;
+
+  /** Root type of an erasure list. */
+  private static final int ERASURES_TYPE = 17;
+
+  private static final Digest ERASURES =
+      Digest.sha256("pleach erasures 1".getBytes(StandardCharsets.US_ASCII));
 
   /** Returns a membership whose holders may all read and write. */
   public static ScopeMembership open(ScopeSecret secret) {
@@ -101,6 +109,11 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
   /** Returns the name of the member log's document in its scope. */
   public DocumentName memberLogName() {
     return new DocumentName(scopeId(), LOG_TYPE, secret.idHash(DagCbor.encode(Value.of(MEMBERS))));
+  }
+
+  /** Returns the name of a scope's erasure list ({@link Erasures}). */
+  public static DocumentName erasureListName(ScopeId scope) {
+    return new DocumentName(scope, ERASURES_TYPE, ERASURES);
   }
 
   /**

@@ -34,6 +34,7 @@ import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +51,8 @@ import java.util.TreeMap;
  * Takes in a CAR archive that {@link StoreExport} wrote, or that somebody claims it did: hashes,
  * form, structure and signatures of all blocks are checked as if a peer had sent them, through the
  * same door. List by list what passed is durable, so whoever was cut off runs it again; blocks that
- * are here already are passed over. No replica may be open on the store.
+ * are here already, or are of erased documents, are passed over. No replica may be open on the
+ * store.
  */
 public final class StoreImport {
   private static final int CHUNK_SECTION_BYTES_MAX = ChunkTable.BYTES_MAX + 8;
@@ -59,6 +61,7 @@ public final class StoreImport {
   private final DocumentRows rows;
   private final KeptVouchers vouchers;
   private final Damage damage;
+  private final Erased erased;
   private final TransferProgress progress;
   private final CarReader car;
   private final PeerId sender;
@@ -95,6 +98,7 @@ public final class StoreImport {
     this.sender = self;
     this.awaitingParents = new AwaitingParents(options);
     this.damage = new Damage(store, rows);
+    this.erased = new Erased(store);
     this.blocks = new BlockReader(store, rows, vouchers, damage);
     this.awaitingSignature = AwaitingSignature.ofOneSource(options, blocks::contains);
     this.atHand = new AtHand(awaitingParents, awaitingSignature, vouchers::contains);
@@ -319,6 +323,10 @@ public final class StoreImport {
 
   private void judge(WriteUnit unit, Bundle.Part part, List<SignedBlock> blocks) {
     DocumentName name = part.name();
+    if (erased.isGone(name.scope(), name.documentId())) {
+      known += blocks.size();
+      return;
+    }
     if (!rows.packs().of(name.documentId()).isWhole()) {
       unreadable.computeIfAbsent(name.documentId(), any -> new ArrayList<>()).addAll(blocks);
       known += blocks.size();

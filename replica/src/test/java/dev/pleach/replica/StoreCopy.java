@@ -27,6 +27,8 @@ final class StoreCopy {
           "moved",
           "pack",
           "shown",
+          "erased",
+          "edition",
           "storage");
 
   private StoreCopy() {}

@@ -74,6 +74,9 @@ public final class Block {
   /** Payload type of entries of a member log. */
   public static final int TYPE_MEMBERS = 2;
 
+  /** Payload type of erasures, which are never sealed. */
+  public static final int TYPE_ERASURE = 3;
+
   /**
    * The one topological order of packs: by height, author, sequence number, digest. Ancestors
    * always stand before their descendants.

@@ -61,6 +61,9 @@ public sealed interface Message {
   /** A bit of HELLO's {@code caps}: chunks may be asked for ({@link FrameCodec#KIND_CHUNK}). */
   long CAP_CHUNKS = 8;
 
+  /** A bit of HELLO's {@code caps}: erasures are obeyed. */
+  long CAP_ERASES = 16;
+
   /** Returns the number on the wire. */
   int type();
 

@@ -336,7 +336,12 @@ public final class PeerSession {
 
   /** Returns true if the peer has said that it may be asked for chunks. */
   public boolean isPeerServingChunks() {
-    return context.isPeerServingChunks();
+    return context.peerHas(Message.CAP_CHUNKS);
+  }
+
+  /** Returns true if the peer has said that it obeys erasures. */
+  public boolean isPeerErasing() {
+    return context.peerHas(Message.CAP_ERASES);
   }
 
   /**
@@ -431,10 +436,7 @@ public final class PeerSession {
   }
 
   private long ownCaps() {
-    return Message.CAP_DEFLATE
-        | Message.CAP_COLUMNS
-        | (isGreeted ? Message.CAP_GREETED : 0)
-        | (context.replica().servesChunks() ? Message.CAP_CHUNKS : 0);
+    return context.caps() | (isGreeted ? Message.CAP_GREETED : 0);
   }
 
   private void message(byte[] bytes) {

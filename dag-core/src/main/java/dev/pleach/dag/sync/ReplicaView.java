@@ -33,6 +33,11 @@ public interface ReplicaView {
     return false;
   }
 
+  /** Returns true if the driver of the session obeys erasures. */
+  default boolean erases() {
+    return false;
+  }
+
   /**
    * Returns what time it is, for the peer to compare with its own clock: milliseconds since
    * 1970-01-01T00:00Z, or 0 to say nothing.

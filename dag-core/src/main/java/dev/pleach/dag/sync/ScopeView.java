@@ -73,6 +73,14 @@ public interface ScopeView {
     return false;
   }
 
+  /**
+   * Returns true if a document with this {@link DocumentState#doc8} is erased: it is not asked for,
+   * and whoever sends it is told that it is not here.
+   */
+  default boolean isErased(long doc8) {
+    return false;
+  }
+
   /** Returns a document of this scope, or empty if it has no block here. */
   Optional<DocumentView> document(DocumentId document);
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** What the members of a scope may do there. For the engine's lane alone. */
 public interface Access {
@@ -45,6 +46,24 @@ public interface Access {
   /** Returns a block that was made here as it is stored and sent. */
   default Block sealed(Block clear) {
     return clear;
+  }
+
+  /**
+   * Returns a block of an erasure list that was made here as it is stored and sent.
+   *
+   * @throws dev.pleach.replica.NotAllowedException if this device may not erase
+   */
+  default Block erasure(Block made) {
+    return made;
+  }
+
+  /**
+   * Returns what says whether a block of the scope's erasure list is obeyed now.
+   *
+   * @param history all blocks of the list, in causal order; asked for once at most
+   */
+  default Predicate<Block> erasing(Supplier<List<Block>> history) {
+    return block -> true;
   }
 
   /** Returns a block as its readers see it, or as it is if this device cannot read it. */

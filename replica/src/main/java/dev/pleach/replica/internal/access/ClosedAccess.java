@@ -6,12 +6,14 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.NotAllowedException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** A scope of a closed database: its member log says who may do what. */
@@ -99,6 +102,51 @@ final class ClosedAccess implements Access {
               + "'");
     }
     return log.current().seal(clear, log.heads());
+  }
+
+  @Override
+  public Block erasure(Block made) {
+    if (log.role().filter(Role::mayInvite).isEmpty()) {
+      throw new NotAllowedException(
+          "erasing takes an admin, and this device's role is '"
+              + log.role().map(Role::word).orElse("none")
+              + "'; delete the document, or ask an admin");
+    }
+    BlockFields was = made.fields();
+    return Block.of(
+        new BlockFields(
+            was.author(),
+            was.back(),
+            log.heads(),
+            was.document(),
+            was.height(),
+            was.lamport(),
+            was.opCount(),
+            was.payload(),
+            was.parents(),
+            was.seq(),
+            was.payloadType()));
+  }
+
+  /** The rule of the program has no say: relays, which know none, come to the same. */
+  @Override
+  public Predicate<Block> erasing(Supplier<List<Block>> history) {
+    List<Set<Cid>> unseen = new ArrayList<>(1);
+    return block -> {
+      List<Cid> state = block.fields().authority();
+      if (state.isEmpty()
+          || !log.log().knows(state)
+          || log.log().at(state).role(block.author()).filter(Role::mayInvite).isEmpty()) {
+        return false;
+      }
+      if (counting(block.author()).isAll()) {
+        return true;
+      }
+      if (unseen.isEmpty()) {
+        unseen.add(unseen(history.get(), author -> true));
+      }
+      return !unseen.get(0).contains(block.cid());
+    };
   }
 
   @Override

@@ -2,6 +2,9 @@ package dev.pleach.replica.internal.access;
 
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.block.Block;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The scope of a member log. Whoever knows the database gets it: a new device reads there that it
@@ -33,5 +36,10 @@ final class LogAccess implements Access {
   @Override
   public void failed() {
     log.readAgain();
+  }
+
+  @Override
+  public Predicate<Block> erasing(Supplier<List<Block>> history) {
+    return block -> false;
   }
 }

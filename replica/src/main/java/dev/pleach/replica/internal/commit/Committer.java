@@ -12,6 +12,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.HeadMove;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -22,15 +23,18 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -51,6 +55,9 @@ public final class Committer {
 
     /** Returns what belongs into the batch that brings these documents about. */
     Batch follow(List<Upcoming> documents);
+
+    /** Returns what belongs into the batch by which these documents leave the store. */
+    List<IndexRow> forget(Collection<DocumentName> documents);
   }
 
   /**
@@ -82,9 +89,13 @@ public final class Committer {
   private final ReplicaEvents events;
   private Optional<Follower> follower = Optional.empty();
   private Consumer<DocumentId> whenOthersCount = this::again;
+  private Function<DocumentId, List<IndexRow>> writtenDown = document -> List.of();
 
   /** What may be in the store although it failed: its server had gone before it could answer. */
   private final Deque<WriteUnit.Draft> unsure = new ArrayDeque<>();
+
+  /** The same of removals: each looks whether it is there. */
+  private final Deque<Runnable> unsureRemovals = new ArrayDeque<>();
 
   private Runnable whenUnsure = () -> {};
 
@@ -114,6 +125,10 @@ public final class Committer {
 
   public Damage damage() {
     return damage;
+  }
+
+  public Erased erased() {
+    return replica.erased();
   }
 
   public Pins pins() {
@@ -164,12 +179,32 @@ public final class Committer {
     whenUnsure = later;
   }
 
+  /** Says what deletes all that is written down of what a document shows. */
+  public void forgetShownBy(Function<DocumentId, List<IndexRow>> deletions) {
+    writtenDown = deletions;
+  }
+
   public void follow(Follower own) {
     follower = Optional.of(own);
   }
 
   public WriteUnit newUnit() {
     return new WriteUnit(store, rows, vouchers, damage);
+  }
+
+  /**
+   * Begins a batch that takes documents out of the store.
+   *
+   * @param isErasure false if a scope is discarded
+   */
+  public Removal newRemoval(boolean isErasure) {
+    return new Removal(this, documents, subscriptions, replica, isErasure);
+  }
+
+  /** A removal has failed, and may be in the store all the same. */
+  void unsure(Runnable look) {
+    unsureRemovals.add(look);
+    whenUnsure.run();
   }
 
   /**
@@ -242,8 +277,12 @@ public final class Committer {
    * @throws StoreException if the store takes nothing yet
    */
   void takeIn() {
-    if (!unsure.isEmpty()) {
+    if (!unsure.isEmpty() || !unsureRemovals.isEmpty()) {
       CommitResult unused = store.commit(NOTHING); // what is not there now never will be
+    }
+    while (!unsureRemovals.isEmpty()) {
+      unsureRemovals.element().run();
+      unsureRemovals.remove();
     }
     while (!unsure.isEmpty()) {
       WriteUnit.Draft draft = unsure.element();
@@ -267,7 +306,7 @@ public final class Committer {
           .forEach(
               (id, draft) -> {
                 if (one.follows(draft.name().scope()) && !damage.isDamaged(id)) {
-                  upcoming(id, draft).ifPresent(found::add);
+                  upcoming(draft.name(), draft.isNew(), draft.blocks()).ifPresent(found::add);
                 }
                 if (found.size() == FOLLOWED_AT_A_TIME) {
                   batches.add(one.follow(found));
@@ -282,17 +321,28 @@ public final class Committer {
     return batches;
   }
 
-  private Optional<Upcoming> upcoming(DocumentId id, WriteUnit.Draft draft) {
+  /** Returns what follows if some documents leave, and others are shown in their place. */
+  Batch following(Collection<DocumentName> gone, Collection<DocumentName> shown) {
+    List<IndexRow> forgotten = new ArrayList<>();
+    List<Upcoming> found = new ArrayList<>();
+    gone.forEach(name -> forgotten.addAll(writtenDown.apply(name.documentId())));
+    if (follower.isPresent()) {
+      forgotten.addAll(follower.get().forget(gone));
+      shown.stream()
+          .filter(name -> follower.orElseThrow().follows(name.scope()))
+          .forEach(name -> upcoming(name, false, List.of()).ifPresent(found::add));
+    }
+    Batch own = new Batch(List.of(), List.of(), forgotten, List.of());
+    return found.isEmpty() ? own : Batch.of(List.of(own, follower.orElseThrow().follow(found)));
+  }
+
+  private Optional<Upcoming> upcoming(DocumentName name, boolean isNew, List<Block> blocks) {
+    DocumentId id = name.documentId();
     try {
-      HotDocument document = documents.open(draft.name());
-      document.merge(draft.blocks());
+      HotDocument document = documents.open(name);
+      document.merge(blocks);
       return Optional.of(
-          new Upcoming(
-              draft.name().scope(),
-              id,
-              draft.isNew(),
-              document.snapshot(),
-              () -> history(id, draft.blocks())));
+          new Upcoming(name.scope(), id, isNew, document.snapshot(), () -> history(id, blocks)));
     } catch (CorruptDataException e) {
       LOG.error("document {} is left out of views: {}", id, e.getMessage());
       return Optional.empty();
@@ -358,7 +408,7 @@ public final class Committer {
     }
   }
 
-  private static void require(CommitResult result) {
+  static void require(CommitResult result) {
     if (result instanceof CommitResult.HeadsMoved moved) {
       throw new IllegalStateException(
           "heads of "

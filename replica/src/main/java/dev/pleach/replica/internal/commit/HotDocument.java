@@ -269,6 +269,18 @@ public final class HotDocument {
         Block.append(author.get(), id, ownNewest, parents, Block.TYPE_MEMBERS, 1, payload));
   }
 
+  /** Makes the blocks by which an erasure stands in this list. */
+  public List<Block> erase(byte[] payload) {
+    List<Block> made = new ArrayList<>();
+    ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));
+    joinSurplusHeads(made);
+    List<Block> parents = List.copyOf(heads.values());
+    Block block =
+        Block.append(author.get(), id, ownNewest, parents, Block.TYPE_ERASURE, 1, payload);
+    made.add(taken(access.erasure(block)));
+    return made;
+  }
+
   private List<Block> foreignHeads() {
     return heads.values().stream()
         .filter(head -> !ownNewest.map(head::equals).orElse(false))

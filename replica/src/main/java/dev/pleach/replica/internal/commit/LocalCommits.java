@@ -1,8 +1,10 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
@@ -138,6 +140,40 @@ public final class LocalCommits {
     made.forEach(Request::complete);
   }
 
+  /**
+   * Makes edits at once, all or none, in one durable batch with state records.
+   *
+   * @throws RuntimeException what an edit or the store has thrown
+   */
+  public void commitNow(List<LocalEdit<?>> edits, List<StateRecord> records) {
+    List<LocalEdit<Boolean>> untold = new ArrayList<>();
+    edits.forEach(
+        edit ->
+            untold.add(
+                new LocalEdit<>(
+                    edit.name(),
+                    edit.change(),
+                    (document, made) -> edit.result().apply(document, made) != null)));
+    Request<Boolean> request = new Request<>(untold);
+    WriteUnit unit = committer.newUnit();
+    try {
+      Optional<MadeBlocks> blocks = make(request, unit);
+      if (blocks.isPresent()) {
+        blocks.get().addTo(unit);
+        records.forEach(unit::put);
+      }
+      committer.commit(unit, Optional.empty()); // the member log may have had to say something
+    } catch (RuntimeException e) {
+      fail(request, e);
+      committer.scopes().failed();
+    }
+    if (request.failure.isPresent()) {
+      throw request.failure.get() instanceof RuntimeException known
+          ? known
+          : new IllegalStateException(request.failure.get());
+    }
+  }
+
   /** Makes the blocks of what waits, as far as it may share a batch. */
   private void fill(WriteUnit unit, List<Request<?>> made) {
     try {
@@ -163,9 +199,10 @@ public final class LocalCommits {
   /** The documents may have taken some of it in: they are read again. */
   private void fail(Request<?> request, Throwable cause) {
     for (LocalEdit<?> edit : request.edits) {
-      documents.evict(edit.name().documentId());
       committer.scopes().access(edit.name().scope()).failed();
     }
+    request.opened.forEach(documents::evict);
+    request.failure = Optional.of(cause);
     request.result.completeExceptionally(cause);
   }
 
@@ -181,7 +218,8 @@ public final class LocalCommits {
         Access access = committer.scopes().access(edit.name().scope());
         access.requireWrite();
         writeDue(access, unit);
-        HotDocument document = open(edit.name(), unit, blocks);
+        HotDocument document = open(committer.erased().current(edit.name()), unit, blocks);
+        request.opened.add(document.id());
         request.results.add(apply(edit, document, blocks));
         documents.trimBytes(); // a request may change more documents than memory is to hold
       }
@@ -224,7 +262,7 @@ public final class LocalCommits {
   private <R> R apply(LocalEdit<R> edit, HotDocument document, MadeBlocks blocks) {
     List<Block> made = edit.change().apply(document);
     for (Block block : made) {
-      blocks.add(edit.name(), signed(edit.name(), block));
+      blocks.add(document.name(), signed(document.name(), block));
     }
     return edit.result().apply(document, made);
   }
@@ -250,6 +288,8 @@ public final class LocalCommits {
     private final List<LocalEdit<R>> edits;
     private final List<R> results = new ArrayList<>();
     private final CompletableFuture<List<R>> result = new CompletableFuture<>();
+    private final List<DocumentId> opened = new ArrayList<>();
+    private Optional<Throwable> failure = Optional.empty();
 
     Request(List<LocalEdit<R>> edits) {
       this.edits = edits;

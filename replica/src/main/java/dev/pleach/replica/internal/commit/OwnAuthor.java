@@ -84,8 +84,8 @@ public final class OwnAuthor {
       id = AuthorId.of(fresh.publicKey());
       LOG.warn(
           "blocks have come that this device has written and does not have: its data was restored"
-              + " from a backup, or another device uses a copy; it goes on as author {}, before {},"
-              + " and nothing is lost",
+              + " from a backup, a collection was dropped here, or another device uses a copy; it"
+              + " goes on as author {}, before {}, and nothing is lost",
           id.hex(),
           before.hex());
       isWritten = false;

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
@@ -70,6 +71,13 @@ final class ChangeReaders implements ReplicaEvents.Listener {
   public void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     wake(scope);
+  }
+
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    if (isErased) {
+      wake(scope);
+    }
   }
 
   @Override

@@ -42,6 +42,7 @@ import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.OwnAuthor;
 import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.erasure.ErasureLists;
 import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
@@ -94,6 +95,7 @@ public final class Engine {
   private final Roots roots;
   private final Recount recount;
   private final MemberChanges members;
+  private final ErasureLists erasures;
 
   public Engine(ReplicaPorts ports, TimedLane lane, ReplicaOptions options) {
     this.ports = ports;
@@ -122,7 +124,7 @@ public final class Engine {
     views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, resting::read);
     committer.follow(views);
     events.listen(views);
-    events.listen(new Compare());
+    events.listen(new Comparisons(ports.scheduler(), links));
     events.listen(resting);
     roots = new Roots(lane, ports.ticker(), committer, documents, resting);
     stored.offerBy((scope, peer) -> scopes.access(scope).isOffered(peer));
@@ -138,6 +140,9 @@ public final class Engine {
             this::join,
             this::offerAgain);
     events.listen(members);
+    erasures = new ErasureLists(lane, committer, commits, ports.wallClock(), this::leaveAndDrop);
+    committer.forgetShownBy(resting::forget);
+    events.listen(erasures);
   }
 
   private void offerAgain() {
@@ -164,6 +169,7 @@ public final class Engine {
               entry -> {
                 changes.mended(entry.name().scope(), document);
                 views.mended(entry.name().scope(), document);
+                erasures.recount(entry.name().scope(), document);
               });
     }
     documents.trim();
@@ -217,33 +223,6 @@ public final class Engine {
     return recount.seen(log, member -> true, device -> device.key().equals(key));
   }
 
-  /** Peers are told at once what is missing here, or missing no longer. */
-  private final class Compare implements ReplicaEvents.Listener {
-    private boolean isDue;
-
-    @Override
-    public void damaged(ScopeId scope, DocumentId document) {
-      compareSoon();
-    }
-
-    @Override
-    public void mended(ScopeId scope, DocumentId document) {
-      compareSoon();
-    }
-
-    private void compareSoon() {
-      if (!isDue) {
-        isDue = true;
-        ports.scheduler().run(this::compare);
-      }
-    }
-
-    private void compare() {
-      isDue = false;
-      links.compareAll();
-    }
-  }
-
   private boolean isLinked(PeerId peer) {
     return links.isLinked(peer);
   }
@@ -288,6 +267,7 @@ public final class Engine {
     views.resume();
     resting.resume();
     members.resume();
+    erasures.resume();
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {
@@ -325,7 +305,7 @@ public final class Engine {
 
   public ScopeId join(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
-    if (scopes.find(id).isEmpty()) {
+    if (scopes.find(id).isEmpty() && !stored.erased().isWhole(id)) {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
@@ -343,6 +323,21 @@ public final class Engine {
       stored.leave(scope);
       links.scopesChanged();
     }
+  }
+
+  private void leaveAndDrop(ScopeId scope) {
+    leave(scope);
+    var unused = views.dropAll(scope); // it goes on after the next start, whatever happens
+  }
+
+  /** Completes once a scope is left, and its documents and views are out of the store. */
+  public CompletionStage<Void> discard(ScopeId scope) {
+    erasures.discard(scope);
+    return views.dropAll(scope).thenCompose(dropped -> erasures.done());
+  }
+
+  public ErasureLists erasures() {
+    return erasures;
   }
 
   public void addReplicator(PeerAddress address, Selection selection) {
@@ -381,7 +376,7 @@ public final class Engine {
 
   private HotDocument open(DocumentName name) {
     documents.trim();
-    return documents.open(name);
+    return documents.open(stored.erased().current(name));
   }
 
   /** Returns what a document shows by its type. */
@@ -418,15 +413,13 @@ public final class Engine {
     scopes.require(name.scope());
     watcher.accept(read(name, type));
     // No trim here: a change is told in the middle of a commit.
-    DocumentListener listener = change -> watcher.accept(documents.open(name).view(type));
-    DocumentId id = name.documentId();
-    subscriptions.ofDocuments().add(id, listener);
-    return () ->
-        lane.call(
-            () -> {
-              subscriptions.ofDocuments().remove(id, listener);
-              return true;
-            });
+    DocumentWatch watch =
+        new DocumentWatch(
+            subscriptions,
+            stored.erased(),
+            name,
+            now -> watcher.accept(documents.open(now).view(type)));
+    return () -> lane.call(watch::end);
   }
 
   /** Brings a document into memory, merged: what it shows may be known without that. */
@@ -545,6 +538,7 @@ public final class Engine {
     recount.close();
     roots.close();
     members.close();
+    erasures.close();
     views.close();
     remember();
     resting.close();

@@ -4,6 +4,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.turns.TimedLane;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Brings calls from any thread onto the engine's lane and their results back. */
@@ -37,6 +38,18 @@ public final class Lane {
           }
         },
         task);
+    return result;
+  }
+
+  /** Gives a task on the lane the result to complete, then or later; what it throws fails it. */
+  public <T> CompletableFuture<T> until(Consumer<CompletableFuture<T>> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        call(() -> {
+              task.accept(result);
+              return true;
+            })
+            .exceptionally(result::completeExceptionally);
     return result;
   }
 

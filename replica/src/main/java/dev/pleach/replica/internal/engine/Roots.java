@@ -179,6 +179,9 @@ final class Roots {
 
     private void document(DocumentId id) {
       Frontier now = heads.heads(id);
+      if (now.isEmpty() && committer.rows().entry(id).isEmpty()) {
+        return; // it was erased since the page was read
+      }
       Digest content = known.find(id, now).orElseGet(() -> shown(id).contentHash());
       if (bytesSeen + known.bytes() < REMEMBERED_BYTES_MAX) {
         known.add(id, now, content);

@@ -106,6 +106,10 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
         ready.clear();
       }
       try {
+        if (committer.erased().isGone(delivery.scope(), delivery.document())) {
+          results.add(DeliveryResult.stored(delivery.number(), 0)); // nothing of it is lacking
+          continue;
+        }
         judge(delivery, from)
             .ifPresentOrElse(
                 judged -> ready.put(delivery.document(), judged),

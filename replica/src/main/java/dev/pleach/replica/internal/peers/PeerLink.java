@@ -16,6 +16,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.SelectedReplica;
@@ -277,6 +278,19 @@ public final class PeerLink {
   void appended(ScopeId scope, DocumentId document, List<SignedBlock> blocks) {
     inSync.remove(scope);
     step(() -> session.appended(document, blocks, now()));
+  }
+
+  /** Documents of a scope have left the store: it has to be found equal anew. */
+  void removed(ScopeId scope) {
+    inSync.remove(scope);
+  }
+
+  /** True if the peer obeys no erasures, and shares a scope that has some. */
+  boolean keepsErased() {
+    return !session.isPeerErasing()
+        && session.sharedScopes().stream()
+            .map(ScopeMembership::erasureListName)
+            .anyMatch(list -> replica.rows().entry(list.documentId()).isPresent());
   }
 
   void scopesChanged() {

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Connection;
@@ -203,6 +204,18 @@ public final class PeerLinks implements ReplicaEvents.Listener {
         offer(link, scope, document, added);
       }
     }
+  }
+
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    if (!documents.isEmpty()) {
+      links.values().forEach(link -> link.removed(scope));
+    }
+  }
+
+  /** Returns the peers that keep what was erased. */
+  public List<PeerId> keepingErased() {
+    return links.values().stream().filter(PeerLink::keepsErased).map(PeerLink::peer).toList();
   }
 
   /** The blocks are durable, whatever happens here: a failure must not look like one of theirs. */

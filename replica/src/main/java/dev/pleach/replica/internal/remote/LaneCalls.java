@@ -5,6 +5,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,7 +32,15 @@ final class LaneCalls {
   }
 
   <T> T call(Supplier<T> task) {
-    CompletableFuture<T> result = lane.call(task).toCompletableFuture();
+    return get(lane.call(task).toCompletableFuture());
+  }
+
+  /** Begins something on the lane, and waits for its end. */
+  void await(Supplier<CompletionStage<Void>> begin) {
+    var unused = get(call(begin).thenApply(done -> true).toCompletableFuture());
+  }
+
+  private <T> T get(CompletableFuture<T> result) {
     while (true) {
       try {
         return result.get(1, TimeUnit.SECONDS);

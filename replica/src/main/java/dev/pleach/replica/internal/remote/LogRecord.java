@@ -25,6 +25,8 @@ import java.util.TreeSet;
  * @param number rises with each record of the log
  * @param seen of other logs the numbers up to which the writer has read them
  * @param lacking contents that the writer has looked for in vain
+ * @param replaced contents that the log referred to before and that are still there, for whoever
+ *     deletes it
  */
 record LogRecord(
     LogPage page,
@@ -32,13 +34,15 @@ record LogRecord(
     String log,
     long number,
     Map<String, Long> seen,
-    Set<Digest> lacking) {
+    Set<Digest> lacking,
+    Set<Digest> replaced) {
   private static final int WRITER = ProtoWriter.bytesTag(7001);
   private static final int LOG = ProtoWriter.bytesTag(7002);
   private static final int NUMBER = ProtoWriter.numberTag(7003);
   private static final int SEEN = ProtoWriter.bytesTag(7004);
   private static final int SIGNATURE = ProtoWriter.bytesTag(7005);
   private static final int LACKING = ProtoWriter.bytesTag(7006);
+  private static final int REPLACED = ProtoWriter.bytesTag(7007);
   private static final int SEEN_LOG = ProtoWriter.bytesTag(1);
   private static final int SEEN_NUMBER = ProtoWriter.numberTag(2);
   private static final int LOG_BYTES = 16;
@@ -49,6 +53,7 @@ record LogRecord(
   LogRecord {
     seen = Map.copyOf(seen);
     lacking = Set.copyOf(lacking);
+    replaced = Set.copyOf(replaced);
   }
 
   /**
@@ -71,6 +76,7 @@ record LogRecord(
                         .number(SEEN_NUMBER, upTo)
                         .toBytes()));
     new TreeSet<>(lacking).forEach(content -> out.bytes(LACKING, content.bytes()));
+    new TreeSet<>(replaced).forEach(content -> out.bytes(REPLACED, content.bytes()));
     return out.bytes(SIGNATURE, key.sign(said(out.toBytes(), folder)).bytes()).toBytes();
   }
 
@@ -93,6 +99,7 @@ record LogRecord(
     long number = 0;
     Map<String, Long> seen = new TreeMap<>();
     Set<Digest> lacking = new TreeSet<>();
+    Set<Digest> replaced = new TreeSet<>();
     ProtoReader in = new ProtoReader(bytes);
     while (in.next()) {
       if (in.tag() == WRITER) {
@@ -107,6 +114,8 @@ record LogRecord(
         readSeen(in.bytes(), seen);
       } else if (in.tag() == LACKING) {
         lacking.add(LogEntry.digest(in.bytes()));
+      } else if (in.tag() == REPLACED) {
+        replaced.add(LogEntry.digest(in.bytes()));
       }
     }
     if (key.length != Signature.BYTES / 2
@@ -120,7 +129,13 @@ record LogRecord(
       throw new MalformedException("a log whose signature is not that of its writer");
     }
     return new LogRecord(
-        LogPage.read(unsigned), writer, HexFormat.of().formatHex(log), number, seen, lacking);
+        LogPage.read(unsigned),
+        writer,
+        HexFormat.of().formatHex(log),
+        number,
+        seen,
+        lacking,
+        replaced);
   }
 
   private static void readSeen(byte[] bytes, Map<String, Long> seen) {

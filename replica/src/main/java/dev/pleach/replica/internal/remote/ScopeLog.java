@@ -28,8 +28,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,8 +162,8 @@ final class ScopeLog {
     }
     if (!isAsLeft(names.get(name()))) {
       LOG.warn(
-          "{}: the log of this device is not as it was left; a new one is begun, and whatever the"
-              + " storage lacks is written again",
+          "{}: the log of this device is not as it was left, or another device has deleted it for"
+              + " an erasure; a new one is begun, and whatever the storage lacks is written again",
           storage.address());
       begin(newName(), 0);
       return Found.CHANGED;
@@ -178,9 +181,24 @@ final class ScopeLog {
       return true;
     }
     LOG.warn("{}: a part of what was there is gone; it is written again", storage.address());
+    List<Digest> former = new ArrayList<>();
+    var unused = walk(entry -> entry.address().map(former::add).orElse(true), former::add);
     begin(own().name(), own().number());
+    long now = clock.millis() / 1_000;
+    former
+        .subList(Math.min(former.size(), REPLACED_MAX), former.size())
+        .forEach(storage.contents()::drop);
+    remember(
+        own()
+            .replacing(
+                former.stream().limit(REPLACED_MAX).map(one -> new Replaced(one, now)).toList()));
     isAnew = true;
     return false;
+  }
+
+  /** Forgets what was known of the storage, and begins a new log. */
+  void beginAnew() {
+    begin(newName(), 0);
   }
 
   private String newName() {
@@ -191,6 +209,8 @@ final class ScopeLog {
 
   /** Forgets what was known of the storage. */
   private void begin(String name, long number) {
+    // Nobody would remember them, and they may hold what is erased one day.
+    own.ifPresent(log -> log.replaced().forEach(one -> storage.contents().drop(one.content())));
     while (lane.call(memory::forgetSome)) {
       LOG.debug("{}: forgetting what was known", storage.address());
     }
@@ -251,17 +271,21 @@ final class ScopeLog {
 
   /** Returns true if all that the log refers to is there. */
   private boolean isComplete() {
+    return walk(this::isThere, older -> {});
+  }
+
+  /** Visits entries and pages; returns false if a visit does, or a page is not there. */
+  private boolean walk(Predicate<LogEntry> entries, Consumer<Digest> pages) {
     Optional<LogPage> at = Optional.of(page);
     while (at.isPresent()) {
-      for (LogEntry entry : at.get().entries()) {
-        if (!isThere(entry)) {
-          return false;
-        }
+      if (!at.get().entries().stream().allMatch(entries)) {
+        return false;
       }
       Optional<Digest> older = at.get().older();
       if (older.isEmpty()) {
         return true;
       }
+      pages.accept(older.get());
       at = storage.contents().get(older.get()).map(bytes -> LogPage.read(seal.open(bytes)));
     }
     return false;
@@ -368,9 +392,16 @@ final class ScopeLog {
         .forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
     numbers.remove(last.name());
     boolean isNews = !written.page().equals(page);
+    List<Replaced> replaced = replaced(last.replaced(), written.replaced());
     LogRecord record =
         new LogRecord(
-            written.page(), key.publicKey(), last.name(), last.number() + 1, numbers, said);
+            written.page(),
+            key.publicKey(),
+            last.name(),
+            last.number() + 1,
+            numbers,
+            said,
+            replaced.stream().map(Replaced::content).collect(Collectors.toSet()));
     byte[] bytes = seal.close(record.toBytes(key, folder));
     OwnLog next =
         new OwnLog(
@@ -383,7 +414,7 @@ final class ScopeLog {
                 ? Optional.empty()
                 : Optional.of(Digest.sha256(last.record())),
             position.orElse(last.position()),
-            replaced(last.replaced(), written.replaced()));
+            replaced);
     lane.run(
         () -> {
           List<IndexRow> rows = new ArrayList<>(List.of(memory.put(next)));

@@ -72,6 +72,9 @@ final class ScopeReader {
   /** Documents about which more is known than is written down; for the lane. */
   private final Map<DocumentId, Ranges> noted = new HashMap<>();
 
+  /** True while the logs that are read are about to be deleted. */
+  private boolean isSwept;
+
   /** Entries whose blocks wait for others, and those blocks. */
   private final List<Waiting> waiting = new ArrayList<>();
 
@@ -130,6 +133,11 @@ final class ScopeReader {
   /** What was known of the storage is forgotten. */
   void forget() {
     logs = Optional.empty();
+  }
+
+  /** Says whether the logs are deleted once they are read. */
+  void swept(boolean is) {
+    isSwept = is;
   }
 
   /**
@@ -371,10 +379,11 @@ final class ScopeReader {
 
   /**
    * Returns where is noted which blocks a log has. Those of our former logs, as there are after a
-   * backup was restored, count as lacking: if a part got lost, nobody would write it again.
+   * backup was restored, count as lacking: if a part got lost, nobody would write it again. So do
+   * those of logs that are about to be deleted.
    */
   private Function<DocumentId, Ranges> storedBy(LogReading log) {
-    return log.writer().equals(self)
+    return log.writer().equals(self) || isSwept
         ? document -> new Ranges()
         : document -> noted.computeIfAbsent(document, memory::stored);
   }

@@ -10,6 +10,7 @@ import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class StorageIntake {
   private final ScopeId scope;
   private final DeliveryIntake intake;
   private final DocumentRows rows;
+  private final Erased erased;
   private final Consumer<Boolean> isTaking;
 
   /**
@@ -32,7 +34,12 @@ final class StorageIntake {
    * @param isTaking is told when blocks begin to come in, and when that ends
    */
   StorageIntake(
-      ScopeId scope, DeliveryIntake intake, DocumentRows rows, Consumer<Boolean> isTaking) {
+      ScopeId scope,
+      DeliveryIntake intake,
+      DocumentRows rows,
+      Erased erased,
+      Consumer<Boolean> isTaking) {
+    this.erased = erased;
     this.isTaking = isTaking;
     this.scope = scope;
     this.intake = intake;
@@ -109,6 +116,9 @@ final class StorageIntake {
   List<Block> note(List<Block> blocks, Function<DocumentId, Ranges> stored) {
     List<Block> absent = new ArrayList<>();
     for (Block block : blocks) {
+      if (erased.isGone(scope, block.document())) {
+        continue;
+      }
       Optional<Long> ord =
           rows.placedAt(block.document(), block.author(), block.seq()).stream()
               .filter(placed -> placed.tip().cid().equals(block.cid()))

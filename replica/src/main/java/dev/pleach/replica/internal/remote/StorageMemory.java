@@ -9,6 +9,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
+import dev.pleach.replica.internal.store.Erased;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  *   <li>0 → {@link OwnLog}
  *   <li>1 name of a record (UTF-8) → {@link ReadLog}
  *   <li>2 document id(32) → {@link Ranges} of the ords of those blocks that are in the storage
+ *   <li>3 → {@link Swept}, as erasures(8) discards(8)
  * </ul>
  */
 final class StorageMemory {
@@ -37,6 +39,7 @@ final class StorageMemory {
   private static final byte OWN = 0;
   private static final byte READ = 1;
   private static final byte DOCUMENT = 2;
+  private static final byte SWEPT = 3;
 
   /** Rows that are deleted in one batch. */
   private static final int FORGOTTEN_AT_ONCE = 4_096;
@@ -83,6 +86,11 @@ final class StorageMemory {
       return new OwnLog(name, number, added, record, there, before, position, replaced);
     }
 
+    /** Returns the log with these contents to be dropped in time. */
+    OwnLog replacing(List<Replaced> contents) {
+      return new OwnLog(name, number, added, record, version, before, position, contents);
+    }
+
     /** Returns the log with all that moved up to there in the storage. */
     OwnLog upTo(Position reached) {
       return new OwnLog(name, number, added, record, version, before, reached, replaced);
@@ -113,6 +121,28 @@ final class StorageMemory {
     boolean isWhole() {
       return !version.isEmpty();
     }
+  }
+
+  /** The {@link Erased.Losses} of the scope that the storage was last looked through for. */
+  record Swept(long erasures, long discards) {
+    static Swept of(Erased.Losses losses) {
+      return new Swept(losses.erasures(), losses.discards());
+    }
+  }
+
+  Swept swept() {
+    return store
+        .indexes()
+        .get(TABLE, key(SWEPT, new byte[0]))
+        .map(ByteBuffer::wrap)
+        .map(in -> new Swept(in.getLong(), in.getLong()))
+        .orElse(new Swept(0, 0));
+  }
+
+  IndexRow put(Swept swept) {
+    ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES);
+    value.putLong(swept.erasures()).putLong(swept.discards());
+    return IndexRow.put(TABLE, key(SWEPT, new byte[0]), value.array());
   }
 
   private byte[] key(byte kind, byte[] rest) {

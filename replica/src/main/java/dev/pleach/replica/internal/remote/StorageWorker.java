@@ -3,7 +3,9 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
@@ -17,6 +19,7 @@ import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.Lane;
+import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,12 +29,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,9 +71,17 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final Fetches fetches;
   private final StoredChunks chunks;
 
-  private record Place(ScopeLog log, ScopeReader reader) {}
+  private record Place(ScopeLog log, ScopeReader reader, Sweep sweep) {
+    void beginAnew() {
+      reader.forget();
+      log.beginAnew();
+    }
+  }
 
   private final Map<ScopeId, Place> places = new HashMap<>();
+
+  /** Erased scopes whose logs were deleted since the start. */
+  private final Set<ScopeId> wiped = new HashSet<>();
 
   /** Documents that this device has written to and that are on no way to the storage yet. */
   private final Map<ScopeId, Set<DocumentId>> written = new HashMap<>();
@@ -201,6 +214,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     thread.run(() -> allWithin(JOINED_AFTER));
   }
 
+  /** Erasures that come one after the other share a sweep. */
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    thread.run(() -> allWithin(OWN_AFTER));
+  }
+
   /** Whether what is committed comes from this storage; for the engine's lane. */
   private boolean isTaking;
 
@@ -263,6 +282,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       hasFound |= chunks.write() > 0;
       if (isAll) {
         mend();
+        forgetLost();
       }
       commitsThere = commitsTaken;
       Optional<Instant> now = Optional.of(Instant.ofEpochMilli(ports.wallClock().millis()));
@@ -318,24 +338,34 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return taken;
   }
 
-  /** Whether others may write is said by the member log, so that comes first. */
+  /** Whether others may write is said by the member log, so that comes first; then erasures. */
   private List<ScopeMembership> memberships() {
     List<ScopeMembership> all = new ArrayList<>(engine.committer().scopes().all().values());
-    all.sort(Comparator.comparing(one -> !one.isMemberLog()));
+    Set<ScopeMembership> withList =
+        all.stream().filter(this::hasErasures).collect(Collectors.toSet());
+    all.sort(
+        Comparator.comparingInt(one -> one.isMemberLog() ? 0 : withList.contains(one) ? 1 : 2));
     return all;
+  }
+
+  private boolean hasErasures(ScopeMembership scope) {
+    return engine.erasures().hasList(scope.scopeId());
   }
 
   private void sync(ScopeMembership membership, boolean isAll, Set<DocumentId> own) {
     Place place = places.computeIfAbsent(membership.scopeId(), any -> place(membership));
     long in = 0;
     long out = 0;
-    if (isAll || !place.log().isFound()) {
+    if (isAll || !place.log().isFound() || place.sweep().isDue()) {
       SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
       if (place.log().find(names) == ScopeLog.Found.CHANGED) {
         place.reader().forget();
         chunks.forget();
       }
+      place.sweep().begin(names, place::beginAnew);
+      place.reader().swept(place.sweep().isDeleting());
       in = place.reader().read(names, place.log().name());
+      lane.await(engine.erasures()::done); // what is erased is not written again
       Set<Digest> asked = place.reader().takeAsked();
       chunks.asked(asked);
       if (place.reader().isMistaken(names.keySet(), asked)) {
@@ -344,6 +374,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       Set<Digest> lacking = new HashSet<>(place.reader().lacking());
       lacking.addAll(chunks.lacking());
       out = place.log().writeAll(place.reader().logs(), lacking);
+      place.sweep().end(place.reader().logs());
       if (membership.isMemberLog()) {
         tellMembers(place, membership.scopeId(), in > 0 && out == 0);
       }
@@ -365,6 +396,22 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
+  /** Deletes the logs of erased scopes, and what is known of those of discarded ones. */
+  private void forgetLost() {
+    Erased erased = engine.committer().erased();
+    for (Map.Entry<ScopeId, ScopeSecret> scope : erased.wholeScopes().entrySet()) {
+      if (!wiped.contains(scope.getKey())) {
+        new Sweep(folder(scope.getKey(), scope.getValue()), erased, fetches).wipe();
+        wiped.add(scope.getKey());
+      }
+    }
+    Set<ScopeId> left = new HashSet<>(places.keySet());
+    lane.call(this::memberships).forEach(joined -> left.remove(joined.scopeId()));
+    for (ScopeId scope : left) {
+      Objects.requireNonNull(places.remove(scope)).sweep().forgetIfDiscarded();
+    }
+  }
+
   /** Whoever joins has to know that somebody has heard of it. */
   private void tellMembers(Place place, ScopeId scope, boolean isNews) {
     if (isNews) {
@@ -381,16 +428,20 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return all;
   }
 
+  private ScopeFolder folder(ScopeId scope, ScopeSecret secret) {
+    return new ScopeFolder(
+        scope,
+        secret.storageFolder(),
+        storage,
+        new StorageMemory(ports.store(), storage.address(), scope),
+        new Seal(secret, ports.entropy(), isPublic),
+        lane);
+  }
+
   private Place place(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    ScopeFolder folder =
-        new ScopeFolder(
-            scope,
-            membership.secret().storageFolder(),
-            storage,
-            new StorageMemory(ports.store(), storage.address(), scope),
-            new Seal(membership.secret(), ports.entropy(), isPublic),
-            lane);
+    Erased erased = engine.committer().erased();
+    ScopeFolder folder = folder(scope, membership.secret());
     ScopeLog log =
         new ScopeLog(
             folder,
@@ -399,10 +450,13 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             ports.wallClock(),
             blocks -> count(0, blocks));
     StorageIntake intake =
-        new StorageIntake(scope, engine.intake(), engine.committer().rows(), on -> isTaking = on);
+        new StorageIntake(
+            scope, engine.intake(), engine.committer().rows(), erased, on -> isTaking = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new Place(
-        log, new ScopeReader(folder, self, intake, fetches, blocks -> count(blocks, 0)));
+        log,
+        new ScopeReader(folder, self, intake, fetches, blocks -> count(blocks, 0)),
+        new Sweep(folder, erased, fetches));
   }
 
   private void count(long in, long out) {

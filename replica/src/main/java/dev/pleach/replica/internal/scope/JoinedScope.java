@@ -17,6 +17,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class JoinedScope implements ScopeView {
   private final DocumentRows rows;
   private final KeptVouchers vouchers;
   private final Damage damage;
+  private final Erased erased;
   private final SketchCache sketches;
   private final ScopeId id;
   private final ScopeSecret secret;
@@ -44,6 +46,7 @@ final class JoinedScope implements ScopeView {
       DocumentRows rows,
       KeptVouchers vouchers,
       Damage damage,
+      Erased erased,
       SketchCache sketches,
       ScopeMembership membership,
       Optional<KeptTallies.Tally> kept) {
@@ -51,6 +54,7 @@ final class JoinedScope implements ScopeView {
     this.rows = rows;
     this.vouchers = vouchers;
     this.damage = damage;
+    this.erased = erased;
     this.sketches = sketches;
     this.id = membership.scopeId();
     this.secret = membership.secret();
@@ -109,6 +113,11 @@ final class JoinedScope implements ScopeView {
   @Override
   public boolean isUnreadable(long doc8) {
     return damage.hasDoc8(doc8);
+  }
+
+  @Override
+  public boolean isErased(long doc8) {
+    return erased.hasDoc8(id, doc8);
   }
 
   @Override

@@ -57,4 +57,9 @@ public final class SelectedReplica implements ReplicaView {
   public boolean servesChunks() {
     return true;
   }
+
+  @Override
+  public boolean erases() {
+    return true;
+  }
 }

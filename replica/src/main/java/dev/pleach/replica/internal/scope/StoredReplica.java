@@ -14,6 +14,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -37,6 +38,7 @@ public final class StoredReplica implements ReplicaView {
   private final LastAgreements agreements = new LastAgreements();
   private final KeptVouchers vouchers;
   private final Damage damage;
+  private final Erased erased;
   private final BlockReader blocks;
   private final SketchCache sketches = new SketchCache();
   private final KeptTallies tallies = new KeptTallies();
@@ -51,6 +53,7 @@ public final class StoredReplica implements ReplicaView {
     this.moved = new MovedDocuments(store.indexes());
     this.vouchers = new KeptVouchers(rows);
     this.damage = new Damage(store, rows, events);
+    this.erased = new Erased(store);
     this.blocks = new BlockReader(store, rows, vouchers, damage);
     events.listen(new HideDamaged());
   }
@@ -123,6 +126,10 @@ public final class StoredReplica implements ReplicaView {
     return damage;
   }
 
+  public Erased erased() {
+    return erased;
+  }
+
   public BlockReader blocks() {
     return blocks;
   }
@@ -169,6 +176,7 @@ public final class StoredReplica implements ReplicaView {
               rows,
               vouchers,
               damage,
+              erased,
               sketches,
               membership,
               tallies.take(membership.scopeId())));

@@ -347,10 +347,24 @@ public final class Damage {
     return changed;
   }
 
+  /** Returns what deletes the mark of a document that leaves the store. */
+  public static StateRecord removal(DocumentId document) {
+    return StateRecord.delete(name(document));
+  }
+
+  /** A document is not here any more, or is whole. */
+  public void forget(DocumentId document) {
+    suspects.remove(document);
+    Mark mark = marks.remove(document);
+    if (mark != null) {
+      unreadable.keySet().removeAll(mark.blocks());
+      doc8s.clear();
+      marks.keySet().forEach(other -> doc8s.add(other.prefix64()));
+    }
+  }
+
   private void unmark(DocumentId document, Mark mark) {
-    marks.remove(document);
-    doc8s.clear();
-    marks.keySet().forEach(other -> doc8s.add(other.prefix64()));
+    forget(document);
     LOG.warn(
         "document {} is whole again: its damaged blocks have come from a peer", document.hex());
     events.tell(any -> any.mended(mark.scope(), document));

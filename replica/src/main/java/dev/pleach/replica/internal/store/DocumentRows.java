@@ -243,6 +243,14 @@ public final class DocumentRows {
     return index.get(CONVICTED, join(document.bytes(), author.bytes())).isPresent();
   }
 
+  /** Returns what deletes the notes that authors have forked their chains in a document. */
+  public List<IndexRow> deleteForked(DocumentId document) {
+    List<IndexRow> found = new ArrayList<>();
+    byte[] own = document.bytes();
+    index.scan(CONVICTED, own, own, (key, value) -> found.add(IndexRow.delete(CONVICTED, key)));
+    return found;
+  }
+
   /** Visits the authors that forked their chains, document by document. */
   public void forEachForked(Consumer<Conviction> visitor) {
     index.scan(

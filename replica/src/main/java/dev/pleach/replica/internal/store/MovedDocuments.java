@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
@@ -100,6 +101,11 @@ public final class MovedDocuments {
         .rows(document, 0, Long.MAX_VALUE)
         .forEach(pack -> changes.add(Packs.delete(document, pack.first())));
     return changes;
+  }
+
+  /** Returns what tells readers of changes that a document is erased. */
+  public static IndexRow gone(DocumentName name, long time) {
+    return IndexRow.put(MOVED, key(name.scope(), time, name.documentId().bytes()), new byte[0]);
   }
 
   /** Returns the position after all that a batch of this time moves. */

@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.store;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
@@ -23,6 +24,13 @@ public final class ReplicaEvents {
      */
     default void committed(
         ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {}
+
+    /**
+     * Documents have left the store, durably, or names of the scope were marked that had none.
+     *
+     * @param isErased false if the scope is being discarded: whole, and one page after the other
+     */
+    default void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {}
 
     /** A document cannot be read whole, and is left out. */
     default void damaged(ScopeId scope, DocumentId document) {}

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.view;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
@@ -22,6 +23,7 @@ import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -398,6 +401,56 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
       renew(open);
       return false;
     }
+  }
+
+  /** Views that are not open have rows of them too. */
+  @Override
+  public List<IndexRow> forget(Collection<DocumentName> gone) {
+    Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
+    gone.forEach(
+        name ->
+            byScope.computeIfAbsent(name.scope(), s -> new ArrayList<>()).add(name.documentId()));
+    List<IndexRow> rows = new ArrayList<>();
+    byScope.forEach(
+        (scope, documents) -> {
+          of(scope).forEach(this::flush);
+          records(scope).forEach((name, record) -> forget(name, record, documents, rows));
+        });
+    return rows;
+  }
+
+  private void forget(String name, ViewRecord record, List<DocumentId> gone, List<IndexRow> rows) {
+    if (record.stage() != Stage.FOLLOWING) {
+      return; // all its rows go
+    }
+    ViewTable table = new ViewTable(store.indexes(), name, record.renewals());
+    try {
+      gone.forEach(document -> rows.addAll(table.replace(document, new ViewTable.Rows())));
+    } catch (CorruptDataException e) {
+      LOG.warn("damaged rows of {} stay on the disk: {}", name, e.getMessage());
+      Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::renew);
+    }
+  }
+
+  private Map<String, ViewRecord> records(ScopeId scope) {
+    Map<String, ViewRecord> found = new TreeMap<>();
+    store
+        .states()
+        .forEach(
+            ViewRecord.namesOf(scope),
+            (name, value) -> found.put(name, ViewRecord.read(name, value)));
+    return found;
+  }
+
+  /** Deletes all views of a scope, open or not; completes when their rows are gone. */
+  public CompletableFuture<Void> dropAll(ScopeId scope) {
+    Set<String> names = new TreeSet<>(records(scope).keySet());
+    of(scope).forEach(open -> names.add(open.name));
+    int head = ViewRecord.namesOf(scope).length();
+    return CompletableFuture.allOf(
+        names.stream()
+            .map(name -> drop(scope, name.substring(head)))
+            .toArray(CompletableFuture[]::new));
   }
 
   /** A document that is whole again has moved by itself. */

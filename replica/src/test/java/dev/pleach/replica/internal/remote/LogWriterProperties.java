@@ -76,7 +76,13 @@ class LogWriterProperties {
     void read(Random random, int lost) {
       LogRecord record =
           new LogRecord(
-              page, Histories.key(1).publicKey(), "00".repeat(16), number, Map.of(), Set.of());
+              page,
+              Histories.key(1).publicKey(),
+              "00".repeat(16),
+              number,
+              Map.of(),
+              Set.of(),
+              Set.of());
       LogReading log =
           new LogReading("name", "version", record, Digest.sha256(new byte[0]), memory);
       LogPage at = page;

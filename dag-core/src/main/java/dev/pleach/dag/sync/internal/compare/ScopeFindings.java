@@ -3,6 +3,7 @@ package dev.pleach.dag.sync.internal.compare;
 import dev.pleach.dag.sync.DocumentState;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.StateKey;
 import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
 import dev.pleach.dag.sync.internal.documents.PastState;
@@ -81,9 +82,10 @@ final class ScopeFindings {
 
   /** The other side has documents of this doc8, and none is here that can be read. */
   void unknown(List<SharedScope> scopes, long doc8) {
-    boolean isDamaged =
-        scopes.stream().flatMap(s -> s.view().stream()).anyMatch(view -> view.isUnreadable(doc8));
-    if (!isDamaged || context.mayMend(doc8)) {
+    List<ScopeView> views = scopes.stream().flatMap(scope -> scope.view().stream()).toList();
+    boolean isDamaged = views.stream().anyMatch(view -> view.isUnreadable(doc8));
+    boolean isErased = views.stream().anyMatch(view -> view.isErased(doc8));
+    if (!isErased && (!isDamaged || context.mayMend(doc8))) {
       unknown.add(doc8);
     }
   }

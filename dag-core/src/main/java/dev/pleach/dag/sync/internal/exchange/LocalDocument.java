@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  *
  * @param id the document
  * @param find asks anew each time
- * @param unreadable whether it is here and cannot be read, and so is absent
+ * @param unreadable whether it is absent whatever comes: it cannot be read here, or is erased
  */
 public record LocalDocument(
     DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
@@ -26,10 +26,14 @@ public record LocalDocument(
   public static LocalDocument of(SharedScope scope, DocumentId document) {
     Supplier<Optional<DocumentView>> find =
         () -> scope.view().flatMap(view -> view.document(document));
+    long doc8 = document.prefix64();
     BooleanSupplier unreadable =
         () ->
             find.get().isEmpty()
-                && scope.view().filter(view -> view.isUnreadable(document.prefix64())).isPresent();
+                && scope
+                    .view()
+                    .filter(view -> view.isUnreadable(doc8) || view.isErased(doc8))
+                    .isPresent();
     return new LocalDocument(document, find, unreadable);
   }
 
@@ -37,7 +41,7 @@ public record LocalDocument(
     return find.get();
   }
 
-  /** True if the document is absent because what is here of it cannot be read. */
+  /** True if the document is absent because what is here of it cannot be read, or it is erased. */
   boolean isUnreadable() {
     return unreadable.getAsBoolean();
   }

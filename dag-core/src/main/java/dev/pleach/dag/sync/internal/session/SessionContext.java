@@ -37,7 +37,7 @@ public final class SessionContext {
   /** True if the peer inflates packs. */
   private boolean isPeerInflating;
 
-  private boolean isPeerServingChunks;
+  private long peerCaps;
 
   private boolean isPeerReadingColumns;
 
@@ -162,14 +162,23 @@ public final class SessionContext {
   /** The peer's greeting grants so much. */
   public void greeted(long caps, long peersFrameMax, long granted) {
     isPeerInflating = (caps & Message.CAP_DEFLATE) != 0;
-    isPeerServingChunks = (caps & Message.CAP_CHUNKS) != 0;
+    peerCaps = caps;
     isPeerReadingColumns = (caps & Message.CAP_COLUMNS) != 0;
     connection = connectionOf(granted);
     outbox.greeted(peersFrameMax, connection);
   }
 
-  public boolean isPeerServingChunks() {
-    return isPeerServingChunks;
+  /** Returns true if the peer's greeting has this bit of {@code caps}. */
+  public boolean peerHas(long cap) {
+    return (peerCaps & cap) != 0;
+  }
+
+  /** Returns the bits of {@code caps} that say what this side can do. */
+  public long caps() {
+    return Message.CAP_DEFLATE
+        | Message.CAP_COLUMNS
+        | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
+        | (replica().erases() ? Message.CAP_ERASES : 0);
   }
 
   public PackTarget packTarget() {

@@ -1,0 +1,122 @@
+package dev.pleach.docdb;
+
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.replica.Changes;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the documents of a collection that are to be erased. For any thread but the engine's. */
+final class Erasing {
+  private static final Path ID_PATH = Path.of(Document.ID);
+  private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
+
+  private final CollectionScope scope;
+  private final Replica replica;
+  private final EngineLane lane;
+
+  Erasing(CollectionScope scope) {
+    scope.requireOpen();
+    this.scope = scope;
+    this.replica = scope.engine().replica();
+    this.lane = scope.engine().lane();
+  }
+
+  /** Returns how many of the documents were here. */
+  long erase(List<Value> ids) {
+    List<DocumentName> names = ids.stream().map(scope.naming()::first).toList();
+    return lane.await(
+        () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
+  }
+
+  long erase(Filter filter) {
+    return erase(matching(filter));
+  }
+
+  /** Returns the {@code _id}s of the documents that match, or did before they were deleted. */
+  List<Value> matching(Filter filter) {
+    List<Value> ids = new ArrayList<>(Find.in(scope, filter).ids());
+    Value only = filter.equalities().get(ID_FIELD);
+    List<Value> deleted =
+        only == null
+            ? deleted()
+            : Stream.of(only).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty()).toList();
+    for (Value id : deleted) {
+      if (lane.await(new DocumentHistory(scope, id)::last).filter(filter::matches).isPresent()) {
+        ids.add(id);
+      }
+    }
+    return ids;
+  }
+
+  long eraseDeleted() {
+    return erase(deleted());
+  }
+
+  /** Documents that have a row are not merged. */
+  List<Value> deleted() {
+    Set<Long> shown = new HashSet<>();
+    scope
+        .requireOpen()
+        .scan(
+            new byte[0],
+            row -> {
+              shown.add(row.document().prefix64());
+              return true;
+            });
+    Set<Value> ids = new LinkedHashSet<>();
+    for (Changes page = changes(Position.START);
+        !page.documents().isEmpty();
+        page = changes(page.next())) {
+      page.documents().stream()
+          .filter(document -> !shown.contains(document.prefix64()))
+          .forEach(document -> idIfDeleted(document).ifPresent(ids::add));
+    }
+    return List.copyOf(ids);
+  }
+
+  private Changes changes(Position after) {
+    return lane.await(() -> replica.changes(scope.id(), after, Changes.DOCUMENTS_MAX));
+  }
+
+  private Optional<Value> idIfDeleted(DocumentId document) {
+    return scope
+        .engine()
+        .read(document)
+        .filter(state -> !state.exists())
+        .flatMap(
+            state ->
+                scope.naming().inHistory(document, lane.await(() -> replica.history(document))));
+  }
+
+  long forgetHistory(Filter filter) {
+    List<DocumentEdit> documents = Find.in(scope, filter).ids().stream().map(this::named).toList();
+    return lane.await(
+        () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
+  }
+
+  /** The {@code _id} may stand in the history alone. */
+  private DocumentEdit named(Value id) {
+    return new DocumentEdit(
+        scope.naming().first(id),
+        (editor, state) -> {
+          if (!state.get(ID_PATH).equals(Optional.of(id))) {
+            editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
+          }
+        });
+  }
+}

@@ -1,0 +1,59 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Has peers told at once what is missing here, or missing no longer. For the engine's lane alone.
+ */
+final class Comparisons implements ReplicaEvents.Listener {
+  /** Erasures come in steps, and peers obey them at about the same time. */
+  private static final Duration AFTER_ERASURE = Duration.ofMillis(500);
+
+  private final Scheduler scheduler;
+  private final PeerLinks links;
+  private Optional<Scheduler.Cancellation> afterErasure = Optional.empty();
+  private boolean isDue;
+
+  Comparisons(Scheduler scheduler, PeerLinks links) {
+    this.scheduler = scheduler;
+    this.links = links;
+  }
+
+  @Override
+  public void damaged(ScopeId scope, DocumentId document) {
+    compareSoon();
+  }
+
+  @Override
+  public void mended(ScopeId scope, DocumentId document) {
+    compareSoon();
+  }
+
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    if (isErased) {
+      afterErasure.ifPresent(Scheduler.Cancellation::cancel);
+      afterErasure = Optional.of(scheduler.runAfter(AFTER_ERASURE, this::compareSoon));
+    }
+  }
+
+  private void compareSoon() {
+    if (!isDue) {
+      isDue = true;
+      scheduler.run(this::compare);
+    }
+  }
+
+  private void compare() {
+    isDue = false;
+    links.compareAll();
+  }
+}

@@ -1,0 +1,54 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.DocumentListener;
+import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.store.Erased;
+import java.util.function.Consumer;
+
+/**
+ * Listens to the document of one key, under whatever name that has. For the engine's lane alone.
+ */
+final class DocumentWatch implements DocumentListener {
+  private final Subscriptions.Listeners<DocumentId> listeners;
+  private final Erased erased;
+  private final DocumentName first;
+  private final Consumer<DocumentName> changed;
+  private DocumentId watched;
+
+  /**
+   * Begins.
+   *
+   * @param changed is given the name that holds the document, after each change
+   */
+  DocumentWatch(
+      Subscriptions subscriptions,
+      Erased erased,
+      DocumentName first,
+      Consumer<DocumentName> changed) {
+    this.listeners = subscriptions.ofDocuments();
+    this.erased = erased;
+    this.first = first;
+    this.changed = changed;
+    this.watched = erased.current(first).documentId();
+    listeners.add(watched, this);
+  }
+
+  @Override
+  public void changed(DocumentChange change) {
+    DocumentName now = erased.current(first);
+    if (!now.documentId().equals(watched)) {
+      listeners.remove(watched, this);
+      watched = now.documentId();
+      listeners.add(watched, this);
+    }
+    changed.accept(now);
+  }
+
+  boolean end() {
+    listeners.remove(watched, this);
+    return true;
+  }
+}

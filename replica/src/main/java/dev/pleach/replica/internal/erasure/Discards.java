@@ -1,0 +1,91 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.store.DocumentRows;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Takes all documents of scopes out of the store, a page at a time. A state record {@code discard/}
+ * and the scope in hexadecimal is there until that is done. The scope's own erasure list stays:
+ * nobody else may have it yet. For the engine's lane alone.
+ */
+final class Discards {
+  private static final String RECORD = "discard/";
+  private static final int PAGE = 128;
+
+  private final Committer committer;
+
+  /** The scopes, each with the id behind which its documents are looked for. */
+  private final Map<ScopeId, byte[]> left = new LinkedHashMap<>();
+
+  Discards(Committer committer) {
+    this.committer = committer;
+  }
+
+  static StateRecord record(ScopeId scope) {
+    return StateRecord.put(RECORD + scope.hex(), new byte[] {1});
+  }
+
+  /** Returns the scopes that were being discarded when the process ended. */
+  List<ScopeId> unfinished() {
+    List<ScopeId> all = new ArrayList<>();
+    committer
+        .store()
+        .states()
+        .forEach(RECORD, (name, value) -> all.add(ScopeId.parse(name.substring(RECORD.length()))));
+    return all;
+  }
+
+  /** Begins with a scope whose record is written. */
+  void begin(ScopeId scope) {
+    left.put(scope, new byte[0]);
+  }
+
+  /** A scope is joined again: what is left of it stays. */
+  void cancel(ScopeId scope) {
+    if (left.containsKey(scope)) {
+      committer.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
+      left.remove(scope);
+    }
+  }
+
+  boolean isIdle() {
+    return left.isEmpty();
+  }
+
+  void step() {
+    ScopeId scope = left.keySet().iterator().next();
+    List<DocumentId> page =
+        committer.rows().pageOfScope(scope, Objects.requireNonNull(left.get(scope)), PAGE);
+    Removal removal = committer.newRemoval(false);
+    for (DocumentId document : page) {
+      committer
+          .rows()
+          .entry(document)
+          .map(DocumentRows.Entry::name)
+          .filter(name -> !Erasure.isList(name))
+          .ifPresent(removal::remove);
+    }
+    boolean isLast = page.size() < PAGE;
+    if (isLast) {
+      removal.put(StateRecord.delete(RECORD + scope.hex()));
+    }
+    removal.commit(true);
+    if (isLast) {
+      left.remove(scope);
+    } else {
+      byte[] last = page.get(PAGE - 1).bytes();
+      left.put(scope, Arrays.copyOf(last, last.length + 1));
+    }
+  }
+}

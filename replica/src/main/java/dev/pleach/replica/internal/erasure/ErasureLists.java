@@ -1,0 +1,342 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.LocalCommits;
+import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.store.Arrivals;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.TimedLane;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Obeys the erasure lists of the joined scopes, in steps between which others have their turns. A
+ * state record {@code obeyed/} and a list's scope in hexadecimal holds the ord (8) up to which its
+ * blocks are obeyed, and is written with each step; so whatever has brought blocks of a list here,
+ * an earlier release or an archive too, they are obeyed after the next start at the latest. For the
+ * engine's lane alone.
+ */
+public final class ErasureLists implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureLists.class);
+  private static final String OBEYED = "obeyed/";
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+  /** Blocks that are read for one step, and documents after which it ends. */
+  private static final int BLOCKS_PER_STEP = 64;
+
+  static final int DOCUMENTS_PER_STEP = 128;
+
+  private final TimedLane lane;
+  private final Committer committer;
+  private final Consumer<ScopeId> leave;
+  private final NextEditions editions;
+  private final OwnEdits own;
+  private final Discards discards;
+
+  /** Scopes whose lists have news, each with what says which blocks count. */
+  private final Map<ScopeId, Predicate<Block>> dueLists = new LinkedHashMap<>();
+
+  private final Set<ScopeId> lists = new HashSet<>();
+  private final Set<DocumentId> dueEditions = new LinkedHashSet<>();
+  private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+  private boolean isDue;
+  private boolean isOver;
+
+  /**
+   * Wires the parts.
+   *
+   * @param leave leaves a scope and drops its views
+   */
+  public ErasureLists(
+      TimedLane lane,
+      Committer committer,
+      LocalCommits commits,
+      WallClock clock,
+      Consumer<ScopeId> leave) {
+    this.lane = lane;
+    this.committer = committer;
+    this.leave = leave;
+    this.editions = new NextEditions(committer.store().indexes());
+    this.own = new OwnEdits(committer, commits, clock);
+    this.discards = new Discards(committer);
+  }
+
+  public OwnEdits ownEdits() {
+    return own;
+  }
+
+  /** Goes on with what was left. */
+  public void resume() {
+    dueEditions.addAll(editions.resume());
+    discards.unfinished().forEach(this::beginDiscard);
+    committer.scopes().all().keySet().forEach(this::look);
+    wake();
+  }
+
+  @Override
+  public void joined(ScopeId scope) {
+    discards.cancel(scope);
+    look(scope);
+  }
+
+  @Override
+  public void committed(
+      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+    if (editions.isAwaited(document)) {
+      dueEditions.add(document);
+      wake();
+    } else if (added.stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_ERASURE)) {
+      look(scope);
+    }
+  }
+
+  /** The blocks that have come again may have lost their ords. */
+  @Override
+  public void mended(ScopeId scope, DocumentId document) {
+    recount(scope, document);
+    dueEditions.add(document);
+    committer.rows().entry(document).ifPresent(entry -> awaitNext(entry.name()));
+  }
+
+  private void awaitNext(DocumentName name) {
+    dueEditions.add(Erased.nextEdition(name).documentId());
+    wake();
+  }
+
+  private static DocumentId list(ScopeId scope) {
+    return ScopeMembership.erasureListName(scope).documentId();
+  }
+
+  /** True if erasures stand in the list of a scope. */
+  public boolean hasList(ScopeId scope) {
+    return lists.contains(scope);
+  }
+
+  private void look(ScopeId scope) {
+    if (committer.rows().entry(list(scope)).isPresent()) {
+      lists.add(scope);
+      dueLists.put(scope, counting(scope));
+      wake();
+    }
+  }
+
+  private Predicate<Block> counting(ScopeId scope) {
+    return committer.scopes().access(scope).erasing(() -> committer.blocks().history(list(scope)));
+  }
+
+  /**
+   * Other blocks of a document count now. If it is an erasure list, what those have done that do
+   * not count is taken back, and all others are obeyed anew.
+   */
+  public void recount(ScopeId scope, DocumentId document) {
+    Optional<ScopeMembership> membership = committer.scopes().find(scope);
+    if (membership.isEmpty() || !document.equals(list(scope))) {
+      return;
+    }
+    try {
+      ErasureStep step = new ErasureStep(committer, editions, own);
+      Predicate<Block> counts = counting(scope);
+      for (Block block : committer.blocks().history(document)) {
+        if (!counts.test(block)) {
+          Erasure.of(block).ifPresent(one -> step.undo(one, one.scope(membership.get())));
+        }
+      }
+      step.removal().put(StateRecord.delete(OBEYED + scope.hex()));
+      step.commit(false);
+    } finally {
+      committer.erased().settled();
+    }
+    look(scope);
+  }
+
+  /** Leaves a scope and takes its documents out of the store; they may come again. */
+  public void discard(ScopeId scope) {
+    Removal removal = committer.newRemoval(false);
+    removal.note(scope, Erased.Losses::withDiscard);
+    removal.put(Discards.record(scope));
+    removal.commit(true);
+    beginDiscard(scope);
+  }
+
+  private void beginDiscard(ScopeId scope) {
+    discards.begin(scope);
+    leave.accept(scope);
+    wake();
+  }
+
+  /** Completes once all is done that can be done with what is here; fails if the store does. */
+  public CompletionStage<Void> done() {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    if (isIdle()) {
+      result.complete(null);
+    } else {
+      waiting.add(result);
+    }
+    return result;
+  }
+
+  private boolean isIdle() {
+    return dueLists.isEmpty() && dueEditions.isEmpty() && discards.isIdle();
+  }
+
+  private void wake() {
+    if (!isDue && !isIdle()) {
+      isDue = true;
+      lane.run(this::turn);
+    }
+  }
+
+  private void turn() {
+    if (isOver) {
+      return;
+    }
+    try {
+      step();
+    } catch (StoreException e) {
+      LOG.warn("erasing goes on once the store can be written: {}", e.getMessage());
+      end(result -> result.completeExceptionally(e));
+      lane.runAfter(AFTER_FAILURE, this::turn);
+      return;
+    } finally {
+      committer.erased().settled();
+      committer.trim();
+    }
+    isDue = false;
+    wake();
+    if (isIdle()) {
+      end(result -> result.complete(null));
+    }
+  }
+
+  private void end(Consumer<CompletableFuture<Void>> how) {
+    List<CompletableFuture<Void>> all = List.copyOf(waiting);
+    waiting.clear();
+    all.forEach(how);
+  }
+
+  private void step() {
+    if (!dueLists.isEmpty()) {
+      Map.Entry<ScopeId, Predicate<Block>> first = dueLists.entrySet().iterator().next();
+      if (!obeyNext(first.getKey(), first.getValue())) {
+        dueLists.remove(first.getKey());
+      }
+    } else if (!dueEditions.isEmpty()) {
+      replaceNext();
+    } else if (!discards.isIdle()) {
+      discards.step();
+    }
+  }
+
+  /** Obeys the next blocks of a list; returns false if there are none. */
+  private boolean obeyNext(ScopeId scope, Predicate<Block> counts) {
+    Optional<ScopeMembership> membership = committer.scopes().find(scope);
+    long last = committer.rows().entry(list(scope)).map(DocumentRows.Entry::ord).orElse(0L);
+    Optional<byte[]> record = committer.store().states().get(OBEYED + scope.hex());
+    long obeyed = record.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
+    if (membership.isEmpty() || obeyed >= last || committer.damage().isDamaged(list(scope))) {
+      return false;
+    }
+    try {
+      obey(membership.get(), obeyed, Math.min(last, obeyed + BLOCKS_PER_STEP), counts);
+      return true;
+    } catch (CorruptDataException e) {
+      LOG.error("erasures are obeyed once their list is whole again: {}", e.getMessage());
+      committer.damage().suspect(list(scope), e);
+      return false;
+    }
+  }
+
+  private void obey(ScopeMembership list, long obeyed, long last, Predicate<Block> counts) {
+    ErasureStep step = new ErasureStep(committer, editions, own);
+    long reached = last;
+    int documents = 0;
+    boolean isLocal = true;
+    for (Arrivals.Arrived next : blocks(list.scopeId(), obeyed, last)) {
+      Block block = next.block().block();
+      Optional<Erasure> erasure = Erasure.of(block).filter(any -> counts.test(block));
+      erasure.ifPresent(one -> step.obey(one, one.scope(list)));
+      isLocal &= own.isOwn(block.author());
+      documents += erasure.map(one -> one.entries().size()).orElse(0);
+      if (documents >= DOCUMENTS_PER_STEP && next.ord() > 0) {
+        reached = next.ord();
+        break;
+      }
+    }
+    byte[] ord = ByteBuffer.allocate(Long.BYTES).putLong(reached).array();
+    step.removal().put(StateRecord.put(OBEYED + list.scopeId().hex(), ord));
+    dueEditions.addAll(step.due());
+    step.commit(isLocal);
+    step.wholeScopes().forEach(this::beginDiscard);
+  }
+
+  /** Blocks that were mended have the ord 0, and come with the first ones. */
+  private List<Arrivals.Arrived> blocks(ScopeId scope, long after, long last) {
+    List<Arrivals.Arrived> found =
+        new ArrayList<>(
+            new Arrivals(committer.store().blocks(), committer.rows())
+                .next(
+                    list(scope),
+                    after == 0 ? 0 : after + 1,
+                    (author, ord) -> ord <= last,
+                    after == 0 ? Integer.MAX_VALUE : (int) (last - after),
+                    Long.MAX_VALUE));
+    found.sort(Comparator.comparingLong(Arrivals.Arrived::ord));
+    return found;
+  }
+
+  private void replaceNext() {
+    ErasureStep step = new ErasureStep(committer, editions, own);
+    List<DocumentId> taken = new ArrayList<>();
+    Iterator<DocumentId> next = dueEditions.iterator();
+    List<DocumentId> some = new ArrayList<>();
+    while (next.hasNext() && some.size() < DOCUMENTS_PER_STEP) {
+      some.add(next.next());
+    }
+    for (DocumentId edition : some) {
+      if (taken.isEmpty() || !lane.isTimeUp()) {
+        step.replaceBy(edition);
+        taken.add(edition);
+      }
+    }
+    step.commit(false);
+    taken.forEach(dueEditions::remove);
+    taken.forEach(editions::settled);
+    step.due().stream().filter(editions::isAwaited).forEach(dueEditions::add);
+  }
+
+  /** What is left is done after the next start. */
+  public void close() {
+    isOver = true;
+    end(result -> result.completeExceptionally(new ReplicaClosedException()));
+  }
+}

@@ -1,0 +1,177 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.store.Erased;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does what erasures say, as one {@link Removal}. Doing it again does no harm, and the order does
+ * not matter: a document that is erased is so in all its editions, also in those that somebody else
+ * has written meanwhile. For the engine's lane alone.
+ */
+final class ErasureStep {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureStep.class);
+  private static final Optional<Erased.Mark> ERASED = Optional.of(Erased.Mark.ERASED);
+  private static final Optional<Erased.Mark> REPLACED = Optional.of(Erased.Mark.REPLACED);
+
+  private final Committer committer;
+  private final Erased erased;
+  private final NextEditions editions;
+  private final OwnEdits own;
+  private final Removal removal;
+
+  /** Editions for which something may have to be done after this step. */
+  private final Set<DocumentId> due = new LinkedHashSet<>();
+
+  private final Set<ScopeId> wholeScopes = new LinkedHashSet<>();
+
+  /** Names that were marked, each with the document that was shown for it. */
+  private final Map<DocumentName, DocumentName> vacated = new LinkedHashMap<>();
+
+  ErasureStep(Committer committer, NextEditions editions, OwnEdits own) {
+    this.committer = committer;
+    this.erased = committer.erased();
+    this.editions = editions;
+    this.own = own;
+    this.removal = committer.newRemoval(true);
+    own.begin();
+  }
+
+  Removal removal() {
+    return removal;
+  }
+
+  Set<DocumentId> due() {
+    return due;
+  }
+
+  /** Returns the scopes of which all is erased by this step; their documents are still here. */
+  Set<ScopeId> wholeScopes() {
+    return wholeScopes;
+  }
+
+  void obey(Erasure erasure, ScopeId scope) {
+    if (erasure.isWhole() && !erased.isWhole(scope)) {
+      removal.note(scope, lost -> lost.withErasure().withWhole(Optional.of(erasure.secret())));
+      removal.put(Discards.record(scope));
+      wholeScopes.add(scope);
+    }
+    for (Erasure.Entry entry : erasure.entries()) {
+      DocumentName name = entry.name(scope);
+      if (Erasure.isList(name)) {
+        continue;
+      }
+      if (entry.edition().isEmpty()) {
+        erase(name, entry.seen());
+      } else if (erased.mark(name).equals(ERASED)) {
+        erase(Erased.nextEdition(name), SeenChains.NONE);
+      } else if (erased.mark(name).isEmpty()) {
+        removal.put(editions.put(new NextEditions.Waiting(name, entry)));
+        due.add(Erased.nextEdition(name).documentId());
+      }
+    }
+  }
+
+  private void erase(DocumentName first, SeenChains seen) {
+    if (erased.mark(first).equals(ERASED)) {
+      return;
+    }
+    vacated.put(first, erased.current(first));
+    DocumentName name = first;
+    boolean hasNext = true;
+    while (hasNext) {
+      DocumentName next = Erased.nextEdition(name);
+      List<NextEditions.Waiting> waiting = editions.of(next.documentId());
+      hasNext =
+          erased.mark(name).equals(REPLACED)
+              || !waiting.isEmpty()
+              || due.contains(next.documentId())
+              || committer.rows().entry(next.documentId()).isPresent();
+      own.lose(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
+      waiting.forEach(one -> removal.put(NextEditions.delete(one)));
+      removal.mark(name, ERASED);
+      removal.remove(name);
+      name = next;
+    }
+  }
+
+  /** Lets an edition replace the one before, if that is asked for and it has come. */
+  void replaceBy(DocumentId edition) {
+    List<NextEditions.Waiting> waiting = editions.of(edition);
+    if (waiting.isEmpty()) {
+      return;
+    }
+    DocumentName name = waiting.get(0).name();
+    try {
+      if (erased.isGone(name.scope(), name.documentId()) || replaceIfHere(waiting)) {
+        waiting.forEach(one -> removal.put(NextEditions.delete(one)));
+      }
+    } catch (CorruptDataException e) {
+      LOG.warn("{} keeps its history until it is whole again", name.documentId());
+    } catch (StoreException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      LOG.error("{} keeps its history: own edits cannot be written again", name.documentId(), e);
+    }
+  }
+
+  private boolean replaceIfHere(List<NextEditions.Waiting> waiting) {
+    Optional<NextEditions.Waiting> ready = waiting.stream().filter(this::hasCome).findFirst();
+    ready.ifPresent(
+        one -> {
+          own.carryOver(one.name(), one.entry().seen(), removal);
+          removal.mark(one.name(), REPLACED);
+          removal.remove(one.name());
+          vacated.put(one.name(), one.name());
+          due.add(one.name().documentId()); // the edition before may wait for this one
+        });
+    return ready.isPresent();
+  }
+
+  private boolean hasCome(NextEditions.Waiting waiting) {
+    DocumentId next = waiting.next().documentId();
+    return erased.mark(waiting.next()).isPresent()
+        || committer.rows().entry(next).isPresent()
+            && committer.blocks().contains(next, waiting.block());
+  }
+
+  /** Takes back what an erasure has done that does not count: peers send what they have kept. */
+  void undo(Erasure erasure, ScopeId scope) {
+    if (erasure.isWhole() && erased.isWhole(scope)) {
+      removal.note(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
+    }
+    for (Erasure.Entry entry : erasure.entries()) {
+      DocumentName name = entry.name(scope);
+      editions.of(Erased.nextEdition(name).documentId()).stream()
+          .filter(one -> one.entry().edition().equals(entry.edition()))
+          .forEach(one -> removal.put(NextEditions.delete(one)));
+      if (erased.mark(name).isPresent()) {
+        removal.succeed(erased.current(name), name); // it shows no longer
+      }
+      while (erased.mark(name).isPresent()) {
+        removal.mark(name, Optional.empty());
+        name = Erased.nextEdition(name);
+      }
+    }
+  }
+
+  void commit(boolean isLocal) {
+    vacated.forEach((name, former) -> removal.succeed(erased.current(name), former));
+    own.remember(removal);
+    removal.commit(isLocal);
+    own.tell();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.pleach.replica.internal.erasure;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.codec.CborWriter;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.IndexStore;
+import dev.pleach.replica.internal.store.Erased;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The entries by which histories are forgotten, while they wait. A document is replaced only once
+ * its next edition is here: else it would be lost with a connection, or with the device that wrote
+ * the edition.
+ *
+ * <p>Table {@code edition}: d(32) of the next edition, digest(32) of its block that is waited for →
+ * scope(32), the {@link Erasure.Entry}. For the engine's lane alone.
+ */
+final class NextEditions {
+  private static final String TABLE = "edition";
+  private static final int ID = 32;
+
+  /** An entry that waits, and the document that it replaces. */
+  record Waiting(DocumentName name, Erasure.Entry entry) {
+    DocumentName next() {
+      return Erased.nextEdition(name);
+    }
+
+    Cid block() {
+      return entry.edition().orElseThrow();
+    }
+
+    private byte[] key() {
+      return ByteBuffer.allocate(2 * ID)
+          .put(next().documentId().bytes())
+          .put(block().digest().bytes())
+          .array();
+    }
+  }
+
+  private final IndexStore index;
+
+  /** The editions that are waited for, or were. */
+  private final Set<DocumentId> awaited = new HashSet<>();
+
+  NextEditions(IndexStore index) {
+    this.index = index;
+  }
+
+  /** Returns the editions that were waited for when the process ended. */
+  List<DocumentId> resume() {
+    List<DocumentId> all = new ArrayList<>();
+    index.scan(
+        TABLE,
+        new byte[0],
+        new byte[0],
+        (key, value) -> all.add(DocumentId.of(Arrays.copyOf(key, ID))));
+    awaited.addAll(all);
+    return all;
+  }
+
+  boolean isAwaited(DocumentId edition) {
+    return awaited.contains(edition);
+  }
+
+  /** Returns the entries that wait for an edition. */
+  List<Waiting> of(DocumentId edition) {
+    List<Waiting> found = new ArrayList<>();
+    if (isAwaited(edition)) {
+      index.scan(TABLE, edition.bytes(), edition.bytes(), (key, value) -> found.add(read(value)));
+    }
+    return found;
+  }
+
+  /** Spares the look-ups for an edition that nothing waits for any more. */
+  void settled(DocumentId edition) {
+    if (of(edition).isEmpty()) {
+      awaited.remove(edition);
+    }
+  }
+
+  private static Waiting read(byte[] value) {
+    byte[] rest = Arrays.copyOfRange(value, ID, value.length);
+    Erasure.Entry entry = DagCbor.decodeLenient(rest, rest.length, Erasure.Entry::read).orThrow();
+    return new Waiting(entry.name(ScopeId.of(Arrays.copyOf(value, ID))), entry);
+  }
+
+  IndexRow put(Waiting waiting) {
+    awaited.add(waiting.next().documentId());
+    byte[] entry = CborWriter.write(128, waiting.entry()::write);
+    byte[] scope = waiting.name().scope().bytes();
+    return IndexRow.put(
+        TABLE, waiting.key(), ByteBuffer.allocate(ID + entry.length).put(scope).put(entry).array());
+  }
+
+  static IndexRow delete(Waiting waiting) {
+    return IndexRow.delete(TABLE, waiting.key());
+  }
+}

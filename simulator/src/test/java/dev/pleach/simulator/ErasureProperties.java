@@ -1,0 +1,23 @@
+package dev.pleach.simulator;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whoever erases, and whatever happens meanwhile: all come to the same, nothing erased is left or
+ * comes back, and nothing else is lost.
+ */
+class ErasureProperties {
+  @Test
+  void someStories_endSo() {
+    Long seed = Long.getLong("pleach.simulator.seed");
+    (seed == null ? LongStream.range(0, 16) : LongStream.of(seed)).forEach(ErasureStory::tell);
+  }
+
+  @Tag("long")
+  @Test
+  void manyMoreStories_endSoAsWell() {
+    LongStream.range(16, 200).forEach(ErasureStory::tell);
+  }
+}
