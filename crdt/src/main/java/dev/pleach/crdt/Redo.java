@@ -72,6 +72,8 @@ final class Redo {
       sum(place, base, own);
     } else if (base != null && !isNew && isTypedInto(own)) {
       letters(place, base, own);
+    } else if (base == null && type == ContainerType.TEXT && showsLetters(place)) {
+      letters(place, Node.empty(type), own); // two texts that were begun apart are one
     } else if (type == ContainerType.REGISTER) {
       if (base == null || isNew || !isSame(base, own)) {
         replace(place, own);
@@ -82,6 +84,10 @@ final class Redo {
       Node now = place.node(type).orElse(Node.empty(type));
       content(made(place, type), base == null || isNew ? Node.empty(type) : base, own, now);
     }
+  }
+
+  private static boolean showsLetters(Place place) {
+    return !place.nodes().isEmpty() && place.nodes().get(0).value() instanceof Value.Text;
   }
 
   private static boolean isTypedInto(Node node) {

@@ -401,20 +401,23 @@ public final class Collection {
    * @return false if it was not here; it is erased wherever it is all the same
    */
   public boolean eraseById(Object id) {
-    return new Erasing(scope).erase(List.of(Ids.require(Values.at(Document.ID, id)))) > 0;
+    return eraseByIds(List.of(Values.at(Document.ID, id))) > 0;
   }
 
-  /**
-   * As {@link #eraseById}, in several commits: the documents that match, and deleted ones that
-   * matched last. Returns how many they were.
-   */
+  /** As {@link #eraseById}, in several commits; returns how many of them were here. */
+  public long eraseByIds(List<?> ids) {
+    return new Erasing(scope)
+        .erase(ids.stream().map(id -> Ids.require(Values.at(Document.ID, id))).toList());
+  }
+
+  /** As {@link #eraseByIds}: the documents that match, and deleted ones that matched last. */
   public long erase(FilterLike filter) {
     return new Erasing(scope).erase(Filter.of(filter));
   }
 
-  /** As {@link #erase}, with all deleted documents: they take no room any more. */
-  public long eraseDeleted() {
-    return new Erasing(scope).eraseDeleted();
+  /** Returns the {@code _id}s of the deleted documents that matched before they were deleted. */
+  public List<Value> deletedIds(FilterLike filter) {
+    return new Erasing(scope).deleted(Filter.of(filter));
   }
 
   /**

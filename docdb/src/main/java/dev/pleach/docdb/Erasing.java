@@ -44,31 +44,29 @@ final class Erasing {
   }
 
   long erase(Filter filter) {
-    return erase(matching(filter));
-  }
-
-  /** Returns the {@code _id}s of the documents that match, or did before they were deleted. */
-  List<Value> matching(Filter filter) {
     List<Value> ids = new ArrayList<>(Find.in(scope, filter).ids());
-    Value only = filter.equalities().get(ID_FIELD);
-    List<Value> deleted =
-        only == null
-            ? deleted()
-            : Stream.of(only).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty()).toList();
-    for (Value id : deleted) {
-      if (lane.await(new DocumentHistory(scope, id)::last).filter(filter::matches).isPresent()) {
-        ids.add(id);
-      }
-    }
-    return ids;
+    ids.addAll(deleted(filter));
+    return erase(ids);
   }
 
-  long eraseDeleted() {
-    return erase(deleted());
+  /** Returns the {@code _id}s of the documents that matched before they were deleted. */
+  List<Value> deleted(Filter filter) {
+    Value only = filter.equalities().get(ID_FIELD);
+    Stream<Value> deleted =
+        only == null
+            ? deleted().stream()
+            : Stream.of(only).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty());
+    return deleted
+        .filter(
+            id ->
+                lane.await(new DocumentHistory(scope, id)::last)
+                    .filter(filter::matches)
+                    .isPresent())
+        .toList();
   }
 
   /** Documents that have a row are not merged. */
-  List<Value> deleted() {
+  private List<Value> deleted() {
     Set<Long> shown = new HashSet<>();
     scope
         .requireOpen()

@@ -114,7 +114,7 @@ class ErasingTest {
     assertThat(hers.history("a")).isEmpty();
     assertThat(hers.erase(Filter.eq("_id", "b"))).isEqualTo(1);
     assertThat(hers.history("c")).hasSize(2);
-    assertThat(hers.eraseDeleted()).isEqualTo(1);
+    assertThat(hers.eraseByIds(hers.deletedIds(Filter.all()))).isEqualTo(1);
     assertThat(hers.history("c")).isEmpty();
     assertThat(hers.countDocuments()).isEqualTo(1);
   }

@@ -16,6 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "doc",
     description = "Documents.",
     subcommands = {
+      ErasingCommand.Erase.class,
+      ErasingCommand.ForgetHistory.class,
       DocAttachCommand.class,
       DocSaveCommand.class,
       DocImportCommand.class,

@@ -115,6 +115,8 @@ final class ImportCommand implements Callable<Integer> {
         Optional<InviteSecret> secret = Optional.ofNullable(report.invites().get(id));
         Database unused = pleach.join(secret.map(invite::withSecret).orElse(invite));
       }
+      // The archive may bring erasures of what is here.
+      pleach.replica().erasures().obeyed().toCompletableFuture().join();
     }
   }
 }

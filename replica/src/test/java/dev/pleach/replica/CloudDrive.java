@@ -3,6 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.NameSystem;
+import dev.pleach.port.NameSystem.Named;
 import dev.pleach.port.RemoteStorage;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +43,11 @@ final class CloudDrive {
           files.put(name, random.nextBoolean() ? bytes : Arrays.copyOf(bytes, bytes.length / 2));
         }
       }
+    }
+
+    /** Returns what is in its files. */
+    List<byte[]> files() {
+      return List.copyOf(files.values());
     }
 
     /** Somebody deletes everything. */

@@ -339,13 +339,15 @@ final class ErasureStory {
       assertThat(world.timeline().elapsed())
           .as(
               () ->
-                  "agreement of "
-                      + members.stream()
-                          .map(h -> h.disk().heads().keySet().stream().sorted().toList())
-                          .toList())
+                  "agreement of"
+                      + members.stream().map(this::holdings).collect(Collectors.joining()))
           .isLessThan(end);
       world.runFor(Duration.ofSeconds(1));
     }
+  }
+
+  private String holdings(SimulatedHost host) {
+    return "\n  " + host + " " + new TreeSet<>(host.disk().heads().keySet());
   }
 
   private PeerRoots roots(SimulatedHost host) {

@@ -45,12 +45,14 @@ public final class AdminApi {
   private final NodeRuntime node;
   private final Replica replica;
   private final DocApi documents;
+  private final ErasureApi erasures;
   private final AttachmentApi attachments;
 
   public AdminApi(NodeRuntime node) {
     this.node = node;
     this.replica = node.replica();
     this.documents = new DocApi(node);
+    this.erasures = new ErasureApi(node.pleach(), documents);
     this.attachments = new AttachmentApi(node.pleach().attachments());
   }
 
@@ -64,6 +66,7 @@ public final class AdminApi {
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(attachments.handlers());
     handlers.putAll(new PageApi(node, this::standing).handlers());
+    handlers.putAll(erasures.handlers());
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());
     handlers.put("status", (arguments, answer) -> answer.send(status(arguments)));
@@ -175,6 +178,7 @@ public final class AdminApi {
         .forEach(database -> closed.add(MembersApi.shown(replica, database)));
     ArrayNode damaged = json.putArray("damaged");
     status.damaged().forEach(document -> damaged.add(damaged(document)));
+    erasures.addTo(json);
     return json;
   }
 

@@ -54,6 +54,7 @@ public final class StatusText {
     text.replicators();
     text.topics();
     text.storages();
+    text.erasures();
     text.troubles();
     return text.lines;
   }
@@ -113,6 +114,27 @@ public final class StatusText {
           "save them with 'client doc export "
               + collection
               + " FILE --uncounted'; they count again once an admin gives the right to write back");
+    }
+  }
+
+  private void erasures() {
+    JsonNode keeping = status.path("peersKeepingErased");
+    JsonNode lost = status.path("lostEdits");
+    if (!keeping.isEmpty() || !lost.isEmpty()) {
+      title("Erasures");
+    }
+    for (JsonNode peer : keeping) {
+      lines.add("  " + peer.asText() + " keeps what was erased: its release knows no erasures");
+      remedy("update it; it erases at its next start");
+    }
+    for (int i = Math.max(0, lost.size() - NAMED_MAX); i < lost.size(); i++) {
+      JsonNode one = lost.path(i);
+      lines.add(
+          "  %s: a document%s was erased with %s of this device that the eraser had not seen"
+              .formatted(
+                  time(one.path("at")),
+                  one.hasNonNull("collection") ? " of '" + plain(one.path("collection")) + "'" : "",
+                  count(one.path("commits"), "edit")));
     }
   }
 

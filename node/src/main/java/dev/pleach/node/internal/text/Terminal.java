@@ -23,6 +23,12 @@ public final class Terminal {
     }
   }
 
+  /** Asks a question on the terminal, which has to be there; true if the answer is yes. */
+  public static boolean agrees(String question) {
+    String answer = System.console().readLine("%s [y/N] ", question);
+    return answer != null && answer.strip().matches("(?i)y|yes");
+  }
+
   /**
    * True if there is a terminal with so many columns, which it says in {@code COLUMNS} if the shell
    * passes that on.

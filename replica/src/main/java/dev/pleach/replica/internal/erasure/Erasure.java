@@ -116,4 +116,19 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
   static boolean isList(DocumentName name) {
     return name.equals(ScopeMembership.erasureListName(name.scope()));
   }
+
+  /**
+   * Returns what is left of this if it does not count: that there are these editions, so that they
+   * go with their documents. Each waits for a block that nobody has.
+   */
+  Erasure uncounted() {
+    Optional<Cid> never = Optional.of(Cid.ofBlock(Digest.of(new byte[ID])));
+    return new Erasure(
+        secret,
+        false,
+        entries.stream()
+            .filter(entry -> entry.edition().isPresent())
+            .map(entry -> new Entry(entry.rootType(), entry.idHash(), entry.seen(), never))
+            .toList());
+  }
 }

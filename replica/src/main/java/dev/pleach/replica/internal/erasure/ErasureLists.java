@@ -283,7 +283,8 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     boolean isLocal = true;
     for (Arrivals.Arrived next : blocks(list.scopeId(), obeyed, last)) {
       Block block = next.block().block();
-      Optional<Erasure> erasure = Erasure.of(block).filter(any -> counts.test(block));
+      Optional<Erasure> erasure =
+          Erasure.of(block).map(one -> counts.test(block) ? one : one.uncounted());
       erasure.ifPresent(one -> step.obey(one, one.scope(list)));
       isLocal &= own.isOwn(block.author());
       documents += erasure.map(one -> one.entries().size()).orElse(0);

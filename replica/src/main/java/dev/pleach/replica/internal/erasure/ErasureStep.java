@@ -98,8 +98,7 @@ final class ErasureStep {
       hasNext =
           erased.mark(name).equals(REPLACED)
               || !waiting.isEmpty()
-              || due.contains(next.documentId())
-              || committer.rows().entry(next.documentId()).isPresent();
+              || due.contains(next.documentId());
       own.lose(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
       waiting.forEach(one -> removal.put(NextEditions.delete(one)));
       removal.mark(name, ERASED);

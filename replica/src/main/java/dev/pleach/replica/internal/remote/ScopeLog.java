@@ -181,7 +181,9 @@ final class ScopeLog {
       return true;
     }
     LOG.warn("{}: a part of what was there is gone; it is written again", storage.address());
-    List<Digest> former = new ArrayList<>();
+    // Contents that nothing remembers would stay for ever, whatever is erased.
+    List<Digest> former =
+        new ArrayList<>(own().replaced().stream().map(Replaced::content).toList());
     var unused = walk(entry -> entry.address().map(former::add).orElse(true), former::add);
     begin(own().name(), own().number());
     long now = clock.millis() / 1_000;
@@ -209,8 +211,7 @@ final class ScopeLog {
 
   /** Forgets what was known of the storage. */
   private void begin(String name, long number) {
-    // Nobody would remember them, and they may hold what is erased one day.
-    own.ifPresent(log -> log.replaced().forEach(one -> storage.contents().drop(one.content())));
+    own.filter(log -> !log.name().equals(name) && log.record().length > 0).ifPresent(this::abandon);
     while (lane.call(memory::forgetSome)) {
       LOG.debug("{}: forgetting what was known", storage.address());
     }
@@ -223,6 +224,16 @@ final class ScopeLog {
     isRead = true;
     isChecked = true;
     isDoubted = false;
+  }
+
+  /** Whatever becomes of a log, a {@link Sweep} is to find its contents. */
+  private void abandon(OwnLog log) {
+    lane.run(
+        () ->
+            memory.write(
+                List.of(
+                    memory.put(
+                        new StorageMemory.Abandoned(memory.swept().discards(), log.record())))));
   }
 
   /** A record that was on its way when the device went out may not have arrived: it is repeated. */

@@ -31,6 +31,7 @@ import java.util.TreeMap;
  *   <li>1 name of a record (UTF-8) → {@link ReadLog}
  *   <li>2 document id(32) → {@link Ranges} of the ords of those blocks that are in the storage
  *   <li>3 → {@link Swept}, as erasures(8) discards(8)
+ *   <li>4 SHA-256(32) of a record → {@link Abandoned}, as discards(8) and the record
  * </ul>
  */
 final class StorageMemory {
@@ -40,6 +41,7 @@ final class StorageMemory {
   private static final byte READ = 1;
   private static final byte DOCUMENT = 2;
   private static final byte SWEPT = 3;
+  private static final byte ABANDONED = 4;
 
   /** Rows that are deleted in one batch. */
   private static final int FORGOTTEN_AT_ONCE = 4_096;
@@ -143,6 +145,44 @@ final class StorageMemory {
     ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES);
     value.putLong(swept.erasures()).putLong(swept.discards());
     return IndexRow.put(TABLE, key(SWEPT, new byte[0]), value.array());
+  }
+
+  /**
+   * The last record of a log that this device wrote before.
+   *
+   * @param discards as long as the scope's are the same, all that the log says is on this device
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Abandoned(long discards, byte[] record) {}
+
+  IndexRow put(Abandoned log) {
+    ByteBuffer value = ByteBuffer.allocate(Long.BYTES + log.record().length);
+    return IndexRow.put(TABLE, key(log), value.putLong(log.discards()).put(log.record()).array());
+  }
+
+  IndexRow delete(Abandoned log) {
+    return IndexRow.delete(TABLE, key(log));
+  }
+
+  private byte[] key(Abandoned log) {
+    return key(ABANDONED, Digest.sha256(log.record()).bytes());
+  }
+
+  List<Abandoned> abandoned() {
+    List<Abandoned> found = new ArrayList<>();
+    byte[] from = key(ABANDONED, new byte[0]);
+    store
+        .indexes()
+        .scan(
+            TABLE,
+            from,
+            from,
+            (key, row) ->
+                found.add(
+                    new Abandoned(
+                        ByteBuffer.wrap(row).getLong(),
+                        Arrays.copyOfRange(row, Long.BYTES, row.length))));
+    return found;
   }
 
   private byte[] key(byte kind, byte[] rest) {
@@ -275,7 +315,7 @@ final class StorageMemory {
     }
   }
 
-  /** Forgets everything, a part at a time; returns false once there is nothing. */
+  /** Forgets all but abandoned logs, a part at a time; returns false once there is nothing. */
   boolean forgetSome() {
     List<IndexRow> rows = new ArrayList<>();
     store
@@ -285,8 +325,9 @@ final class StorageMemory {
             prefix,
             prefix,
             (key, row) -> {
-              rows.add(IndexRow.delete(TABLE, key));
-              return rows.size() < FORGOTTEN_AT_ONCE;
+              return key[PREFIX_BYTES] < ABANDONED
+                  && rows.add(IndexRow.delete(TABLE, key))
+                  && rows.size() < FORGOTTEN_AT_ONCE;
             });
     write(rows);
     return !rows.isEmpty();

@@ -360,6 +360,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
       if (place.log().find(names) == ScopeLog.Found.CHANGED) {
         place.reader().forget();
+        place.sweep().forget();
         chunks.forget();
       }
       place.sweep().begin(names, place::beginAnew);

@@ -5,6 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.port.NameSystem;
 import dev.pleach.port.RemoteStorage;
+import dev.pleach.replica.internal.remote.StorageMemory.Abandoned;
 import dev.pleach.replica.internal.remote.StorageMemory.ReadLog;
 import dev.pleach.replica.internal.remote.StorageMemory.Swept;
 import dev.pleach.replica.internal.store.Erased;
@@ -31,7 +32,9 @@ import java.util.stream.Collectors;
  * device ever comes back.
  *
  * <p>The new log counts on no other, and is younger than all that it replaces. So two devices that
- * sweep at one time leave everything in the storage. For the storage's own thread.
+ * sweep at one time leave everything in the storage. A device that was writing while its log was
+ * deleted leaves a rest that nobody can read whole; it deletes that itself, as it has all of it.
+ * For the storage's own thread.
  */
 final class Sweep {
   private final ScopeId scope;
@@ -51,7 +54,12 @@ final class Sweep {
    * @param isSoiled whether it holds an erased document
    */
   private record Found(
-      String version, String log, Set<Digest> contents, Set<Digest> absent, boolean isSoiled) {}
+      String version,
+      Digest digest,
+      String log,
+      Set<Digest> contents,
+      Set<Digest> absent,
+      boolean isSoiled) {}
 
   /** The records that the sweep is not through with, copies that tools have made among them. */
   private final Map<String, Found> left = new TreeMap<>();
@@ -100,7 +108,8 @@ final class Sweep {
       left.keySet().retainAll(names.keySet());
       lookAt(left.keySet().stream().filter(name -> hasChanged(name, names)).toList());
     } else {
-      lookAtAll(now.erasures() == 0 ? Set.of() : names.keySet());
+      forget();
+      lookAt(now.erasures() == 0 ? Set.of() : names.keySet());
     }
     boolean isSoiled =
         left.values().stream().anyMatch(one -> one.isSoiled() && !doomed.contains(one.log()));
@@ -119,11 +128,11 @@ final class Sweep {
         || known.absent().stream().anyMatch(content -> fetches.get(content).isPresent());
   }
 
-  private void lookAtAll(Set<String> names) {
+  /** What was known of the storage is forgotten: all is looked through anew. */
+  void forget() {
     begun = Optional.empty();
     left.clear();
     doomed.clear();
-    lookAt(names);
   }
 
   private void lookAt(Collection<String> names) {
@@ -163,7 +172,8 @@ final class Sweep {
                   .or(() -> entry.address().flatMap(at -> opened(at, this::holdsErased, absent)))
                   .orElse(false);
     }
-    return new Found(there.version(), record.log(), contents, absent, isSoiled);
+    return new Found(
+        there.version(), Digest.sha256(there.bytes()), record.log(), contents, absent, isSoiled);
   }
 
   private <T> Optional<T> opened(Digest address, Function<byte[], T> reader, Set<Digest> absent) {
@@ -192,8 +202,9 @@ final class Sweep {
     if (begun.isEmpty()) {
       return;
     }
-    if (isDeleting()) {
-      deleteRead(read);
+    List<Abandoned> abandoned = lane.call(memory::abandoned);
+    if (erased.losses(scope).erasures() > 0 && (isDeleting() || !abandoned.isEmpty())) {
+      deleteRead(read, abandoned);
     }
     Set<String> open = logs(found -> found.isSoiled() || !found.absent().isEmpty());
     left.values().removeIf(found -> !open.contains(found.log()));
@@ -210,14 +221,23 @@ final class Sweep {
   }
 
   /** The records of one log share their contents, so they go together. */
-  private void deleteRead(Map<String, ReadLog> read) {
-    Map<String, String> now = storage.names().list(folder);
+  private void deleteRead(Map<String, ReadLog> read, List<Abandoned> abandoned) {
+    long discards = erased.losses(scope).discards();
+    List<Found> own =
+        abandoned.stream().filter(one -> one.discards() == discards).map(this::look).toList();
     Set<String> going = new HashSet<>(doomed);
+    own.forEach(found -> going.add(found.log()));
+    Map<String, String> now = storage.names().list(folder);
     left.forEach(
         (name, found) -> {
           ReadLog known = read.get(name);
-          boolean isRead = known != null && known.version().equals(found.version());
-          if (now.containsKey(name) && !(isRead && found.version().equals(now.get(name)))) {
+          boolean isRead =
+              doomed.contains(found.log())
+                  && known != null
+                  && known.version().equals(found.version());
+          boolean isHere =
+              isRead || own.stream().anyMatch(one -> one.digest().equals(found.digest()));
+          if (now.containsKey(name) && !(isHere && found.version().equals(now.get(name)))) {
             going.remove(found.log());
           }
         });
@@ -227,7 +247,15 @@ final class Sweep {
             delete(name, found);
           }
         });
+    own.stream()
+        .filter(found -> going.contains(found.log()))
+        .forEach(found -> found.contents().forEach(storage.contents()::drop));
     left.values().removeIf(found -> going.contains(found.log()));
+    lane.run(() -> memory.write(abandoned.stream().map(memory::delete).toList()));
+  }
+
+  private Found look(Abandoned log) {
+    return look(new NameSystem.Named(log.record(), ""));
   }
 
   /** The record goes last: if this is cut off, it still says what is left. */
@@ -241,6 +269,9 @@ final class Sweep {
     for (String name : storage.names().list(folder).keySet()) {
       look(name).ifPresentOrElse(found -> delete(name, found), () -> storage.names().delete(name));
     }
+    List<Abandoned> abandoned = lane.call(memory::abandoned);
+    abandoned.forEach(log -> look(log).contents().forEach(storage.contents()::drop));
+    lane.run(() -> memory.write(abandoned.stream().map(memory::delete).toList()));
     forgetIfDiscarded();
   }
 

@@ -1,0 +1,121 @@
+package dev.pleach.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.node.internal.text.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.BiFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command that says which documents it would take something of for good, and asks first. */
+abstract class ErasingCommand extends NodeCommand implements Runnable {
+  @Mixin private Consent consent = new Consent();
+
+  /**
+   * Asks the node what would go, people whether it may, and has it done.
+   *
+   * @param warning says it, by the node's answer and the words for the documents
+   */
+  final void erase(
+      String path, ObjectNode arguments, BiFunction<JsonNode, String, String> warning) {
+    List<JsonNode> answers = new ArrayList<>();
+    client().stream(path, arguments.deepCopy().put("dryRun", true), answers::add);
+    JsonNode found = answers.get(answers.size() - 1);
+    long count = found.path("count").asLong();
+    String collection = arguments.path("collection").asText();
+    if (count > 0) {
+      consent.require(warning.apply(found, documents(found, collection)));
+    } else {
+      System.err.println("pleach: no document matches on this node");
+      GivenJson.idIn(arguments.path("filter"))
+          .ifPresent(id -> MissingDocument.noteTwin(client(), collection, id));
+    }
+    client().stream(path, arguments.put("expect", count), ErasingCommand::print);
+  }
+
+  private static String documents(JsonNode found, String collection) {
+    long count = found.path("count").asLong();
+    StringJoiner ids = new StringJoiner(", ");
+    found.path("ids").forEach(id -> ids.add(id.toString()));
+    if (count > found.path("ids").size()) {
+      ids.add("...");
+    }
+    return "%d document%s of '%s' (%s)".formatted(count, count == 1 ? "" : "s", collection, ids);
+  }
+
+  private static void print(JsonNode answer) {
+    if (answer.has("of")) {
+      System.err.println(answer.path("documents") + " of " + answer.path("of") + " documents");
+    } else {
+      Json.print(answer);
+    }
+  }
+
+  /** Erases documents. */
+  @Command(
+      name = "erase",
+      description = {
+        "Erases documents for good, with their history, on all devices, relays and storages.",
+        "Deleted documents that matched before they were deleted are erased too."
+      })
+  static final class Erase extends ErasingCommand {
+    @Parameters(index = "0", paramLabel = "COLLECTION")
+    private String collection = "";
+
+    @Parameters(index = "1", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
+    private String filter = "";
+
+    @Option(names = "--deleted", description = "Only deleted documents; with '{}' all of them.")
+    private boolean isDeletedOnly;
+
+    @Override
+    public void run() {
+      erase(
+          "doc/erase",
+          Json.node(
+              "collection",
+              collection,
+              "filter",
+              GivenJson.filter(filter),
+              "deleted",
+              isDeletedOnly),
+          (found, documents) ->
+              "This erases %s%s with all history, on all devices, and edits that these have not sent."
+                  .formatted(
+                      documents,
+                      found.path("deleted").asLong() > 0
+                          ? ", " + found.path("deleted") + " of them deleted,"
+                          : ""));
+    }
+  }
+
+  /** Erases what documents were before. */
+  @Command(
+      name = "forget-history",
+      description = {
+        "Erases the former values of documents for good, on all devices, relays and storages.",
+        "The documents stay as they are, and edits that other devices have not sent are kept."
+      })
+  static final class ForgetHistory extends ErasingCommand {
+    @Parameters(index = "0", paramLabel = "COLLECTION")
+    private String collection = "";
+
+    @Parameters(index = "1", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
+    private String filter = "";
+
+    @Override
+    public void run() {
+      erase(
+          "doc/forget-history",
+          Json.node("collection", collection, "filter", GivenJson.filter(filter)),
+          (found, documents) ->
+              "This erases the history of %s on all devices: former values, and those that lost a conflict."
+                  .formatted(documents));
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package dev.pleach.node.internal.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.replica.Erasures;
+import dev.pleach.replica.LostEdits;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * The calls that erase. With {@code "dryRun": true} each says what would go and changes nothing;
+ * with {@code "expect"} it does nothing unless so many documents would.
+ */
+final class ErasureApi {
+  /** Documents that a dry run names. */
+  private static final int NAMED_MAX = 10;
+
+  /** Documents after which is said how far it has come. */
+  private static final int PART = 2_048;
+
+  private final Pleach pleach;
+  private final DocApi documents;
+
+  ErasureApi(Pleach pleach, DocApi documents) {
+    this.pleach = pleach;
+    this.documents = documents;
+  }
+
+  Map<String, AdminServer.Handler> handlers() {
+    return Map.of("doc/erase", this::erase, "doc/forget-history", this::forgetHistory);
+  }
+
+  /** Unlike a query, it is never of all documents for want of a filter. */
+  private static Filter filter(JsonNode in) {
+    if (!in.path("filter").isObject()) {
+      throw new Failures.BadInputException("'filter' is needed, as a JSON object; {} is all");
+    }
+    return Filter.parse(Document.parse(in.path("filter").toString()));
+  }
+
+  private static List<Value> shown(Collection collection, Filter filter) {
+    try (Stream<Document> found = collection.find(filter).only(Document.ID).stream()) {
+      return found.map(document -> document.id().orElseThrow()).toList();
+    }
+  }
+
+  private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
+    Filter filter = filter(in);
+    Collection collection = documents.collection(in);
+    List<Value> deleted = collection.deletedIds(filter);
+    List<Value> ids = new ArrayList<>();
+    if (!in.path("deleted").asBoolean()) {
+      ids.addAll(shown(collection, filter));
+    }
+    ids.addAll(deleted);
+    if (isDryRun(in)) {
+      out.send(named(ids).put("deleted", deleted.size()));
+    } else {
+      inParts(in, out, ids, "erasedCount", collection::eraseByIds);
+    }
+  }
+
+  private void forgetHistory(JsonNode in, AdminServer.Lines out) throws IOException {
+    Filter filter = filter(in);
+    Collection collection = documents.collection(in);
+    List<Value> ids = shown(collection, filter);
+    if (isDryRun(in)) {
+      out.send(named(ids));
+    } else {
+      inParts(
+          in,
+          out,
+          ids,
+          "forgottenCount",
+          part -> collection.forgetHistory(Filter.in(Document.ID, part)));
+    }
+  }
+
+  /** Whatever is meant to be one must not erase. */
+  private static boolean isDryRun(JsonNode in) {
+    if (in.has("dryRun") && !in.path("dryRun").isBoolean()) {
+      throw new Failures.BadInputException(
+          "'dryRun' must be true or false, got " + in.path("dryRun"));
+    }
+    return in.path("dryRun").asBoolean();
+  }
+
+  private static ObjectNode named(List<Value> ids) {
+    ObjectNode answer = Json.node("count", ids.size());
+    ArrayNode some = answer.putArray("ids");
+    ids.stream().limit(NAMED_MAX).forEach(id -> some.add(DocApi.json(id)));
+    return answer;
+  }
+
+  private static void requireExpected(JsonNode in, long count) {
+    if (in.has("expect") && in.path("expect").asLong(-1) != count) {
+      throw new Failures.BadInputException(
+          "it would be %d documents now, not %s, so nothing was done; try again"
+              .formatted(count, in.path("expect")));
+    }
+  }
+
+  private static void inParts(
+      JsonNode in,
+      AdminServer.Lines out,
+      List<Value> ids,
+      String counted,
+      ToLongFunction<List<Value>> work)
+      throws IOException {
+    requireExpected(in, ids.size());
+    long count = 0;
+    for (int from = 0; from < ids.size(); from += PART) {
+      if (from > 0) {
+        out.send(Json.node("documents", from, "of", ids.size()));
+      }
+      count += work.applyAsLong(ids.subList(from, Math.min(ids.size(), from + PART)));
+    }
+    out.send(Json.node(counted, count));
+  }
+
+  /** Adds to a status who keeps what was erased, and which edits of this device went with it. */
+  void addTo(ObjectNode status) {
+    Erasures erasures = pleach.replica().erasures();
+    ArrayNode keeping = status.putArray("peersKeepingErased");
+    AdminApi.await(erasures.peersThatKeep()).forEach(peer -> keeping.add(peer.toString()));
+    ArrayNode lost = status.putArray("lostEdits");
+    Map<ScopeId, Optional<String>> names = new HashMap<>();
+    for (LostEdits one : AdminApi.await(erasures.lostEdits())) {
+      lost.add(
+          Json.node(
+              "collection",
+              names.computeIfAbsent(
+                  one.scope(),
+                  scope -> documents.collectionsOf(Set.of(scope)).stream().findFirst()),
+              "commits",
+              one.commits(),
+              "at",
+              one.at().toString()));
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.pleach.replica.internal.remote;
+
+import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.replica.ScopeMembership;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Reads the files of a storage one by one, as somebody might who has the scope's secret. */
+public final class StorageFiles {
+  private StorageFiles() {}
+
+  /** Returns the documents that have blocks in these records, pages and messages. */
+  public static Set<DocumentId> documents(ScopeMembership scope, List<byte[]> files) {
+    Seal seal = new Seal(scope.secret(), SystemPorts.entropy(), false);
+    Set<DocumentId> found = new HashSet<>();
+    for (byte[] file : files) {
+      byte[] open = seal.open(file);
+      List<LogEntry> entries = LogPage.read(open).entries();
+      List<byte[]> messages = entries.stream().flatMap(entry -> entry.data().stream()).toList();
+      for (byte[] message :
+          entries.isEmpty() && !isRecord(open, scope) ? List.of(open) : messages) {
+        LogMessage.read(scope.scopeId(), message)
+            .parts()
+            .forEach(part -> found.add(part.name().documentId()));
+      }
+    }
+    return found;
+  }
+
+  private static boolean isRecord(byte[] bytes, ScopeMembership scope) {
+    try {
+      return LogRecord.read(bytes, scope.secret().storageFolder()).number() > 0;
+    } catch (MalformedException e) {
+      return false;
+    }
+  }
+}
