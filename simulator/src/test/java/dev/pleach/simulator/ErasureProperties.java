@@ -12,12 +12,18 @@ class ErasureProperties {
   @Test
   void someStories_endSo() {
     Long seed = Long.getLong("pleach.simulator.seed");
-    (seed == null ? LongStream.range(0, 16) : LongStream.of(seed)).forEach(ErasureStory::tell);
+    (seed == null ? LongStream.range(0, 10) : LongStream.of(seed)).forEach(ErasureStory::tell);
+  }
+
+  /** The store had taken a batch that failed, and the device was closed before it found out. */
+  @Test
+  void removalOfTheAdmin_thatWasWrittenThoughItFailed_reachesAll() {
+    ErasureStory.tell(40);
   }
 
   @Tag("long")
   @Test
   void manyMoreStories_endSoAsWell() {
-    LongStream.range(16, 200).forEach(ErasureStory::tell);
+    LongStream.range(10, 200).forEach(ErasureStory::tell);
   }
 }

@@ -271,6 +271,11 @@ public final class Committer {
     }
   }
 
+  /** False while the store may hold a batch that has failed, and is not tallied. */
+  public boolean isSure() {
+    return unsure.isEmpty() && unsureRemovals.isEmpty();
+  }
+
   /**
    * Tells of what a failed commit has written all the same.
    *

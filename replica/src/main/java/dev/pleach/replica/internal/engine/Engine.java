@@ -515,7 +515,9 @@ public final class Engine {
    * document.
    */
   public void keepTallies() {
-    write(stored::tallies);
+    if (committer.isSure()) {
+      write(stored::tallies);
+    }
   }
 
   private void write(Supplier<List<StateRecord>> all) {
