@@ -310,6 +310,18 @@ public final class Pleach implements AutoCloseable {
     return replica().via(storage);
   }
 
+  /**
+   * Clears the store's files of what was erased or dropped, and gives its room back ({@link
+   * dev.pleach.port.Store#compact}). Returns when that is done, which takes as long as writing the
+   * store anew; others read and write meanwhile. Stores do it by themselves after a while.
+   *
+   * @throws dev.pleach.port.StoreException if the medium fails or lacks room; nothing is lost
+   */
+  public void compact() {
+    engine.lane().requireOutside();
+    options.store().compact();
+  }
+
   /** Returns the replica, for peers, replicators and status. */
   public Replica replica() {
     return engine.replica();

@@ -12,8 +12,8 @@ import java.util.function.Function;
  * @param headMoves heads, compared and replaced; at most one per document
  * @param indexRows index rows to put or delete; of two for one key the later counts
  * @param states state records to put or delete; of two of one name the later counts
- * @param dropped blocks that nobody will ask for again, since their contents are in the index rows
- *     of this batch: they take room for nothing, and a store that keeps them does no harm
+ * @param dropped blocks to delete: their contents are in the index rows of this batch, or their
+ *     document is removed. A store that keeps them stays right, but erases nothing
  */
 public record Batch(
     List<SignedBlock> blocks,

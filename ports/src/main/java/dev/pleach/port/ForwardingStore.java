@@ -1,6 +1,7 @@
 package dev.pleach.port;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A store that passes all on to another one, but for what it does itself. */
 public interface ForwardingStore extends Store {
@@ -35,6 +36,16 @@ public interface ForwardingStore extends Store {
   @Override
   default Optional<String> trouble() {
     return inner().trouble();
+  }
+
+  @Override
+  default void compact() {
+    inner().compact();
+  }
+
+  @Override
+  default OptionalLong bytes() {
+    return inner().bytes();
   }
 
   @Override

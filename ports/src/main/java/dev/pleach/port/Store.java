@@ -1,6 +1,7 @@
 package dev.pleach.port;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Where a replica keeps everything: blocks, heads, index rows and named state, in one place,
@@ -54,6 +55,23 @@ public interface Store extends AutoCloseable {
    */
   default Optional<String> trouble() {
     return Optional.empty();
+  }
+
+  /**
+   * Clears away what was deleted or overwritten before: dropped blocks, heads, index rows and state
+   * records. When this returns, none of it is in a file of the store, and its room is given back; a
+   * store that cannot do all of that says so. No read sees a difference.
+   *
+   * <p>Blocks for as long as it takes to write the store anew, and waits for scans that run, so it
+   * is not for visitors. Others may read and commit meanwhile.
+   *
+   * @throws StoreException if the medium fails or lacks room, or the store closes; nothing is lost
+   */
+  default void compact() {}
+
+  /** Returns the room that the store takes on its medium, in bytes; empty if nobody knows. */
+  default OptionalLong bytes() {
+    return OptionalLong.empty();
   }
 
   /** Releases all resources; repeating does nothing. Everything acknowledged stays. */

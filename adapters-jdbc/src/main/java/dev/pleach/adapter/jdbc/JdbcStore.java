@@ -12,6 +12,7 @@ import dev.pleach.port.StoreInUseException;
 import dev.pleach.port.support.StoreTables;
 import java.sql.Connection;
 import java.util.Optional;
+import java.util.OptionalLong;
 import javax.sql.DataSource;
 
 /**
@@ -106,6 +107,21 @@ public final class JdbcStore implements Store {
   @Override
   public Optional<String> trouble() {
     return connections.isClosed() ? Optional.empty() : connections.trouble();
+  }
+
+  /**
+   * Runs {@code VACUUM}: the room of deleted rows is used again, and given back where it lies at
+   * the end of a table. Their bytes may stay in the server's files until they are overwritten.
+   */
+  @Override
+  public void compact() {
+    reader.vacuum();
+  }
+
+  /** Returns what the tables and their indexes take; empty while the server is away. */
+  @Override
+  public OptionalLong bytes() {
+    return trouble().isPresent() ? OptionalLong.empty() : OptionalLong.of(reader.bytes());
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.pleach.adapter.jdbc;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The tables of a schema. All keys are {@code bytea}, which PostgreSQL orders as unsigned bytes.
@@ -66,6 +67,11 @@ final class Layout {
     return ("SELECT current_setting('fsync') = 'on' AS is_durable, to_regnamespace('\"%s\"') IS NOT"
             + " NULL AS has_schema, to_regclass('%s') IS NOT NULL AS has_store")
         .formatted(name, table("store"));
+  }
+
+  /** Returns the names of all tables as they stand in SQL. */
+  List<String> tables() {
+    return Stream.of(BLOCKS, HEADS, INDEXES, STATES, "store").map(this::table).toList();
   }
 
   /** Returns the statements that make the schema, if it is not there, and its tables. */

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -94,6 +95,35 @@ final class Reader implements StoreTables.Records<String> {
       byte[]... bounds) {
     String sql = "SELECT key, value FROM " + layout.table(table) + " WHERE key >= ? AND key < ? ";
     run(what, new Scan(sql + order, row -> visitor.test(row.getBytes(1), row.getBytes(2)), bounds));
+  }
+
+  /** Returns the room that the tables take, with their indexes. */
+  long bytes() {
+    String sql = "SELECT sum(pg_total_relation_size(name::regclass)) FROM unnest(?) AS name";
+    return run(
+        () -> "the size of the tables",
+        connection -> {
+          try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setArray(1, connection.createArrayOf("text", layout.tables().toArray()));
+            try (ResultSet row = statement.executeQuery()) {
+              row.next();
+              return row.getLong(1);
+            }
+          }
+        });
+  }
+
+  /** Has the server clear the tables of deleted rows, which holds up no reader and no writer. */
+  void vacuum() {
+    String sql = "VACUUM " + String.join(", ", layout.tables());
+    boolean unused =
+        run(
+            () -> "what is to be vacuumed",
+            connection -> {
+              try (Statement statement = connection.createStatement()) {
+                return statement.execute(sql);
+              }
+            });
   }
 
   /** Visits all rows of one moment in any order. */

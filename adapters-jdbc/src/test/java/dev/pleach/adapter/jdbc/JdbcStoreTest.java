@@ -62,6 +62,20 @@ class JdbcStoreTest {
   }
 
   @Test
+  void compact_afterAllWasDeleted_givesRoomBack() {
+    try (Store store = provider.open(settings("vacuumed"))) {
+      List<byte[]> keys = rows(0).indexRows().stream().map(IndexRow::key).toList();
+      List<IndexRow> put = keys.stream().map(key -> IndexRow.put("x", key, new byte[999])).toList();
+      store.commit(new Batch(List.of(), List.of(), put, List.of()));
+      List<IndexRow> deleted = keys.stream().map(key -> IndexRow.delete("x", key)).toList();
+      store.commit(new Batch(List.of(), List.of(), deleted, List.of()));
+      long before = store.bytes().orElseThrow();
+      store.compact();
+      assertThat(store.bytes().orElseThrow()).isPositive().isLessThan(before);
+    }
+  }
+
+  @Test
   void longScan_seesOneMomentWhileItsVisitorWritesAndScans() {
     try (Store store = provider.open(settings("scanned"))) {
       store.commit(rows(0));

@@ -56,6 +56,8 @@ final class Engine implements StoreTables.Records<Family> {
   private final RecordForm form;
   private final AtomicLong dropped = new AtomicLong();
   private final HiddenKeys hiddenKeys = new HiddenKeys();
+  private final Scans scans = new Scans();
+  private final Rewriter rewriter;
 
   private Engine(
       Path directory,
@@ -73,6 +75,7 @@ final class Engine implements StoreTables.Records<Family> {
     this.witness = witness;
     this.reading = natives.add(new ReadOptions());
     this.durably = natives.add(new WriteOptions().setSync(true));
+    this.rewriter = new Rewriter(database, handles, scans, natives);
   }
 
   /** Opens a data directory; whatever fails, nothing native is left behind. */
@@ -152,6 +155,14 @@ final class Engine implements StoreTables.Records<Family> {
 
   RecordForm form() {
     return form;
+  }
+
+  Scans scans() {
+    return scans;
+  }
+
+  Rewriter rewriter() {
+    return rewriter;
   }
 
   private ColumnFamilyHandle handle(Family family) {
@@ -263,6 +274,7 @@ final class Engine implements StoreTables.Records<Family> {
       Predicate<byte[]> isIn,
       BiPredicate<byte[], byte[]> visitor) {
     gate.enter();
+    Runnable end = scans.begin();
     hiddenKeys.begin();
     try {
       byte[] view = Arrays.copyOf(any, Layout.VIEW_NAME_BYTES);
@@ -287,6 +299,7 @@ final class Engine implements StoreTables.Records<Family> {
       throw Failures.onRead("a row of a view", e);
     } finally {
       hiddenKeys.end();
+      end.run();
       gate.leave();
     }
   }
@@ -316,6 +329,7 @@ final class Engine implements StoreTables.Records<Family> {
       Supplier<String> what,
       Predicate<RecordForm.Row> visitor) {
     gate.enter();
+    Runnable end = scans.begin();
     boolean isCached = Layout.isOfOneView(family, range.from()); // queries come again
     try (ReadOptions how = new ReadOptions().setFillCache(isCached);
         Slice from = new Slice(range.from());
@@ -330,6 +344,7 @@ final class Engine implements StoreTables.Records<Family> {
     } catch (RocksDBException e) {
       throw Failures.onRead(what.get(), e);
     } finally {
+      end.run();
       gate.leave();
     }
   }

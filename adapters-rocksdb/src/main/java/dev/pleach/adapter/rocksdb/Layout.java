@@ -20,6 +20,7 @@ import java.util.Optional;
  * <tr><td>{@code default}</td><td>{@code format}</td><td>{@code 1}, or {@code 2} once
  * blocks were dropped; {@code encrypted-1} and 8 bytes that tell the key, in hexadecimal, if the
  * records are encrypted ({@link EncryptedForm}); ASCII</td></tr>
+ * <tr><td>{@code default}</td><td>{@code garbage}</td><td>see {@link Garbage}</td></tr>
  * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block, 32 bytes</td><td>{@code 00} ++ block, or
  * {@code 01} ++ signature (64 bytes) ++ block</td></tr>
  * <tr><td>{@code heads}</td><td>document id, 32 bytes</td><td>digests of the heads, ascending, 32 bytes

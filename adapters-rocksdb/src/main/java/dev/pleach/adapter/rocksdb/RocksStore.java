@@ -5,25 +5,55 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexStore;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateStore;
 import dev.pleach.port.Store;
+import dev.pleach.port.WallClock;
 import dev.pleach.port.support.StoreTables;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The store over one {@link Engine}: reads go straight to it, commits through {@link Writer}. */
 final class RocksStore implements Store {
+  private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
+
   private final Engine engine;
   private final StoreTables<Family> tables;
   private final Writer writer;
+  private final Compactor compactor;
 
   RocksStore(Engine engine) {
+    this(
+        engine,
+        Scheduler.onOwnThread("pleach-compaction", e -> LOG.error("compacting failed", e)),
+        WallClock.system());
+  }
+
+  /** A store that compacts itself on a thread, when a clock says so. */
+  RocksStore(Engine engine, Scheduler thread, WallClock clock) {
     this.engine = engine;
     this.tables = new StoreTables<>(engine, Family.HEADS, Family.INDEXES, Family.STATES);
-    this.writer = new Writer(engine, tables);
+    this.writer = new Writer(engine, tables, clock);
+    this.compactor = new Compactor(engine, writer, thread, clock);
+    compactor.watch();
   }
 
   @Override
   public CommitResult commit(Batch batch) {
-    return engine.inside(() -> writer.commit(batch));
+    CommitResult result = engine.inside(() -> writer.commit(batch));
+    compactor.watch();
+    return result;
+  }
+
+  @Override
+  public void compact() {
+    compactor.compact();
+  }
+
+  @Override
+  public OptionalLong bytes() {
+    return OptionalLong.of(engine.inside(engine.rewriter()::bytes));
   }
 
   @Override
@@ -49,6 +79,7 @@ final class RocksStore implements Store {
   /** Not to be called by a visitor of the store's own: it waits for all reads to end. */
   @Override
   public void close() {
+    compactor.close();
     engine.close(!writer.hasFailed());
   }
 }

@@ -3,6 +3,7 @@ package dev.pleach.adapter.rocksdb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -30,10 +31,16 @@ import org.rocksdb.WriteBufferManager;
  *       documents, and each read would read a megabyte.
  *   <li>Tables with many deletions in one place are written anew soon: packing deletes a row for
  *       each block, and whoever scans there would walk over all of them each time.
+ *   <li>The manifest is written anew with each change of tables, or it would keep the first and
+ *       last keys of all tables that there ever were. It has some 200 bytes for a table.
+ *   <li>Tables are merged in small steps, so that compacting needs little free room.
  *   <li>No more than a few background jobs: a peer shares its machine.
  * </ul>
  */
 final class Tuning {
+  /** What one step of merging reads, as a rule. */
+  static final long MERGED_BYTES_MAX = 256 << 20;
+
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final int BACKGROUND_JOBS_MAX = 2;
   private static final long LOG_FILE_BYTES_MAX = 1 << 20;
@@ -57,8 +64,12 @@ final class Tuning {
   DBOptions database() {
     WriteBufferManager buffers =
         natives.add(new WriteBufferManager(options.writeBufferBytes(), cache));
+    Properties unnamed = new Properties(); // Java has no method for it
+    unnamed.setProperty("max_manifest_space_amp_pct", "0");
     return natives
-        .add(new DBOptions())
+        .add(DBOptions.getDBOptionsFromProps(unnamed))
+        .setMaxManifestFileSize(1)
+        .setManifestPreallocationSize(0)
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
@@ -79,6 +90,7 @@ final class Tuning {
         natives
             .add(new ColumnFamilyOptions(clearing()))
             .setWriteBufferSize(options.writeBufferBytes())
+            .setMaxCompactionBytes(MERGED_BYTES_MAX)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setForceConsistencyChecks(true)
             .setTableFormatConfig(tables());

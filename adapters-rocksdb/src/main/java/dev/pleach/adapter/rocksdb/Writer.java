@@ -11,6 +11,7 @@ import dev.pleach.port.HeadStore;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
 import dev.pleach.port.support.StoreTables;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -37,15 +38,62 @@ final class Writer {
 
   private final Engine engine;
   private final HeadStore heads;
+  private final WallClock clock;
 
   /** Fair, since whoever commits on and on would keep the others out. */
   private final Lock turn = new ReentrantLock(true);
 
   private volatile @Nullable StoreException failure;
 
-  Writer(Engine engine, HeadStore heads) {
+  private volatile Garbage garbage;
+
+  Writer(Engine engine, HeadStore heads, WallClock clock) {
     this.engine = engine;
     this.heads = heads;
+    this.clock = clock;
+    this.garbage = storedGarbage(engine);
+  }
+
+  /** A record that cannot be read keeps nobody from the rest of the store. */
+  private static Garbage storedGarbage(Engine engine) {
+    try {
+      return engine
+          .get(Family.DEFAULT, Garbage.KEY, () -> "the record of garbage")
+          .map(Garbage::read)
+          .orElse(Garbage.NONE);
+    } catch (StoreException e) {
+      LOG.warn("{}", e.getMessage());
+      return Garbage.NONE;
+    }
+  }
+
+  /** Returns what the batches left that were written until now. */
+  Garbage garbage() {
+    return garbage;
+  }
+
+  /** Throws if a write has failed. */
+  void requireWritable() {
+    StoreException failed = failure;
+    if (failed != null) {
+      throw new StoreException(String.valueOf(failed.getMessage()), failed);
+    }
+  }
+
+  /** Writes down that garbage is gone; what is left came after a time of day. */
+  void cleared(Garbage gone, long beganMillis) {
+    turn.lock();
+    try (WriteBatch records = new WriteBatch()) {
+      requireWritable();
+      Garbage left = new Garbage(beganMillis, garbage.bytes() - gone.bytes());
+      engine.put(records, Family.DEFAULT, Garbage.KEY, left.value());
+      engine.write(records);
+      garbage = left;
+    } catch (RocksDBException e) {
+      throw turnReadOnly(e);
+    } finally {
+      turn.unlock();
+    }
   }
 
   boolean hasFailed() {
@@ -55,10 +103,7 @@ final class Writer {
   CommitResult commit(Batch batch) {
     turn.lock();
     try (WriteBatch records = new WriteBatch()) {
-      StoreException failed = failure;
-      if (failed != null) {
-        throw new StoreException(String.valueOf(failed.getMessage()), failed);
-      }
+      requireWritable();
       for (HeadMove move : batch.headMoves()) {
         Frontier actual = heads.heads(move.document());
         if (!actual.equals(move.expected())) {
@@ -66,9 +111,11 @@ final class Writer {
         }
       }
       add(records, batch);
+      Garbage more = addGarbage(records, batch);
       if (records.count() > 0) {
         engine.write(records);
       }
+      garbage = more;
       return new CommitResult.Committed();
     } catch (RocksDBException e) {
       throw turnReadOnly(e);
@@ -106,6 +153,16 @@ final class Writer {
     if (!batch.dropped().isEmpty()) {
       drop(records, batch.dropped());
     }
+  }
+
+  private Garbage addGarbage(WriteBatch records, Batch batch) throws RocksDBException {
+    long bytes = Garbage.bytesOf(batch);
+    if (bytes == 0) {
+      return garbage;
+    }
+    Garbage more = garbage.plus(bytes, clock.millis());
+    engine.put(records, Family.DEFAULT, Garbage.KEY, more.value());
+    return more;
   }
 
   /** Leaves out unsigned blocks that are here, so that a signature that is there stays. */

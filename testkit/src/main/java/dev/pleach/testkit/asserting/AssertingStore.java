@@ -27,7 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>no head of the new frontier is a parent, or the back, of a block of the batch;
  *   <li>a new block of the batch is a head of its document or a link of another new block: none is
  *       left where no walk from the heads finds it;
- *   <li>a block that is dropped was there, and something is written in its place;
+ *   <li>a block that is dropped was there, and something is written in its place or a document is
+ *       removed;
  *   <li>nothing is called after {@code close}.
  * </ul>
  *
@@ -109,7 +110,9 @@ public final class AssertingStore implements ForwardingStore {
         gone.put(cid, find(cid, "block " + cid + " is dropped and was never stored"));
       }
       require(
-          gone.isEmpty() || !batch.indexRows().isEmpty(),
+          gone.isEmpty()
+              || !batch.indexRows().isEmpty()
+              || batch.headMoves().stream().anyMatch(move -> move.next().isEmpty()),
           "blocks are dropped and nothing is written that holds them");
       return gone;
     }

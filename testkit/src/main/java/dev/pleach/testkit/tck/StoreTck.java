@@ -469,4 +469,32 @@ public abstract class StoreTck extends StoreReadRules {
     committed(Samples.blocks(chain.get(0)));
     assertHolds("block that was dropped and written again", chain.get(0));
   }
+
+  @Test
+  @DisplayName("S15: compact changes nothing that a read sees, while others commit too")
+  void required_s15_1_compactedWhileOthersCommit_allStaysAndNothingComesBack() {
+    committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
+    committed(Samples.rows(IndexRow.delete("x", ascii("k"))));
+    List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
+    InParallel.run(
+        2,
+        number -> {
+          if (number == 0) {
+            store.compact();
+            return;
+          }
+          Frontier before = Frontier.EMPTY;
+          for (SignedBlock block : chain) {
+            committed(Samples.update(block, before));
+            before = Samples.frontier(block);
+          }
+        });
+    store.compact();
+    chain.forEach(block -> assertHolds("block, after compact,", block));
+    Check.equal(
+        "heads after compact",
+        Samples.frontier(chain.get(19)),
+        store.heads().heads(Samples.document(1)));
+    assertRow("x", ascii("k"), Optional.empty());
+  }
 }

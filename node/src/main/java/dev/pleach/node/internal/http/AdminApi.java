@@ -70,6 +70,7 @@ public final class AdminApi {
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());
     handlers.put("status", (arguments, answer) -> answer.send(status(arguments)));
+    handlers.put("compact", (arguments, answer) -> answer.send(compact()));
     handlers.put("p2p/info", (arguments, answer) -> answer.send(info()));
     handlers.put(
         "p2p/peers", (in, out) -> out.sendEach(await(replica.status()).peers(), AdminApi::peer));
@@ -257,6 +258,12 @@ public final class AdminApi {
       }
       throw e;
     }
+  }
+
+  private ObjectNode compact() {
+    Optional<Long> before = node.storeBytes();
+    node.pleach().compact();
+    return Json.node("bytesBefore", before, "bytes", node.storeBytes());
   }
 
   private ObjectNode info() {

@@ -245,6 +245,11 @@ public final class NodeRuntime implements AutoCloseable {
     return store.trouble();
   }
 
+  /** Returns the room that the store takes, if it knows. */
+  public Optional<Long> storeBytes() {
+    return store.bytes().stream().boxed().findAny();
+  }
+
   /** Returns true if the attachments of others are to come here and there is no room for them. */
   public boolean isWaitingForRoom() {
     return options.keepsAttachments() && !options.roomForAttachments().getAsBoolean();

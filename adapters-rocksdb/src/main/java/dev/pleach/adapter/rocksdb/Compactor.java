@@ -1,0 +1,102 @@
+package dev.pleach.adapter.rocksdb;
+
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.WallClock;
+import java.time.Duration;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compacts the store when it is asked to, and by itself: while there is {@link Garbage} it looks
+ * each minute whether that is due. For any number of threads.
+ */
+final class Compactor {
+  private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+
+  private static final Duration AFTER_FAILURE = Duration.ofHours(1);
+
+  private final Engine engine;
+  private final Writer writer;
+  private final Scheduler thread;
+  private final WallClock clock;
+  private final Object oneAtATime = new Object();
+
+  private Scheduler.Cancellation look = () -> {};
+  private volatile boolean isLooking;
+  private volatile boolean isClosed;
+
+  Compactor(Engine engine, Writer writer, Scheduler thread, WallClock clock) {
+    this.engine = engine;
+    this.writer = writer;
+    this.thread = thread;
+    this.clock = clock;
+  }
+
+  void compact() {
+    if (engine.scans().isInside()) {
+      throw new IllegalStateException("a visitor cannot compact its store: do it after the scan");
+    }
+    synchronized (oneAtATime) {
+      var unused = engine.inside(this::rewrite);
+    }
+  }
+
+  private Garbage rewrite() {
+    long began = clock.millis();
+    writer.requireWritable();
+    Garbage before = writer.garbage();
+    try {
+      engine.rewriter().rewriteTables();
+      writer.cleared(before, began);
+      engine.rewriter().dropFormerFiles();
+      return before;
+    } catch (RocksDBException e) {
+      throw new StoreException(
+          "the store in %s was not compacted: %s"
+              .formatted(engine.directory(), isClosed ? "it is closed" : e.getMessage()),
+          e);
+    }
+  }
+
+  /** The store was opened, or written. */
+  void watch() {
+    if (!isLooking && !writer.garbage().isNone()) {
+      lookAfter(Garbage.SOON);
+    }
+  }
+
+  private synchronized void lookAfter(Duration delay) {
+    if (!isClosed) {
+      isLooking = true;
+      look.cancel();
+      look = thread.runAfter(delay, this::look);
+    }
+  }
+
+  private void look() {
+    try {
+      Garbage garbage = writer.garbage();
+      if (!garbage.isNone() && garbage.isDue(engine.rewriter().bytes(), clock.millis())) {
+        compact();
+      }
+      isLooking = false;
+      watch();
+    } catch (StoreException e) {
+      if (!isClosed) {
+        LOG.warn("{}; it is tried again in an hour", e.getMessage());
+        lookAfter(AFTER_FAILURE);
+      }
+    }
+  }
+
+  /** Cuts short what runs; the record stays for the next start. Repeating does nothing. */
+  synchronized void close() {
+    if (!isClosed) {
+      isClosed = true;
+      look.cancel();
+      engine.rewriter().cancel();
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package dev.pleach.adapter.rocksdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.Batch;
+import dev.pleach.port.HeadMove;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The words are random bytes, each in one place, so compression cannot hide them. */
+class CompactionTest {
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final List<Runnable> timers = new ArrayList<>();
+  private long nowMillis = 1_000_000_000;
+
+  @TempDir private Path place;
+  private Store store;
+
+  private void open(RocksStoreOptions options) {
+    Scheduler byHand =
+        new Scheduler() {
+          @Override
+          public void run(Runnable task) {
+            timers.add(task);
+          }
+
+          @Override
+          public Cancellation runAfter(Duration delay, Runnable task) {
+            timers.add(task);
+            return () -> timers.remove(task);
+          }
+        };
+    store = new RocksStore(Engine.open(options), byHand, () -> nowMillis);
+  }
+
+  private void open() {
+    open(RocksStoreOptions.of(place));
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void pass(Duration time) {
+    nowMillis += time.toMillis();
+    List<Runnable> due = List.copyOf(timers);
+    timers.clear();
+    due.forEach(Runnable::run);
+  }
+
+  private byte[] noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private void commit(IndexRow... rows) {
+    store.commit(new Batch(List.of(), List.of(), List.of(rows), List.of()));
+  }
+
+  private List<String> filesWith(byte[] word) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(place)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, ISO_8859_1).contains(new String(word, ISO_8859_1))) {
+          names.add(file.getFileName().toString());
+        }
+      }
+    }
+    return names;
+  }
+
+  /** Writes a document with a word in each kind of record; returns what removes it. */
+  private Batch plant(List<byte[]> words) {
+    Stream.generate(() -> noise(32)).limit(6).forEach(words::add);
+    DocumentId document = DocumentId.of(words.get(0));
+    AuthorId author = AuthorId.of(SigningKey.ofSeed(new byte[32]).publicKey());
+    Block block = Block.append(author, document, Optional.empty(), List.of(), 1, words.get(1));
+    Frontier heads = Frontier.of(List.of(block.cid()));
+    store.commit(
+        new Batch(
+            List.of(new SignedBlock(block, Optional.empty())),
+            List.of(new HeadMove(document, Frontier.EMPTY, heads)),
+            List.of(
+                IndexRow.put("view", words.get(2), words.get(3)),
+                IndexRow.put("kept", new byte[1], words.get(4))),
+            List.of(StateRecord.put("name", words.get(5)))));
+    return new Batch(
+        List.of(),
+        List.of(new HeadMove(document, heads, Frontier.EMPTY)),
+        List.of(
+            IndexRow.delete("view", words.get(2)), IndexRow.put("kept", new byte[1], new byte[1])),
+        List.of(StateRecord.delete("name")),
+        List.of(block.cid()));
+  }
+
+  private void assertGone(List<byte[]> words) throws IOException {
+    for (byte[] word : words) {
+      assertThat(filesWith(word)).as("files with word %d", words.indexOf(word)).isEmpty();
+    }
+  }
+
+  @Test
+  void compact_leavesNoWordInTheLog() throws IOException {
+    open();
+    List<byte[]> words = new ArrayList<>();
+    store.commit(plant(words));
+    for (byte[] word : words) {
+      assertThat(filesWith(word)).isNotEmpty();
+    }
+    store.compact();
+    assertGone(words);
+    assertThat(store.indexes().get("kept", new byte[1])).contains(new byte[1]);
+  }
+
+  @Test
+  void compact_leavesNoWordInTablesManifestsAndDiaries() throws IOException {
+    open();
+    List<byte[]> words = new ArrayList<>();
+    Batch removal = plant(words);
+    store.close();
+    open();
+    store.compact();
+    Files.write(place.resolve("store/LOG.old.1"), words.get(2));
+    assertThat(filesWith(words.get(2)))
+        .anyMatch(name -> name.startsWith("MANIFEST"))
+        .anyMatch(name -> name.endsWith(".sst"));
+    store.commit(removal);
+    store.compact();
+    assertGone(words);
+    store.close();
+    open();
+    assertThat(store.indexes().get("kept", new byte[1])).contains(new byte[1]);
+  }
+
+  @Test
+  void compact_ofAnEncryptedStoreUnderAScan_givesTheRoomBack() throws IOException {
+    open(RocksStoreOptions.of(place).withKey(EncryptedStoreContractTest.KEY));
+    byte[] view = noise(16);
+    List<IndexRow> deleted = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      byte[] key = Arrays.copyOf(view, 17);
+      key[16] = (byte) i;
+      commit(IndexRow.put("view", key, noise(60_000)));
+      deleted.add(IndexRow.delete("view", key));
+    }
+    assertThat(store.bytes().orElseThrow()).isGreaterThan(1_200_000);
+    List<CompletableFuture<Void>> compacted = new ArrayList<>();
+    store
+        .indexes()
+        .scan(
+            "view",
+            view,
+            view,
+            (key, value) -> {
+              if (compacted.isEmpty()) {
+                commit(deleted.toArray(IndexRow[]::new));
+                compacted.add(CompletableFuture.runAsync(store::compact));
+                assertThatThrownBy(store::compact).isInstanceOf(IllegalStateException.class);
+              }
+              return true;
+            });
+    compacted.get(0).join();
+    assertThat(store.bytes().orElseThrow()).isLessThan(100_000);
+    assertGone(List.of(view));
+  }
+
+  private void putChunks(int count) {
+    for (int i = 0; i < count; i++) {
+      commit(IndexRow.put("chunk", new byte[] {(byte) i}, noise(60_000)));
+    }
+  }
+
+  @Test
+  void muchIsDeleted_goesByItselfWithinAMinute() {
+    open();
+    putChunks(20);
+    assertThat(timers).isEmpty();
+    for (int i = 0; i < 20; i++) {
+      commit(IndexRow.delete("chunk", new byte[] {(byte) i}));
+    }
+    pass(Garbage.SOON);
+    assertThat(store.bytes().orElseThrow()).isLessThan(100_000);
+    assertThat(timers).isEmpty();
+  }
+
+  @Test
+  void oneDocumentIsRemoved_goesByItselfAfterHoursAndARestart() throws IOException {
+    open();
+    putChunks(20);
+    List<byte[]> words = new ArrayList<>();
+    Batch removal = plant(words);
+    store.compact();
+    store.commit(removal);
+    pass(Garbage.SOON);
+    assertThat(filesWith(words.get(1))).isNotEmpty();
+    store.close();
+    nowMillis += Garbage.LATER.toMillis();
+    open();
+    pass(Garbage.SOON);
+    assertGone(words);
+    store.close();
+    open();
+    assertThat(timers).isEmpty();
+  }
+}
