@@ -80,6 +80,16 @@ final class ClientCommand extends CommandGroup {
     return null;
   }
 
+  @Command(
+      name = "compact",
+      description = {
+        "Clears the node's files of what was erased or dropped, and gives its room back.",
+        "The node goes on working meanwhile, and does this by itself within some hours."
+      })
+  void compact() {
+    call("compact");
+  }
+
   @Command(name = "watch", description = "Prints each change of a collection, until interrupted.")
   void watch(
       @Parameters(paramLabel = "COLLECTION") String collection,
