@@ -17,8 +17,10 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberLog;
+import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.archive.Bundle;
@@ -225,6 +227,9 @@ public final class StoreImport {
       if (!(section.value().orElse(Value.NULL) instanceof Value.ByteString chunk)
           || chunk.length() > ChunkTable.BYTES_MAX) {
         throw new MalformedException("it holds something else than its manifest says");
+      }
+      if (together.isEmpty() && store.states().get(ChunkTable.LOOKED).isPresent()) {
+        store.commit(Batch.ofStates(List.of(StateRecord.delete(ChunkTable.LOOKED))));
       }
       together.add(chunk.bytes());
       if (together.size() == ChunkTable.TOGETHER) {

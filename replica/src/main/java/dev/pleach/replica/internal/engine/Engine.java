@@ -18,6 +18,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Changes;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Conviction;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.MemberRule;
@@ -47,6 +48,7 @@ import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.intake.KnownInvalid;
+import dev.pleach.replica.internal.ledger.Collector;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
@@ -61,6 +63,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,6 +99,7 @@ public final class Engine {
   private final Recount recount;
   private final MemberChanges members;
   private final ErasureLists erasures;
+  private Optional<Collector> collector = Optional.empty();
 
   public Engine(ReplicaPorts ports, TimedLane lane, ReplicaOptions options) {
     this.ports = ports;
@@ -170,6 +174,7 @@ public final class Engine {
                 changes.mended(entry.name().scope(), document);
                 views.mended(entry.name().scope(), document);
                 erasures.recount(entry.name().scope(), document);
+                collector.ifPresent(one -> one.mended(entry.name().scope(), document));
               });
     }
     documents.trim();
@@ -285,6 +290,17 @@ public final class Engine {
 
   public ChunkTable chunks() {
     return chunks;
+  }
+
+  /** Begins to look after the chunks that documents name. */
+  public Collector collect(ChunkSet.Finder finder, OptionalLong limit) {
+    if (collector.isPresent()) {
+      throw new IllegalStateException("the sets of chunks are open already");
+    }
+    Collector made = new Collector(ports, committer, this::read, finder, limit);
+    collector = Optional.of(made);
+    stored.events().listen(made);
+    return made;
   }
 
   public ChunkFetches fetches() {
@@ -536,6 +552,7 @@ public final class Engine {
     replicators.close();
     links.close();
     fetches.close();
+    collector.ifPresent(Collector::close);
     changes.close();
     recount.close();
     roots.close();

@@ -12,6 +12,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
@@ -158,6 +159,13 @@ public final class StorageWorker implements ReplicaEvents.Listener {
               chunks.looked(name, found.isPresent());
               return found;
             });
+  }
+
+  /**
+   * Deletes the chunks of a set there, after all that is on its way; see {@link StoredChunks#drop}.
+   */
+  public CompletableFuture<Void> drop(ChunkSet set, Map<Digest, byte[]> known) {
+    return CompletableFuture.runAsync(() -> chunks.drop(set.top(), known), thread::run);
   }
 
   /** Reads and writes everything now; fails if the storage cannot be used. */
