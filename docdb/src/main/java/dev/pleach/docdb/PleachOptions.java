@@ -11,6 +11,7 @@ import dev.pleach.replica.ReplicaOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -35,6 +36,7 @@ import java.util.function.BooleanSupplier;
  *     peer has them, and not only when they are read
  * @param roomForAttachments whether there is room for those that nobody has read here; they wait
  *     while there is none
+ * @param roomBytesMax what the store is to take at most ({@link Builder#roomBytesMax})
  */
 public record PleachOptions(
     Store store,
@@ -49,7 +51,8 @@ public record PleachOptions(
     boolean findsPeers,
     Optional<WriteRule> rule,
     boolean keepsAttachments,
-    BooleanSupplier roomForAttachments) {
+    BooleanSupplier roomForAttachments,
+    OptionalLong roomBytesMax) {
   private static final int COLLECTIONS_MAX = 4_096;
 
   /** Copies the list. */
@@ -58,6 +61,42 @@ public record PleachOptions(
     if (collectionsMax < 1) {
       throw new IllegalArgumentException("collectionsMax must be positive: " + collectionsMax);
     }
+    if (roomBytesMax.orElse(1) < 1) {
+      throw new IllegalArgumentException(
+          "roomBytesMax must be positive: " + roomBytesMax.orElse(1));
+    }
+  }
+
+  /** As the other; the store takes what room it needs. */
+  public PleachOptions(
+      Store store,
+      KeyStore keys,
+      List<Transport> transports,
+      Optional<Scheduler> scheduler,
+      Ticker ticker,
+      WallClock wallClock,
+      Entropy entropy,
+      ReplicaOptions replica,
+      int collectionsMax,
+      boolean findsPeers,
+      Optional<WriteRule> rule,
+      boolean keepsAttachments,
+      BooleanSupplier roomForAttachments) {
+    this(
+        store,
+        keys,
+        transports,
+        scheduler,
+        ticker,
+        wallClock,
+        entropy,
+        replica,
+        collectionsMax,
+        findsPeers,
+        rule,
+        keepsAttachments,
+        roomForAttachments,
+        OptionalLong.empty());
   }
 
   /** As the other; there is always room for attachments. */
@@ -188,6 +227,7 @@ public record PleachOptions(
     private Optional<WriteRule> rule = Optional.empty();
     private boolean keepsAttachments;
     private BooleanSupplier roomForAttachments = () -> true;
+    private OptionalLong roomBytesMax = OptionalLong.empty();
 
     private Builder(Store store, KeyStore keys) {
       this.store = store;
@@ -269,6 +309,16 @@ public record PleachOptions(
       return this;
     }
 
+    /**
+     * Sets what the store is to take at most. Above it attachments go that came from others, the
+     * least recently read first; documents and attachments that were put here never do, and are
+     * never refused. {@link Pleach#room} says if the limit cannot be kept.
+     */
+    public Builder roomBytesMax(long bytes) {
+      roomBytesMax = OptionalLong.of(bytes);
+      return this;
+    }
+
     /** Returns the options. */
     public PleachOptions build() {
       return new PleachOptions(
@@ -284,7 +334,8 @@ public record PleachOptions(
           findsPeers,
           rule,
           keepsAttachments,
-          roomForAttachments);
+          roomForAttachments,
+          roomBytesMax);
     }
   }
 }
