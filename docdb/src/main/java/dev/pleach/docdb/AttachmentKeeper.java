@@ -11,8 +11,8 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +42,10 @@ final class AttachmentKeeper implements AutoCloseable {
 
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(EngineThread.named("pleach-attachments"));
-  private final Set<Digest> missing = ConcurrentHashMap.newKeySet();
+
+  /** Attachments that are not here, and the documents that have named them. */
+  private final Map<Digest, Set<DocumentId>> missing = new ConcurrentHashMap<>();
+
   private final BooleanSupplier hasRoom;
 
   /** Makes one that brings nothing here while there is no room. */
@@ -58,7 +61,7 @@ final class AttachmentKeeper implements AutoCloseable {
         .replica()
         .subscribe(scope.id(), change -> changed(engine, shown, change))
         .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
-        .thenAcceptAsync(view -> rows(view).forEach(one -> want(engine, one)), thread)
+        .thenAcceptAsync(view -> wantAll(engine, view), thread)
         .exceptionally(
             failure -> {
               LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
@@ -94,16 +97,14 @@ final class AttachmentKeeper implements AutoCloseable {
     }
   }
 
-  private static List<Attachment> rows(CollectionView view) {
-    List<Attachment> found = new ArrayList<>();
+  private void wantAll(PleachParts engine, CollectionView view) {
     view.scan(
         new byte[0],
         row -> {
           Attachment.of(DagCbor.decode(row.value(), IndexRow.VALUE_BYTES_MAX).orThrow())
-              .ifPresent(found::add);
+              .ifPresent(one -> want(engine, row.document(), one));
           return true;
         });
-    return found;
   }
 
   private void changed(PleachParts engine, Shown shown, DocumentChange change) {
@@ -112,7 +113,7 @@ final class AttachmentKeeper implements AutoCloseable {
             change.document(),
             change.after(),
             () -> engine.replica().historyOnLane(change.document()))
-        .ifPresent(found -> forEach(found.toValue(), one -> want(engine, one)));
+        .ifPresent(found -> forEach(found.toValue(), one -> want(engine, change.document(), one)));
   }
 
   private static void forEach(Value value, Consumer<Attachment> consumer) {
@@ -125,10 +126,22 @@ final class AttachmentKeeper implements AutoCloseable {
     }
   }
 
-  private void want(PleachParts engine, Attachment attachment) {
-    if (missing.add(attachment.chunk())) {
-      fetchAfter(0, new Attachments(engine), attachment, FIRST_WAIT_MILLIS);
+  private void want(PleachParts engine, DocumentId document, Attachment attachment) {
+    Set<DocumentId> first = ConcurrentHashMap.newKeySet();
+    first.add(document);
+    Set<DocumentId> known = missing.putIfAbsent(attachment.chunk(), first);
+    if (known == null) {
+      fetchAfter(0, engine, attachment, FIRST_WAIT_MILLIS);
+    } else {
+      known.add(document);
     }
+  }
+
+  /** What was erased meanwhile, by itself or with its documents, must not come back. */
+  private boolean isWanted(PleachParts engine, Attachment attachment) {
+    return !new Attachments(engine).isErased(attachment)
+        && missing.getOrDefault(attachment.chunk(), Set.of()).stream()
+            .anyMatch(one -> !engine.lane().await(() -> engine.replica().heads(one)).isEmpty());
   }
 
   /**
@@ -136,25 +149,27 @@ final class AttachmentKeeper implements AutoCloseable {
    *
    * @param thenMillis the delay after which it is tried again, if nobody has it
    */
-  private void fetchAfter(
-      long millis, Attachments attachments, Attachment attachment, long thenMillis) {
+  private void fetchAfter(long millis, PleachParts engine, Attachment attachment, long thenMillis) {
     try {
       var unused =
           thread.schedule(
-              () -> fetch(attachments, attachment, thenMillis), millis, TimeUnit.MILLISECONDS);
+              () -> fetch(engine, attachment, thenMillis), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       LOG.debug("an attachment is fetched after the next start");
     }
   }
 
-  private void fetch(Attachments attachments, Attachment attachment, long waitMillis) {
+  private void fetch(PleachParts engine, Attachment attachment, long waitMillis) {
     try {
-      attachments.fetch(attachment, hasRoom);
+      Attachments attachments = new Attachments(engine);
+      if (!attachments.isHere(attachment) && isWanted(engine, attachment)) {
+        attachments.fetchAhead(attachment, hasRoom);
+      }
       missing.remove(attachment.chunk());
     } catch (IOException e) {
       LOG.debug("an attachment is fetched later: {}", e.getMessage());
       long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
-      fetchAfter(waitMillis, attachments, attachment, next);
+      fetchAfter(waitMillis, engine, attachment, next);
     } catch (RuntimeException e) {
       missing.remove(attachment.chunk());
       if (!thread.isShutdown()) {

@@ -3,12 +3,16 @@ package dev.pleach.docdb;
 import dev.pleach.docdb.internal.attachment.AttachmentFetch;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
+import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkHold.Purpose;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -26,6 +30,9 @@ import java.util.function.BooleanSupplier;
  *   Files.copy(bytes, Path.of("seen.jpg"));
  * }
  * }</pre>
+ *
+ * <p>The bytes go a day after the last document here has ceased to name them; those that were put
+ * and never named stay. docs/ATTACHMENTS.md has the rules.
  *
  * <p>Who may read the document can read its attachments, and nobody else: the bytes are encrypted,
  * and their key stands in the document. For any number of threads, but not for the engine's.
@@ -68,7 +75,8 @@ public final class Attachments {
   private AttachmentWriter writer() {
     byte[] key = new byte[32];
     engine.entropy().fill(key);
-    return new AttachmentWriter(engine.lane(), engine.replica().chunks(), key);
+    return new AttachmentWriter(
+        engine.lane(), engine.sets().hold(StoredBytes.id(key), Purpose.PUT), key);
   }
 
   /** As {@link #put(InputStream, String)}, of a file; its name says what it is. */
@@ -93,13 +101,45 @@ public final class Attachments {
    */
   public InputStream open(Attachment attachment) {
     engine.lane().requireOutside();
-    return stream(attachment, false);
+    return isErased(attachment)
+        ? new InputStream() {
+          @Override
+          public int read() throws IOException {
+            throw erased(attachment);
+          }
+        }
+        : stream(attachment, Purpose.READ, false);
   }
 
-  private InputStream stream(Attachment attachment, boolean isForKeeping) {
+  private ChunkHold hold(Attachment attachment, Purpose purpose) {
+    return engine.sets().hold(StoredBytes.id(attachment.stored().key()), purpose);
+  }
+
+  boolean isErased(Attachment attachment) {
+    return engine.sets().isErased(StoredBytes.id(attachment.stored().key()));
+  }
+
+  private static IOException erased(Attachment attachment) {
+    return new IOException("the attachment (" + attachment + ") was erased on this device");
+  }
+
+  /**
+   * Deletes the bytes of an attachment for good, here and in the storages of {@link Pleach#via},
+   * whatever names it. This device never reads or keeps them again. Other devices keep theirs until
+   * no document there names it, so take it out of the documents too. Repeating does no harm.
+   *
+   * @throws dev.pleach.port.StorageException if a storage fails; they are gone here, and another
+   *     call goes on there
+   */
+  public void erase(Attachment attachment) {
+    engine.lane().await(() -> engine.sets().erase(attachment.stored().set()));
+  }
+
+  private InputStream stream(Attachment attachment, Purpose purpose, boolean isForKeeping) {
     return new AttachmentStream(
         engine.lane(),
         engine.replica().chunks(),
+        hold(attachment, purpose),
         attachment.stored(),
         attachment.toString(),
         isForKeeping);
@@ -116,7 +156,7 @@ public final class Attachments {
    * @throws IOException as reading does, and if they cannot be kept, as on a full disk
    */
   public void fetch(Attachment attachment) throws IOException {
-    fetch(attachment, () -> true);
+    fetch(attachment, Purpose.READ, () -> true);
   }
 
   /**
@@ -124,18 +164,34 @@ public final class Attachments {
    * Fails with the {@link IOException}.
    */
   public CompletionStage<Void> fetchAsync(Attachment attachment) {
+    if (isErased(attachment)) {
+      return CompletableFuture.failedFuture(erased(attachment));
+    }
     return new AttachmentFetch(
-            engine.replica().chunks(), attachment.stored(), attachment.toString())
+            engine.replica().chunks(),
+            hold(attachment, Purpose.READ),
+            attachment.stored(),
+            attachment.toString())
         .run();
   }
 
-  /** As the other, for as long as there is room; what has come stays. */
-  void fetch(Attachment attachment, BooleanSupplier hasRoom) throws IOException {
+  /** As {@link #fetch(Attachment)}, of one that nobody has asked for: it drives out no other. */
+  void fetchAhead(Attachment attachment, BooleanSupplier hasRoom) throws IOException {
+    boolean fits = engine.lane().await(() -> engine.sets().hasRoomFor(attachment.length()));
+    fetch(attachment, Purpose.AHEAD, () -> fits && hasRoom.getAsBoolean());
+  }
+
+  /** Fetches for as long as there is room; what has come stays. */
+  private void fetch(Attachment attachment, Purpose purpose, BooleanSupplier hasRoom)
+      throws IOException {
+    if (isErased(attachment)) {
+      throw erased(attachment);
+    }
     if (isHere(attachment)) {
       return;
     }
     engine.lane().requireOutside();
-    try (InputStream bytes = stream(attachment, true)) {
+    try (InputStream bytes = stream(attachment, purpose, true)) {
       do {
         if (!hasRoom.getAsBoolean()) {
           throw new IOException("there is no room for the attachment (" + attachment + ")");

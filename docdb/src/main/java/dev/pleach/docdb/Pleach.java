@@ -8,8 +8,10 @@ import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
+import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
 import java.util.List;
 import java.util.Map;
@@ -54,16 +56,18 @@ public final class Pleach implements AutoCloseable {
     EngineLane lane = new EngineLane(options.scheduler().orElseGet(thread::orElseThrow));
     events = Executors.newSingleThreadExecutor(EngineThread.named("pleach-events"));
     try {
+      Replica replica = openReplica(lane);
       engine =
           new PleachParts(
-              openReplica(lane),
+              replica,
               lane,
               this::tell,
               options.entropy(),
               options.transports(),
               options.wallClock(),
               options.rule(),
-              keeper);
+              keeper,
+              openSets(replica, lane));
       neighbours = new Neighbours(engine.replica());
     } catch (RuntimeException e) {
       end(lane);
@@ -82,6 +86,16 @@ public final class Pleach implements AutoCloseable {
             options.entropy(),
             options.transports());
     return Replica.open(ports, options.replica());
+  }
+
+  private ChunkSets openSets(Replica replica, EngineLane lane) {
+    try {
+      return lane.await(
+          () -> replica.chunks().openSets(new AttachmentFinder(), options.roomBytesMax()));
+    } catch (RuntimeException e) {
+      replica.close();
+      throw e;
+    }
   }
 
   private void tell(Runnable event) {
@@ -315,11 +329,18 @@ public final class Pleach implements AutoCloseable {
    * dev.pleach.port.Store#compact}). Returns when that is done, which takes as long as writing the
    * store anew; others read and write meanwhile. Stores do it by themselves after a while.
    *
+   * <p>Attachments go with it that only such documents have named, which otherwise takes a day.
+   *
    * @throws dev.pleach.port.StoreException if the medium fails or lacks room; nothing is lost
    */
   public void compact() {
-    engine.lane().requireOutside();
+    engine.lane().await(engine.sets()::collect);
     options.store().compact();
+  }
+
+  /** Returns what takes the room of this device, without reading documents or attachments. */
+  public RoomUsage room() {
+    return engine.lane().await(engine.sets()::usage);
   }
 
   /** Returns the replica, for peers, replicators and status. */

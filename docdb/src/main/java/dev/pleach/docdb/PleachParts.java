@@ -6,6 +6,7 @@ import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
  * @param clock says when invites end
  * @param rule which writes count in closed databases
  * @param keeper fetches all attachments, if that is wanted
+ * @param sets the chunks of attachments
  */
 record PleachParts(
     Replica replica,
@@ -31,7 +33,8 @@ record PleachParts(
     List<Transport> transports,
     WallClock clock,
     Optional<WriteRule> rule,
-    Optional<AttachmentKeeper> keeper) {
+    Optional<AttachmentKeeper> keeper,
+    ChunkSets sets) {
 
   /** Returns a document's merged state; on the lane at once, else it waits for it. */
   Optional<DocumentSnapshot> read(DocumentId document) {

@@ -49,6 +49,11 @@ public interface ForwardingStore extends Store {
   }
 
   @Override
+  default OptionalLong liveBytes() {
+    return inner().liveBytes();
+  }
+
+  @Override
   default void close() {
     inner().close();
   }

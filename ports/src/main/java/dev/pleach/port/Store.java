@@ -74,6 +74,14 @@ public interface Store extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /**
+   * Returns a guess at what {@link #bytes} would be after {@link #compact}, which falls as soon as
+   * something is deleted; empty if nobody knows. A limit of room is held against it.
+   */
+  default OptionalLong liveBytes() {
+    return OptionalLong.empty();
+  }
+
   /** Releases all resources; repeating does nothing. Everything acknowledged stays. */
   @Override
   void close();

@@ -7,6 +7,7 @@ import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -40,7 +41,7 @@ public final class Chunks {
   }
 
   /**
-   * Keeps chunks, all or none; completes when they are durable.
+   * Keeps chunks for ever, all or none; completes when they are durable.
    *
    * @param chunks of at most {@link #BYTES_MAX} bytes; not to be changed any more
    * @return their names, in the same order
@@ -53,6 +54,17 @@ public final class Chunks {
           engine.chunks().put(names, own);
           return names;
         });
+  }
+
+  /**
+   * Begins to look after the chunks that documents name, until the replica closes.
+   *
+   * @param roomBytesMax what the store is to take at most
+   * @return fails with an {@link IllegalStateException} the second time
+   */
+  public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong roomBytesMax) {
+    return lane.call(
+        () -> new ChunkSets(lane, engine.chunks(), engine.collect(finder, roomBytesMax), storages));
   }
 
   /**

@@ -120,6 +120,16 @@ final class Rewriter {
     return list().stream().mapToLong(file -> file.toFile().length()).sum();
   }
 
+  /** Returns what records take in tables and memory; the log holds many of them once more. */
+  long bytesOfRecords() {
+    try {
+      return database.getAggregatedLongProperty("rocksdb.live-sst-files-size")
+          + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+    } catch (RocksDBException e) {
+      throw Failures.onRead("the size of the store", e);
+    }
+  }
+
   private List<Path> list() {
     try (Stream<Path> found = Files.list(files)) {
       return found.toList();

@@ -57,6 +57,12 @@ final class RocksStore implements Store {
   }
 
   @Override
+  public OptionalLong liveBytes() {
+    long all = engine.inside(engine.rewriter()::bytesOfRecords);
+    return OptionalLong.of(Math.max(0, all - writer.garbage().bytes()));
+  }
+
+  @Override
   public BlockStore blocks() {
     return new RocksBlocks(engine);
   }

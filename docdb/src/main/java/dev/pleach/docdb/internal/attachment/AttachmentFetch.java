@@ -1,6 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class AttachmentFetch {
   private final Chunks chunks;
+  private final ChunkHold hold;
   private final StoredBytes stored;
   private final String name;
   private final AttachmentLayout layout;
@@ -25,7 +27,8 @@ public final class AttachmentFetch {
    *
    * @param name what messages call the attachment
    */
-  public AttachmentFetch(Chunks chunks, StoredBytes stored, String name) {
+  public AttachmentFetch(Chunks chunks, ChunkHold hold, StoredBytes stored, String name) {
+    this.hold = hold;
     this.chunks = chunks;
     this.stored = stored;
     this.name = name;
@@ -34,7 +37,8 @@ public final class AttachmentFetch {
 
   /** Completes when all chunks are durable; fails with an {@link IOException} if nobody has one. */
   public CompletionStage<Void> run() {
-    return bring(AttachmentLayout.levels(stored.length()), 0, List.of(stored.chunk()));
+    return bring(AttachmentLayout.levels(stored.length()), 0, List.of(stored.chunk()))
+        .whenComplete((done, failure) -> hold.close());
   }
 
   /** Brings chunks that stand side by side on a level, and what they name. */
@@ -60,7 +64,7 @@ public final class AttachmentFetch {
   }
 
   private CompletionStage<Void> keep(List<byte[]> found) {
-    return chunks.put(found).thenAccept(names -> {});
+    return hold.put(found).thenAccept(names -> {});
   }
 
   private CompletionStage<List<byte[]>> fetch(List<Digest> together) {

@@ -3,6 +3,7 @@ package dev.pleach.docdb.internal.attachment;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkUnavailableException;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
@@ -65,6 +66,7 @@ public final class AttachmentStream extends InputStream {
 
   private final EngineLane lane;
   private final Chunks chunks;
+  private final ChunkHold hold;
   private final String name;
   private final boolean isForKeeping;
   private final AttachmentLayout layout;
@@ -85,7 +87,13 @@ public final class AttachmentStream extends InputStream {
    * @param isForKeeping whether it is of no use to read on where nothing can be kept
    */
   public AttachmentStream(
-      EngineLane lane, Chunks chunks, StoredBytes stored, String name, boolean isForKeeping) {
+      EngineLane lane,
+      Chunks chunks,
+      ChunkHold hold,
+      StoredBytes stored,
+      String name,
+      boolean isForKeeping) {
+    this.hold = hold;
     this.isForKeeping = isForKeeping;
     this.lane = lane;
     this.chunks = chunks;
@@ -109,8 +117,10 @@ public final class AttachmentStream extends InputStream {
     }
     while (at == piece.length) {
       if (path.isEmpty()) {
+        hold.close();
         return -1;
       }
+      hold.renew();
       nextPiece();
     }
     int count = Math.min(length, piece.length - at);
@@ -123,6 +133,11 @@ public final class AttachmentStream extends InputStream {
   @Override
   public int available() {
     return piece.length - at;
+  }
+
+  @Override
+  public void close() {
+    hold.close();
   }
 
   /** Takes the next piece, or goes a step towards it. */
@@ -217,7 +232,7 @@ public final class AttachmentStream extends InputStream {
     List<byte[]> together = List.copyOf(toKeep);
     toKeep.clear();
     try {
-      CompletionStage<List<Digest>> kept = chunks.put(together);
+      CompletionStage<List<Digest>> kept = hold.put(together);
       lane.await(() -> kept);
     } catch (StoreException e) {
       if (isForKeeping) {

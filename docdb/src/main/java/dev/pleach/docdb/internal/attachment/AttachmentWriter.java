@@ -2,6 +2,7 @@ package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +22,7 @@ public final class AttachmentWriter {
   }
 
   private final EngineLane lane;
-  private final Chunks chunks;
+  private final ChunkHold chunks;
   private final byte[] key;
   private final AttachmentLayout layout;
   private final List<Names> levels = new ArrayList<>();
@@ -29,7 +30,7 @@ public final class AttachmentWriter {
   private long length;
   private long pieces;
 
-  public AttachmentWriter(EngineLane lane, Chunks chunks, byte[] key) {
+  public AttachmentWriter(EngineLane lane, ChunkHold chunks, byte[] key) {
     this.lane = lane;
     this.chunks = chunks;
     this.key = key;
@@ -69,7 +70,9 @@ public final class AttachmentWriter {
   /** Returns what was taken, once it is kept. */
   public StoredBytes finish() {
     keepSealed();
-    return new StoredBytes(top(), key, length);
+    StoredBytes stored = new StoredBytes(top(), key, length);
+    chunks.close();
+    return stored;
   }
 
   private void keepSealed() {

@@ -7,7 +7,9 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +29,12 @@ public final class ChunkTable {
   public static final String CHUNK = "chunk";
 
   private static final String ORDER = "chunk-order";
+
+  /**
+   * A state record that says up to when it is known which documents name chunks. Whoever brings
+   * chunks of documents that may be here already deletes it.
+   */
+  public static final String LOOKED = "chunk-sets/looked";
 
   /** Longest chunk. */
   public static final int BYTES_MAX = IndexRow.VALUE_BYTES_MAX;
@@ -48,10 +56,45 @@ public final class ChunkTable {
     List<IndexRow> rows = new ArrayList<>();
     long number = last();
     for (int i = 0; i < names.size(); i++) {
-      rows.add(IndexRow.put(CHUNK, names.get(i).bytes(), chunks.get(i)));
-      rows.add(IndexRow.put(ORDER, orderKey(++number, names.get(i).bytes()), new byte[0]));
+      rows.addAll(rows(names.get(i), chunks.get(i), ++number));
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+  }
+
+  /** Returns what writes a chunk that comes at a number. */
+  public static List<IndexRow> rows(Digest name, byte[] chunk, long number) {
+    return List.of(
+        IndexRow.put(CHUNK, name.bytes(), chunk),
+        IndexRow.put(ORDER, orderKey(number, name.bytes()), new byte[0]));
+  }
+
+  /**
+   * Returns what deletes a chunk.
+   *
+   * @param number at which it came; 0 if nobody knows
+   * @param last keeps its row, since storages pass over a number that is given twice
+   */
+  public static List<IndexRow> deletion(Digest name, long number, long last) {
+    IndexRow chunk = IndexRow.delete(CHUNK, name.bytes());
+    return number == 0 || number == last
+        ? List.of(chunk)
+        : List.of(chunk, IndexRow.delete(ORDER, orderKey(number, name.bytes())));
+  }
+
+  /** Returns some chunks, in the order of their names from {@code from} on. */
+  public Map<Digest, byte[]> page(byte[] from) {
+    Map<Digest, byte[]> page = new LinkedHashMap<>();
+    store
+        .indexes()
+        .scan(
+            CHUNK,
+            new byte[0],
+            from,
+            (name, bytes) -> {
+              page.put(Digest.of(name), bytes);
+              return page.size() < TOGETHER;
+            });
+    return page;
   }
 
   private static byte[] orderKey(long number, byte[] name) {

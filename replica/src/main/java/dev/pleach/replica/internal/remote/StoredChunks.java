@@ -5,9 +5,11 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,11 +79,7 @@ final class StoredChunks {
     Optional<byte[]> reached = store.states().get(record);
     long number = reached.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::last);
     if (reached.isEmpty()) {
-      table.forEach(
-          (name, bytes) -> {
-            count[0] += put(name, bytes) ? 1 : 0;
-            return true;
-          });
+      count[0] += writeAll();
       reach(number);
     }
     SortedMap<Long, Digest> next = table.since(number, TOGETHER);
@@ -93,6 +91,39 @@ final class StoredChunks {
       next = table.since(next.lastKey(), TOGETHER);
     }
     return count[0];
+  }
+
+  /** Reads page by page: a scan that waits for a storage would keep the store from compacting. */
+  private int writeAll() {
+    int count = 0;
+    byte[] from = {};
+    for (var page = table.page(from); !page.isEmpty(); page = table.page(from)) {
+      for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
+        count += put(chunk.getKey(), chunk.getValue()) ? 1 : 0;
+        from = behind(chunk.getKey().bytes());
+      }
+    }
+    return count;
+  }
+
+  private static byte[] behind(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
+  /**
+   * Deletes a chunk there, after those that it names, so that another attempt finds what is left.
+   *
+   * @param known chunks that name others: they are the last to get there, and may not have
+   */
+  void drop(ChunkSet.Part part, Map<Digest, byte[]> known) {
+    inVain.remove(part.name());
+    if (!part.isLeaf()) {
+      Optional.ofNullable(known.get(part.name()))
+          .or(() -> contents.get(part.name()))
+          .flatMap(part::open)
+          .ifPresent(below -> below.forEach(one -> drop(one, known)));
+    }
+    contents.drop(part.name());
   }
 
   private boolean put(Digest name, byte[] chunk) {

@@ -1,0 +1,316 @@
+package dev.pleach.replica.internal.ledger;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.RoomUsage;
+import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the ledger up to date and sweeps, one step at a turn. A sweep takes a step only in a turn
+ * in which the ledger knows every commit. For the engine's lane, but for holds and {@link
+ * #isErased}.
+ */
+public final class Collector implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
+
+  /** What is written meanwhile shares a batch. */
+  private static final Duration LOOK_AFTER = Duration.ofSeconds(1);
+
+  private static final Duration FIRST_SWEEP = Duration.ofMinutes(1);
+  private static final Duration NEXT_SWEEP = Duration.ofMinutes(15);
+
+  private record Job(BooleanSupplier step, CompletableFuture<Void> done) {}
+
+  private final Scheduler lane;
+  private final Ticker ticker;
+  private final Ledger ledger;
+  private final Members members;
+  private final Namers namers;
+  private final Sweeps sweeps;
+  private final boolean hasLimit;
+  private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+  private final Deque<Job> jobs = new ArrayDeque<>();
+
+  /** Sets that were read since that was written down, the latest last. */
+  private final Set<Digest> read = new LinkedHashSet<>();
+
+  private Scheduler.Cancellation nextSweep;
+  private boolean isStepDue;
+  private boolean isLookDue;
+  private boolean isRoomDue;
+  private boolean isClosed;
+
+  /**
+   * Begins; it is to be told of all events from now on.
+   *
+   * @param states what a document shows, by the cheapest way there is
+   * @param limit bytes that the store is to take at most
+   */
+  public Collector(
+      ReplicaPorts ports,
+      Committer committer,
+      Function<DocumentId, Optional<DocumentSnapshot>> states,
+      ChunkSet.Finder finder,
+      OptionalLong limit) {
+    lane = ports.scheduler();
+    ticker = ports.ticker();
+    ledger = new Ledger(ports.store(), ticker);
+    members = new Members(ledger, new ChunkTable(ports.store()));
+    namers = new Namers(ledger, members, committer, states, finder);
+    sweeps = new Sweeps(ports.store(), ledger, members, holds, limit);
+    hasLimit = limit.isPresent();
+    nextSweep = lane.runAfter(FIRST_SWEEP, () -> sweep(true));
+    lookSoon();
+  }
+
+  // ---- what happens
+
+  @Override
+  public void committed(
+      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+    namers.committed(scope, document, added);
+    lookSoon();
+  }
+
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    documents.forEach(name -> namers.moved(name.documentId()));
+    lookSoon();
+  }
+
+  @Override
+  public void mended(ScopeId scope, DocumentId document) {
+    namers.again(document);
+    lookSoon();
+  }
+
+  public Hold hold(Digest id, ChunkHold.Purpose purpose) {
+    Hold hold = new Hold(id, purpose, ticker);
+    holds.add(hold);
+    if (purpose == ChunkHold.Purpose.READ) {
+      lane.run(
+          () -> {
+            read.remove(id);
+            read.add(id);
+          });
+    }
+    return hold;
+  }
+
+  public void release(Hold hold) {
+    if (holds.remove(hold) && hasLimit) {
+      lane.run(this::lookSoon);
+    }
+  }
+
+  public void put(Hold hold, List<Digest> names, List<byte[]> chunks) {
+    hold.renew();
+    members.put(hold, names, chunks);
+    namers.chunksCame();
+    lookSoon();
+  }
+
+  // ---- what is asked
+
+  public RoomUsage usage() {
+    try {
+      namers.step(); // so that it shows what the caller has just done
+    } catch (StoreException e) {
+      LOG.debug("what takes the room is told as it was", e);
+    }
+    return sweeps.usage();
+  }
+
+  public boolean hasRoomFor(long bytes) {
+    return sweeps.hasRoomFor(bytes);
+  }
+
+  public boolean isErased(Digest id) {
+    try {
+      return ledger.find(id).filter(set -> set.isAny(SetRow.ERASED)).isPresent();
+    } catch (CorruptDataException e) {
+      return false; // what is damaged here may still be read from peers
+    }
+  }
+
+  public CompletableFuture<Void> collect() {
+    return begin(Sweeps.inTurn(List.of(checking(), sweeps.unnamed(true), makingRoom())));
+  }
+
+  public CompletableFuture<Void> erase(ChunkSet set) {
+    Ledger.Edit edit = ledger.edit();
+    edit.set(set.id()).set(SetRow.ERASED);
+    edit.write();
+    members.adoptIfHere(set);
+    return begin(() -> sweeps.deleteSome(set.id()));
+  }
+
+  // ---- steps
+
+  private BooleanSupplier checking() {
+    return Sweeps.inTurn(
+        List.of(
+            Sweeps.walk(from -> namers.check(Namers.NAMED, from)),
+            Sweeps.walk(from -> namers.check(Namers.UNREAD, from))));
+  }
+
+  private BooleanSupplier makingRoom() {
+    BooleanSupplier work = sweeps.makingRoom();
+    boolean[] isBegun = {false};
+    return () -> {
+      if (!isBegun[0] && sweeps.isCrowded()) {
+        isBegun[0] = true;
+        writeDown();
+      }
+      return !isBegun[0] || work.getAsBoolean();
+    };
+  }
+
+  private void lookSoon() {
+    if (!isLookDue && !isClosed && (hasLimit || namers.isBehind())) {
+      isLookDue = true;
+      var unused = lane.runAfter(LOOK_AFTER, this::look);
+    }
+  }
+
+  private void look() {
+    isLookDue = false;
+    if (hasLimit && !isRoomDue) {
+      isRoomDue = true;
+      var unused = begin(makingRoom()).whenComplete((done, failure) -> isRoomDue = false);
+    }
+    stepSoon();
+  }
+
+  /** The first also finds what a crash has left undone. */
+  private void sweep(boolean isFirst) {
+    nextSweep = lane.runAfter(NEXT_SWEEP, () -> sweep(false));
+    holds.stream().filter(Hold::isLeft).forEach(this::forget);
+    BooleanSupplier unnamed = sweeps.unnamed(false);
+    var unused =
+        begin(
+            Sweeps.inTurn(
+                List.of(
+                    isFirst ? checking() : () -> true,
+                    () -> !isFirst && ledger.totals().unnamedBytes() == 0 || unnamed.getAsBoolean(),
+                    () -> {
+                      writeDown();
+                      return true;
+                    })));
+  }
+
+  /** What is made here and not named yet never goes, so its maker may take its time. */
+  private void forget(Hold hold) {
+    hold.isBroken |= hold.purpose != ChunkHold.Purpose.PUT;
+    holds.remove(hold);
+  }
+
+  private CompletableFuture<Void> begin(BooleanSupplier work) {
+    if (isClosed) {
+      return CompletableFuture.failedFuture(new ReplicaClosedException());
+    }
+    Job job = new Job(work, new CompletableFuture<>());
+    jobs.add(job);
+    stepSoon();
+    return job.done();
+  }
+
+  private boolean isBehind() {
+    return namers.isBehind() || members.isAdopting();
+  }
+
+  private void stepSoon() {
+    if (!isStepDue && (isBehind() || !jobs.isEmpty())) {
+      isStepDue = true;
+      lane.run(this::step);
+    }
+  }
+
+  /** What fails is tried again with the next commit or sweep. */
+  private void step() {
+    isStepDue = false;
+    if (isClosed) {
+      return;
+    }
+    try {
+      if (members.isAdopting()) {
+        members.adoptSome();
+      } else if (namers.isBehind()) {
+        namers.step();
+      }
+      if (!isBehind() && !jobs.isEmpty() && jobs.element().step().getAsBoolean()) {
+        jobs.removeFirst().done().complete(null);
+      }
+      stepSoon();
+    } catch (StoreException e) {
+      LOG.debug("attachments stay as they are for now", e);
+      failJobs(e);
+    } catch (RuntimeException e) {
+      LOG.error("attachments stay as they are for now", e);
+      failJobs(e);
+    }
+  }
+
+  private void failJobs(RuntimeException failure) {
+    List<Job> failed = List.copyOf(jobs);
+    jobs.clear();
+    failed.forEach(job -> job.done().completeExceptionally(failure));
+  }
+
+  /** Writes what is not worth a batch of its own: uses, progress, running time. */
+  private void writeDown() {
+    Ledger.Totals totals = ledger.totals();
+    Ledger.Edit edit = ledger.edit();
+    long uses = totals.uses();
+    for (Digest id : read) {
+      edit.set(id).used = ++uses;
+    }
+    namers.progress().ifPresent(edit::add);
+    if (totals.unnamedBytes() > 0) {
+      edit.writeAnyway();
+    } else {
+      edit.write();
+    }
+    read.clear();
+  }
+
+  public void close() {
+    isClosed = true;
+    nextSweep.cancel();
+    failJobs(new ReplicaClosedException());
+    try {
+      namers.step();
+      writeDown();
+    } catch (StoreException e) {
+      LOG.debug("the next start looks at these documents", e);
+    }
+  }
+}

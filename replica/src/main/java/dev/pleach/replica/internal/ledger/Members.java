@@ -1,0 +1,150 @@
+package dev.pleach.replica.internal.ledger;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.chunk.ChunkTable;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The chunks of each set, so that it can be deleted when nobody has its key any more. For the
+ * engine's lane alone.
+ *
+ * <ul>
+ *   <li>{@code chunk-of}: id of the set (32) SHA-256 (32) → number in {@code chunk-order}, or 0 (8)
+ *       length (4)
+ * </ul>
+ */
+final class Members {
+  private static final String MEMBERS = "chunk-of";
+
+  /** Chunks that are deleted in one batch: 64 MB. */
+  private static final int DELETED_PER_STEP = 1_024;
+
+  private final Ledger ledger;
+  private final ChunkTable table;
+
+  /** Sets whose chunks came without the ledger, and the parts that are still to be looked at. */
+  private final Map<Digest, Deque<ChunkSet.Part>> adopting = new LinkedHashMap<>();
+
+  Members(Ledger ledger, ChunkTable table) {
+    this.ledger = ledger;
+    this.table = table;
+  }
+
+  /** Writes chunks; one that is here already stays whose it is. */
+  void put(Hold hold, List<Digest> names, List<byte[]> chunks) {
+    Ledger.Edit edit = ledger.edit();
+    SetRow set = edit.set(hold.id);
+    if (hold.isBroken || set.isAny(SetRow.GOING | SetRow.ERASED)) {
+      throw new StoreException("it was erased here, or has made way for others");
+    }
+    long number = table.last();
+    Set<Digest> seen = new HashSet<>();
+    for (int i = 0; i < names.size(); i++) {
+      Digest name = names.get(i);
+      if (seen.add(name) && table.find(name).isEmpty()) {
+        ChunkTable.rows(name, chunks.get(i), ++number).forEach(edit::add);
+        add(edit, hold.id, name, number, chunks.get(i).length);
+      }
+    }
+    if (hold.purpose == ChunkHold.Purpose.PUT) {
+      set.set(SetRow.OWN);
+    }
+    set.idleSinceMillis = ledger.nowMillis();
+    edit.write();
+  }
+
+  /** Returns false if the set has this chunk already. */
+  private boolean add(Ledger.Edit edit, Digest id, Digest name, long number, int length) {
+    byte[] key = Ledger.key(id.bytes(), name.bytes());
+    if (ledger.get(MEMBERS, key).isPresent()) {
+      return false;
+    }
+    ByteBuffer value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+    edit.add(IndexRow.put(MEMBERS, key, value.putLong(number).putInt(length).array()));
+    edit.set(id).bytes += length;
+    return true;
+  }
+
+  /** Has a set taken in whose chunks an earlier build or an archive has brought. */
+  void adoptIfHere(ChunkSet set) {
+    long known = ledger.find(set.id()).map(row -> row.bytes).orElse(0L);
+    if (known <= set.length()
+        && !adopting.containsKey(set.id())
+        && table.find(set.top().name()).isPresent()) {
+      adopting.put(set.id(), new ArrayDeque<>(List.of(set.top())));
+    }
+  }
+
+  boolean isAdopting() {
+    return !adopting.isEmpty();
+  }
+
+  /**
+   * Takes in some chunks. Anybody may write a name into a document, so each has to prove itself.
+   */
+  void adoptSome() {
+    Digest id = adopting.keySet().iterator().next();
+    Deque<ChunkSet.Part> parts = new ArrayDeque<>(adopting.getOrDefault(id, new ArrayDeque<>()));
+    Ledger.Edit edit = ledger.edit();
+    Set<Digest> seen = new HashSet<>();
+    for (int i = 0; i < ChunkTable.TOGETHER && !parts.isEmpty(); i++) {
+      ChunkSet.Part part = parts.pop();
+      if (seen.add(part.name())) {
+        table.find(part.name()).ifPresent(chunk -> adopt(edit, id, part, chunk, parts));
+      }
+    }
+    edit.write();
+    if (parts.isEmpty()) {
+      adopting.remove(id);
+    } else {
+      adopting.put(id, parts);
+    }
+  }
+
+  private void adopt(
+      Ledger.Edit edit, Digest id, ChunkSet.Part part, byte[] chunk, Deque<ChunkSet.Part> parts) {
+    part.open(chunk)
+        .ifPresent(
+            below -> {
+              below.forEach(parts::push);
+              if (add(edit, id, part.name(), 0, chunk.length)) {
+                SetRow set = edit.set(id);
+                set.set(SetRow.OWN | SetRow.ADOPTED);
+                set.idleSinceMillis = ledger.nowMillis();
+              }
+            });
+  }
+
+  /** Deletes some chunks of a set; returns true if none is left. What is begun is finished. */
+  boolean deleteSome(Digest id) {
+    Ledger.Edit edit = ledger.edit();
+    SetRow set = edit.set(id);
+    List<Ledger.Row> rows = ledger.page(MEMBERS, id.bytes(), Ledger.ANY, DELETED_PER_STEP);
+    long last = table.last();
+    for (Ledger.Row row : rows) {
+      ByteBuffer value = ByteBuffer.wrap(row.value());
+      ChunkTable.deletion(Ledger.second(row.key()), value.getLong(), last).forEach(edit::add);
+      edit.add(IndexRow.delete(MEMBERS, row.key()));
+      set.bytes -= value.getInt();
+    }
+    boolean isOver = rows.size() < DELETED_PER_STEP;
+    if (isOver) {
+      set.clear(SetRow.GOING | SetRow.OWN | SetRow.ADOPTED);
+    } else {
+      set.set(SetRow.GOING);
+    }
+    edit.write();
+    return isOver;
+  }
+}

@@ -1,0 +1,182 @@
+package dev.pleach.replica.internal.ledger;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.port.Store;
+import dev.pleach.replica.RoomUsage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Says which sets go, and deletes them. Each piece of work is a {@link BooleanSupplier} that does
+ * one step and returns true after its last; the ledger is up to date before each. For the engine's
+ * lane alone.
+ */
+final class Sweeps {
+  /** Running time for which a set stays that nothing names. */
+  private static final Duration GRACE = Duration.ofDays(1);
+
+  /** So much of the limit is made free at once, so that the store is not compacted for each set. */
+  private static final int SPARE_PART = 10;
+
+  private static final int SETS_PER_STEP = 1_024;
+
+  private record Used(long place, Digest id) {}
+
+  private final Store store;
+  private final Ledger ledger;
+  private final Members members;
+  private final Set<Hold> holds;
+  private final OptionalLong limit;
+
+  Sweeps(Store store, Ledger ledger, Members members, Set<Hold> holds, OptionalLong limit) {
+    this.store = store;
+    this.ledger = ledger;
+    this.members = members;
+    this.holds = holds;
+    this.limit = limit;
+  }
+
+  /** Returns work that goes through a table, by steps that say where to go on. */
+  static BooleanSupplier walk(Function<byte[], Optional<byte[]>> step) {
+    byte[][] from = {Ledger.ANY};
+    return () -> {
+      Optional<byte[]> next = step.apply(from[0]);
+      next.ifPresent(key -> from[0] = key);
+      return next.isEmpty();
+    };
+  }
+
+  /** Returns work that does one piece after the other. */
+  static BooleanSupplier inTurn(List<BooleanSupplier> pieces) {
+    Deque<BooleanSupplier> left = new ArrayDeque<>(pieces);
+    return () -> {
+      if (left.element().getAsBoolean()) {
+        left.removeFirst();
+      }
+      return left.isEmpty();
+    };
+  }
+
+  private BooleanSupplier visiting(BiConsumer<Digest, SetRow> visitor) {
+    return walk(
+        from -> {
+          List<Ledger.Row> rows = ledger.page(Ledger.SETS, Ledger.ANY, from, SETS_PER_STEP);
+          rows.forEach(row -> visitor.accept(Digest.of(row.key()), SetRow.read(row.value())));
+          return rows.size() < SETS_PER_STEP
+              ? Optional.empty()
+              : Optional.of(rows.get(rows.size() - 1).next());
+        });
+  }
+
+  /** Returns work that deletes sets; each is judged again when its turn has come. */
+  private BooleanSupplier deleting(Deque<Digest> ids, Predicate<Digest> stillGoes) {
+    return () -> {
+      Optional.ofNullable(ids.peekFirst())
+          .filter(id -> !(isBegun(id) || stillGoes.test(id)) || deleteSome(id))
+          .ifPresent(id -> ids.removeFirst());
+      return ids.isEmpty();
+    };
+  }
+
+  private boolean isBegun(Digest id) {
+    return ledger.find(id).filter(set -> set.isAny(SetRow.GOING)).isPresent();
+  }
+
+  /** Deletes some chunks of a set; returns true if none is left. */
+  boolean deleteSome(Digest id) {
+    try {
+      return members.deleteSome(id);
+    } finally {
+      holds.stream().filter(hold -> hold.id.equals(id)).forEach(hold -> hold.isBroken = true);
+    }
+  }
+
+  /**
+   * Returns work that deletes what nothing names.
+   *
+   * @param isAsked whether those go at once whose documents have all left the store
+   */
+  BooleanSupplier unnamed(boolean isAsked) {
+    Deque<Digest> ids = new ArrayDeque<>();
+    return inTurn(
+        List.of(
+            visiting(
+                (id, set) -> {
+                  if (goes(set, isAsked)) {
+                    ids.add(id);
+                  }
+                }),
+            deleting(ids, id -> ledger.find(id).filter(set -> goes(set, isAsked)).isPresent())));
+  }
+
+  private boolean goes(SetRow set, boolean isAsked) {
+    if (set.isAny(SetRow.GOING) || set.isAny(SetRow.ERASED) && set.bytes > 0) {
+      return true;
+    }
+    boolean wasNamed = set.isAny(SetRow.NAMED);
+    if (set.unnamedBytes() == 0 || set.isAny(SetRow.OWN) && !wasNamed) {
+      return false;
+    }
+    boolean isTime =
+        isAsked && wasNamed && set.documents == 0
+            || ledger.nowMillis() - set.idleSinceMillis >= GRACE.toMillis();
+    return isTime && !(set.isAny(SetRow.ADOPTED) && ledger.hasAny(Namers.UNREAD));
+  }
+
+  /** What is deleted and not compacted yet does not count, or it would drive out all else. */
+  private long taken() {
+    return Math.max(store.liveBytes().orElse(0), ledger.totals().bytes());
+  }
+
+  boolean hasRoomFor(long bytes) {
+    return limit.isEmpty() || taken() + bytes <= limit.getAsLong() - limit.getAsLong() / SPARE_PART;
+  }
+
+  /** True if the limit is exceeded, and something may go for it. */
+  boolean isCrowded() {
+    return limit.isPresent() && ledger.totals().fetchedBytes() > 0 && taken() > limit.getAsLong();
+  }
+
+  /** Returns work that deletes what others have as well, until there is room. */
+  BooleanSupplier makingRoom() {
+    List<Used> found = new ArrayList<>();
+    Deque<Digest> ids = new ArrayDeque<>();
+    BooleanSupplier deleting = deleting(ids, this::makesWay);
+    return inTurn(
+        List.of(
+            visiting(
+                (id, set) -> {
+                  if (set.fetchedBytes() > 0) {
+                    found.add(new Used(set.used, id));
+                  }
+                }),
+            () -> {
+              found.sort(Comparator.comparingLong(Used::place));
+              found.forEach(one -> ids.add(one.id()));
+              return true;
+            },
+            () -> deleting.getAsBoolean() || !isBegun(ids.element()) && hasRoomFor(0)));
+  }
+
+  private boolean makesWay(Digest id) {
+    return holds.stream().noneMatch(hold -> hold.id.equals(id) && !hold.isLeft())
+        && ledger.find(id).filter(set -> set.fetchedBytes() > 0).isPresent();
+  }
+
+  RoomUsage usage() {
+    Ledger.Totals totals = ledger.totals();
+    boolean isOver = limit.isPresent() && taken() - totals.fetchedBytes() > limit.getAsLong();
+    return new RoomUsage(store.bytes(), totals.bytes(), totals.unnamedBytes(), limit, isOver);
+  }
+}

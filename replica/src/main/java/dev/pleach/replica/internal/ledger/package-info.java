@@ -1,0 +1,2 @@
+/** Which chunks belong together, which documents name them, and when they go. */
+package dev.pleach.replica.internal.ledger;
