@@ -176,6 +176,16 @@ class StartCommand implements Callable<Integer> {
               + " asked, only those that somebody opens.")
   private AttachmentsKept attachments = AttachmentsKept.ALL;
 
+  @Option(
+      names = "--room",
+      paramLabel = "SIZE",
+      parameterConsumer = GivenSize.class,
+      description =
+          "What the store is to take at most, such as 2GB or 500 MiB. Above it attachments go"
+              + " that were downloaded, the least recently read first; documents and attachments"
+              + " that were stored here always stay.")
+  private @Nullable Long roomBytes;
+
   private boolean hasGreeted;
 
   /** Which attachments of others a node keeps. */
@@ -322,6 +332,7 @@ class StartCommand implements Callable<Integer> {
   }
 
   private PleachOptions.Builder choose(PleachOptions.Builder options) {
+    Optional.ofNullable(roomBytes).ifPresent(options::roomBytesMax);
     return options.findsPeers(!noPubsub).keepsAttachments(attachments == AttachmentsKept.ALL);
   }
 

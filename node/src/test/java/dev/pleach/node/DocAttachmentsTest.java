@@ -100,6 +100,39 @@ class DocAttachmentsTest {
   }
 
   @Test
+  void attachment_isErased_andItsRoomComesBack() throws IOException {
+    insert("gone");
+    run(alice, "doc", "attach", "todos", "gone", "photo", file("gone.jpg", 2_000_000).toString());
+    JsonNode before = run(alice, "status").values().get(0).path("room");
+    assertThat(run(alice, "status", "--text").output()).contains("store: ", "attachments: ");
+    assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "n", "--yes").messages())
+        .contains("is no attachment");
+    assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "photo").messages())
+        .contains("2 MB", "--yes");
+    run(alice, "doc", "erase-attachment", "todos", "gone", "photo", "--yes");
+    assertThat(refused(1, "doc", "save", "todos", "gone", "photo").messages()).contains("erased");
+    run(alice, "compact");
+    JsonNode after = run(alice, "status").values().get(0).path("room");
+    for (String what : List.of("store", "attachments")) {
+      assertThat(after.path(what).asLong()).isLessThan(before.path(what).asLong() - 1_900_000);
+    }
+  }
+
+  @Test
+  void roomThatIsTooSmall_refusesNothing_andStatusSaysSo() throws IOException {
+    List<String> room = List.of("--no-p2p", "--room", "0,5", "MB");
+    try (NodeProcess small =
+        NodeProcess.start(folder.resolve("small"), folder.resolve("small.log"), room)) {
+      run(small, "database", "create");
+      run(small, "collection", "create", "todos");
+      String photo = file("large.jpg", 600_000).toString();
+      run(small, "doc", "attach", "todos", "one", "photo", photo, "--upsert");
+      assertThat(run(small, "status", "--text").output())
+          .contains("limit: 500 KB", "cannot be kept");
+    }
+  }
+
+  @Test
   void standardInput_isAttached_andStandardOutputTakesIt() {
     InputStream before = System.in;
     try {

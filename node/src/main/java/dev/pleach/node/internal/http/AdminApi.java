@@ -21,6 +21,7 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.Replicator;
+import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import java.io.IOException;
@@ -154,6 +155,7 @@ public final class AdminApi {
     if (node.isWaitingForRoom()) {
       json.put("attachmentsWait", true);
     }
+    room().ifPresent(room -> json.set("room", room));
     ArrayNode peers = json.putArray("peers");
     status.peers().forEach(peer -> peers.add(peer(peer)));
     ArrayNode replicators = json.putArray("replicators");
@@ -181,6 +183,22 @@ public final class AdminApi {
     status.damaged().forEach(document -> damaged.add(damaged(document)));
     erasures.addTo(json);
     return json;
+  }
+
+  /** The rest of the status is of use all the more where this cannot be read. */
+  private Optional<ObjectNode> room() {
+    try {
+      RoomUsage room = node.pleach().room();
+      return Optional.of(
+          Json.node(
+              "store", room.store().stream().boxed().findAny(),
+              "attachments", room.attachments(),
+              "unnamed", room.unnamed(),
+              "limit", room.limit().stream().boxed().findAny(),
+              "overLimit", room.isOverLimit()));
+    } catch (StoreException e) {
+      return Optional.empty();
+    }
   }
 
   private static ObjectNode storage(StorageStatus storage) {

@@ -6,6 +6,7 @@ import dev.pleach.docdb.Attachments;
 import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.Semaphore;
 final class AttachmentApi {
   static final String PUT = "attachment/put";
   static final String GET = "attachment/get";
+  static final String ERASE = "attachment/erase";
   static final String ATTACHMENT = "attachment";
 
   /**
@@ -35,7 +37,7 @@ final class AttachmentApi {
   }
 
   Map<String, AdminServer.Handler> handlers() {
-    return Map.of(GET, this::get);
+    return Map.of(GET, this::get, ERASE, this::erase);
   }
 
   Map<String, AdminServer.Taker> takers() {
@@ -56,18 +58,31 @@ final class AttachmentApi {
     out.send(DocApi.json(Document.of(ATTACHMENT, attachment)).path(ATTACHMENT));
   }
 
+  private static Attachment given(JsonNode in) {
+    return Document.parse(Json.object(ATTACHMENT, in.path(ATTACHMENT)))
+        .attachment(ATTACHMENT)
+        .orElseThrow(
+            () ->
+                new Failures.BadInputException(
+                    "'attachment' is needed, as documents hold it: {\"$attachment\": {...}}"));
+  }
+
+  private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
+    try {
+      attachments.erase(given(in));
+    } catch (StorageException e) {
+      throw new Failures.FailedException(
+          "the attachment is erased on this node, but not in a storage; try again: "
+              + e.getMessage());
+    }
+    out.send(Json.node("erased", true));
+  }
+
   /** Brings all of it here before the answer begins, so that what is missing can be said. */
   private void get(JsonNode in, AdminServer.Lines out) throws IOException {
-    JsonNode given = in.path(ATTACHMENT);
-    Attachment attachment =
-        Document.parse(Json.object(ATTACHMENT, given))
-            .attachment(ATTACHMENT)
-            .orElseThrow(
-                () ->
-                    new Failures.BadInputException(
-                        "'attachment' is needed, as documents hold it: {\"$attachment\": {...}}"));
-    fetch(attachment);
-    try (InputStream bytes = attachments.open(attachment)) {
+    Attachment attachment = given(in);
+    try (InputStream bytes = attachments.open(attachment)) { // open, it makes way for no other
+      fetch(attachment);
       long unused = bytes.transferTo(out.bytes(attachment.mediaType(), attachment.length()));
     }
   }

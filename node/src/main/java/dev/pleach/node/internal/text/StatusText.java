@@ -49,6 +49,7 @@ public final class StatusText {
   public static List<String> of(JsonNode status, Instant now, ZoneId zone) {
     StatusText text = new StatusText(status, now, zone);
     text.node();
+    text.room();
     text.closedDatabases();
     text.peers();
     text.replicators();
@@ -75,6 +76,37 @@ public final class StatusText {
       remedy(
           "create a database with 'client database create', or join one with 'client database join'");
     }
+  }
+
+  private void room() {
+    JsonNode room = status.path("room");
+    if (!room.hasNonNull("store")
+        && !room.hasNonNull("limit")
+        && room.path("attachments").asLong() == 0) {
+      return;
+    }
+    title("Room");
+    if (room.hasNonNull("store")) {
+      lines.add("  store: " + size(room.path("store")));
+    }
+    if (room.path("attachments").asLong() > 0) {
+      JsonNode unnamed = room.path("unnamed");
+      lines.add(
+          "  attachments: "
+              + size(room.path("attachments"))
+              + (unnamed.asLong() == 0 ? "" : ", " + size(unnamed) + " of it in no document"));
+    }
+    if (room.hasNonNull("limit")) {
+      lines.add("  limit: " + size(room.path("limit")));
+    }
+    if (room.path("overLimit").asBoolean()) {
+      lines.add("    it cannot be kept: documents, and attachments stored here, take more");
+      remedy("raise --room, or make room with 'client collection drop' and 'client compact'");
+    }
+  }
+
+  private static String size(JsonNode bytes) {
+    return Sizes.text(bytes.asLong());
   }
 
   private void closedDatabases() {

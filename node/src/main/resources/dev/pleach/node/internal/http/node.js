@@ -99,6 +99,22 @@ function pendingOf(node) {
   return found;
 }
 
+function size(bytes) {
+  const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
+  let unit = 0;
+  for (; bytes >= 999.5 && unit < units.length - 1; unit++) bytes /= 1000;
+  return `${Number(bytes.toFixed(bytes < 10 ? 1 : 0))} ${units[unit]}`;
+}
+
+function roomOf(room) {
+  if (!room) return [];
+  const found = room.store === null ? [] : [[size(room.store), 'the store']];
+  found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of it in no document` : '')]);
+  if (room.overLimit) found.push([size(room.limit), 'the limit cannot be kept: documents, and attachments stored here, take more', 'bad']);
+  else if (room.limit !== null) found.push([size(room.limit), 'the limit']);
+  return found;
+}
+
 function showNode(node) {
   const sharing = node.peers.filter((peer) => peer.sharedScopes);
   const behind = sharing.filter((peer) => !peer.inSync).length;
@@ -114,6 +130,8 @@ function showNode(node) {
   const pending = pendingOf(node);
   draw('pending', pending, () =>
     pending.length ? pending.map(([title, words]) => line(title, words)) : [make('li', { className: 'quiet', textContent: 'Nothing.' })]);
+  const room = roomOf(node.room);
+  draw('room', room, () => room.map((one) => line(...one)));
   draw('collections', node.databases, () => node.databases.length
     ? node.databases.map((database) => listOf(database, node.databases.length > 1))
     : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” makes a database, “join” joins one.' })]);

@@ -1,0 +1,68 @@
+package dev.pleach.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.Sizes;
+import dev.pleach.node.internal.text.Terminal;
+import java.io.Console;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Deletes the bytes of an attachment for good. */
+@Command(
+    name = "erase-attachment",
+    description = {
+      "Deletes the bytes of an attachment for good, on this node and in its storages.",
+      "The document stays as it is. Other devices keep their copies until a day after the"
+          + " field is removed."
+    })
+final class DocEraseAttachmentCommand extends NodeCommand implements Callable<Integer> {
+  @Parameters(index = "0", paramLabel = "COLLECTION")
+  private String collection = "";
+
+  @Parameters(index = "1", paramLabel = "ID", description = GivenJson.ID_HELP)
+  private String id = "";
+
+  @Parameters(index = "2", paramLabel = "PATH", description = "The field, such as photos.front.")
+  private String path = "";
+
+  @Option(names = "--yes", description = "Does not ask.")
+  private boolean isSure;
+
+  @Override
+  public Integer call() {
+    JsonNode key = GivenJson.id(id);
+    NodeClient node = client();
+    Document document =
+        node.find(collection, key).orElseThrow(() -> MissingDocument.of(node, collection, key));
+    String where = "'%s' of the document %s in '%s'".formatted(path, key, collection);
+    Attachment attachment =
+        document
+            .attachment(path)
+            .orElseThrow(() -> new Failures.BadInputException(where + " is no attachment"));
+    if (!isSure) {
+      ask("the %s at %s".formatted(Sizes.text(attachment.length()), where));
+    }
+    String call = Document.of("attachment", attachment).toJson();
+    node.call("attachment/erase", (ObjectNode) Json.parse("an attachment", call));
+    return 0;
+  }
+
+  private static void ask(String what) {
+    Console console = System.console();
+    if (console == null || !Terminal.isThere()) {
+      throw new Failures.BadInputException("this erases " + what + " for good: add --yes");
+    }
+    String answer = console.readLine("Erase %s for good? [y/N] ", what);
+    if (!Optional.ofNullable(answer).orElse("").strip().matches("(?i)y(es)?")) {
+      throw new Failures.FailedException("nothing was erased");
+    }
+  }
+}

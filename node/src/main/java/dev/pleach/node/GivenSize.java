@@ -1,0 +1,26 @@
+package dev.pleach.node;
+
+import dev.pleach.node.internal.text.Sizes;
+import java.util.Stack;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Takes the bytes of an option that is a size: one word, or two as in {@code --room 2 GB}. */
+final class GivenSize implements IParameterConsumer {
+  @Override
+  public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
+    String size = words.isEmpty() ? "" : words.pop();
+    if (!words.isEmpty() && Sizes.isUnit(words.peek())) {
+      size += " " + words.pop();
+    }
+    try {
+      option.setValue(Sizes.parse(size));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          command.commandLine(), ((OptionSpec) option).longestName() + ": " + e.getMessage());
+    }
+  }
+}
