@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
       ErasingCommand.ForgetHistory.class,
       DocAttachCommand.class,
       DocSaveCommand.class,
+      DocEraseAttachmentCommand.class,
       DocImportCommand.class,
       DocExportCommand.class
     })
