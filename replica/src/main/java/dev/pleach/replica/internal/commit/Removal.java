@@ -83,6 +83,7 @@ public final class Removal {
   public void remove(DocumentName name) {
     if (committer.rows().entry(name.documentId()).isPresent()) {
       gone.put(name.documentId(), name);
+      committer.events().tell(any -> any.removing(name));
     }
   }
 

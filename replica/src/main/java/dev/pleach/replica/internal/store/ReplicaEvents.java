@@ -25,6 +25,9 @@ public final class ReplicaEvents {
     default void committed(
         ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {}
 
+    /** A document is about to leave the store, and can still be read. */
+    default void removing(DocumentName document) {}
+
     /**
      * Documents have left the store, durably, or names of the scope were marked that had none.
      *
