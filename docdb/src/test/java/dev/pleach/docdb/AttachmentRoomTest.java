@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -206,6 +207,70 @@ class AttachmentRoomTest {
     assertThat(List.of(isHere(first), isHere(second), isHere(unnamed)))
         .containsExactly(false, true, true);
     assertThat(keysOf("chunk")).hasSize(8);
+  }
+
+  @Test
+  void documentIsErased_allThatItEverNamedGoesAtCompact_andNoRowHasItsKey() throws IOException {
+    restart(options -> options.keepsAttachments(true));
+    Attachment first = attach();
+    Attachment second = put(pleach);
+    todos().updateOne(HEDGE, Update.set("photo", second));
+    todos().eraseById("hedge");
+    pleach.compact();
+    for (String index : List.of("chunk", "chunk-set", "chunk-of", "chunk-named")) {
+      assertThat(keysOf(index)).as(index).isEmpty();
+    }
+    assertThat(pleach.room().attachments()).isZero();
+    store
+        .indexes()
+        .scan(
+            "view",
+            new byte[0],
+            new byte[0],
+            (key, value) -> {
+              assertThat(new AttachmentFinder().in(value)).isEmpty();
+              return true;
+            });
+    assertThat(isHere(first)).isFalse();
+  }
+
+  @Test
+  void documentIsErased_whatAnotherNamesStays() throws IOException {
+    Attachment photo = attach();
+    pleach.databases().get(0).createCollection("album").insertOne(Document.of("photo", photo));
+    restart();
+    todos().eraseById("hedge");
+    run(DAY);
+    assertThat(isHere(photo)).isTrue();
+  }
+
+  @Test
+  void documentOfAStoreFromBefore_isErasedAtOnce_andItsAttachmentGoes() throws IOException {
+    attach();
+    restartAsFromBefore();
+    todos().eraseById("hedge");
+    pleach.compact();
+    assertThat(keysOf("chunk")).isEmpty();
+  }
+
+  @Test
+  void historyIsForgotten_formerOnesGo_andThePresentOneStays() throws IOException {
+    Attachment first = attach();
+    Attachment second = put(pleach);
+    todos().updateOne(HEDGE, Update.set("photo", second));
+    todos().forgetHistory(HEDGE);
+    pleach.compact();
+    assertThat(isHere(first)).isFalse();
+    run(DAY);
+    assertThat(isHere(second)).isTrue();
+  }
+
+  @Test
+  void setsAreOpenedTwice_isRefused() {
+    assertThat(pleach.replica().chunks().openSets(bytes -> List.of(), OptionalLong.empty()))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withCauseInstanceOf(IllegalStateException.class);
   }
 
   private Collection shareWith(Node other) {

@@ -101,6 +101,12 @@ public final class Collector implements ReplicaEvents.Listener {
     lookSoon();
   }
 
+  @Override
+  public void removing(DocumentName document) {
+    namers.removing(document);
+  }
+
+  @Override
   public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
     documents.forEach(name -> namers.moved(name.documentId()));
     lookSoon();

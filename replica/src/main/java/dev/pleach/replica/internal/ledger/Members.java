@@ -120,7 +120,7 @@ final class Members {
               below.forEach(parts::push);
               if (add(edit, id, part.name(), 0, chunk.length)) {
                 SetRow set = edit.set(id);
-                set.set(SetRow.OWN | SetRow.ADOPTED);
+                set.set(SetRow.OWN | SetRow.ADOPTED | SetRow.NAMED);
                 set.idleSinceMillis = ledger.nowMillis();
               }
             });

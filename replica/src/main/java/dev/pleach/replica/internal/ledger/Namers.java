@@ -120,6 +120,14 @@ final class Namers {
     }
   }
 
+  /** What a document has named must be known before it goes, or those chunks stay for ever. */
+  void removing(DocumentName name) {
+    Due known = due.get(name.documentId());
+    if (hasChunks && (behind.isPresent() || known != null && known.isWhole)) {
+      boolean unused = readHistory(name, dueOf(name.documentId()));
+    }
+  }
+
   /** Blocks of a document can be read that could not. */
   void again(DocumentId document) {
     dueOf(document).isWhole = true;
