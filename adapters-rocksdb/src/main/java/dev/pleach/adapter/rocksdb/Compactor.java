@@ -25,6 +25,7 @@ final class Compactor {
 
   private Scheduler.Cancellation look = () -> {};
   private volatile boolean isLooking;
+  private boolean isStopped;
   private volatile boolean isClosed;
 
   Compactor(Engine engine, Writer writer, Scheduler thread, WallClock clock) {
@@ -68,7 +69,7 @@ final class Compactor {
   }
 
   private synchronized void lookAfter(Duration delay) {
-    if (!isClosed) {
+    if (!isStopped) {
       isLooking = true;
       look.cancel();
       look = thread.runAfter(delay, this::look);
@@ -91,11 +92,17 @@ final class Compactor {
     }
   }
 
+  /** Nothing is done by itself from now on. */
+  synchronized void stopLooking() {
+    isStopped = true;
+    look.cancel();
+  }
+
   /** Cuts short what runs; the record stays for the next start. Repeating does nothing. */
   synchronized void close() {
     if (!isClosed) {
       isClosed = true;
-      look.cancel();
+      stopLooking();
       engine.rewriter().cancel();
     }
   }

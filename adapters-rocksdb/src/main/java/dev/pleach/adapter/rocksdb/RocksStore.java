@@ -39,6 +39,10 @@ final class RocksStore implements Store {
     compactor.watch();
   }
 
+  void compactWhenAskedOnly() {
+    compactor.stopLooking();
+  }
+
   @Override
   public CommitResult commit(Batch batch) {
     CommitResult result = engine.inside(() -> writer.commit(batch));

@@ -35,6 +35,8 @@ public final class RocksStores {
    * @throws StoreException if there is no store, or it cannot be read
    */
   public static Store openSnapshot(RocksStoreOptions options) {
-    return new RocksStore(Engine.openSnapshot(options));
+    RocksStore store = new RocksStore(Engine.openSnapshot(options));
+    store.compactWhenAskedOnly(); // it would copy every table among the temporary files
+    return store;
   }
 }

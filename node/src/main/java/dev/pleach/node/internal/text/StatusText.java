@@ -102,6 +102,8 @@ public final class StatusText {
     if (room.path("overLimit").asBoolean()) {
       lines.add("    it cannot be kept: documents, and attachments stored here, take more");
       remedy("raise --room, or make room with 'client collection drop' and 'client compact'");
+    } else if (room.path("store").asLong() > room.path("limit").asLong(Long.MAX_VALUE)) {
+      remedy("what is above it is the log and deleted data: 'client compact' gives that back");
     }
   }
 

@@ -165,7 +165,13 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    * Deletes the chunks of a set there, after all that is on its way; see {@link StoredChunks#drop}.
    */
   public CompletableFuture<Void> drop(ChunkSet set, Map<Digest, byte[]> known) {
-    return CompletableFuture.runAsync(() -> chunks.drop(set.top(), known), thread::run);
+    return CompletableFuture.supplyAsync(
+            () -> {
+              chunks.drop(set.top(), known);
+              return true;
+            },
+            thread::run)
+        .thenAccept(done -> {});
   }
 
   /** Reads and writes everything now; fails if the storage cannot be used. */
