@@ -53,6 +53,22 @@ class ErasingTest {
   }
 
   @Test
+  void person_isErasedAsTheManualSays() {
+    Collection people = hers;
+    people.insertOne(json("{'_id':'meier'}"));
+    people.insertOne(json("{'_id':'guest','invitedBy':'meier'}"));
+    people.insertOne(json("{'_id':'lund','friends':['meier','berg']}"));
+
+    people.eraseById("meier");
+    people.erase(Filter.eq("invitedBy", "meier"));
+    people.updateMany(Filter.eq("friends", "meier"), Update.pull("friends", "meier"));
+    people.forgetHistory(Filter.exists("friends", true));
+
+    assertThat(people.find().toList()).containsExactly(json("{'_id':'lund','friends':['berg']}"));
+    assertThat(people.history("lund")).hasSize(1);
+  }
+
+  @Test
   void editMadeApart_goesWithTheDocument_andItsDeviceIsTold() {
     hers.insertOne(json("{'_id':'a','n':1}"));
     pair.meet();

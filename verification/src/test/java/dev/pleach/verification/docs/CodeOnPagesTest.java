@@ -21,6 +21,7 @@ class CodeOnPagesTest {
       strings = {
         "DATA-TYPES.md",
         "DATABASES.md",
+        "ERASING.md",
         "MEMBERS.md",
         "MESSAGES.md",
         "STORES.md",

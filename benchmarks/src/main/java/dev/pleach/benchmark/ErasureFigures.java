@@ -1,0 +1,90 @@
+package dev.pleach.benchmark;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * What it takes to erase a tenth of a collection in RocksDB, and what the store takes before,
+ * afterwards, and if it never held them; the same for a collection that is dropped. Each size is
+ * that of the compacted store.
+ *
+ * <pre>
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ErasureFigures [DOCUMENTS]
+ * </pre>
+ */
+public final class ErasureFigures {
+  private static final int PART = 5_000;
+
+  private ErasureFigures() {}
+
+  /** Takes the number of documents (100,000). */
+  public static void main(String[] arguments) {
+    int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        Device device = Device.alone(scratch.path())) {
+      Database database = device.pleach().createDatabase();
+      Collection people = database.createCollection("people");
+      fill(people, documents, i -> i % 10 != 0);
+      long never = size(device, "without the tenth");
+
+      fill(database.createCollection("dropped"), documents / 10, i -> true);
+      timed("dropping a collection of a tenth", () -> database.dropCollection("dropped"));
+      compare(size(device, "after dropping"), never);
+
+      timed("inserting the tenth", () -> fill(people, documents, i -> i % 10 == 0));
+      compare(size(device, "with the tenth"), never);
+      timed("erasing it by a filter", () -> people.erase(Filter.eq("group", 0)));
+      timed("compacting", device.pleach()::compact);
+      compare(size(device, "after erasing"), never);
+
+      timed("erasing one by its _id", () -> people.eraseById("person1"));
+      timed("forgetting the history of a tenth", () -> people.forgetHistory(Filter.eq("group", 2)));
+      compare(size(device, "after forgetting"), never);
+    }
+  }
+
+  /** Writes documents of some 270 bytes, which compress as little as people's do. */
+  private static void fill(Collection collection, int documents, IntPredicate some) {
+    for (int from = 0; from < documents; from += PART) {
+      collection.insertMany(
+          IntStream.range(from, Math.min(documents, from + PART))
+              .filter(some)
+              .mapToObj(ErasureFigures::person)
+              .toList());
+    }
+  }
+
+  private static Document person(int number) {
+    byte[] note = new byte[100];
+    new Random(number).nextBytes(note);
+    return Document.of("_id", "person" + number)
+        .with("group", number % 10)
+        .with("name", "Name " + number)
+        .with("note", HexFormat.of().formatHex(note));
+  }
+
+  private static void timed(String what, Runnable work) {
+    long began = CpuClock.processNow();
+    work.run();
+    double seconds = (CpuClock.processNow() - began) / 1e9;
+    System.out.printf(Locale.ROOT, "%s: %.2f s of processor time%n", what, seconds);
+  }
+
+  private static long size(Device device, String when) {
+    device.pleach().compact();
+    long bytes = device.pleach().room().store().orElseThrow();
+    System.out.printf(Locale.ROOT, "store %s: %.1f MB%n", when, bytes / 1e6);
+    return bytes;
+  }
+
+  private static void compare(long bytes, long never) {
+    System.out.printf(Locale.ROOT, "  %.3f times one that never held them%n", 1.0 * bytes / never);
+  }
+}
