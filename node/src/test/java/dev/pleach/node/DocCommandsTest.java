@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +77,55 @@ class DocCommandsTest {
 
   private static final class EnoughSeen extends RuntimeException {
     private static final long serialVersionUID = 1;
+  }
+
+  @Test
+  void erase_saysWhatGoes_andDoesNothingUnlessItIsAgreedTo() {
+    insertThree();
+    values("delete", "lawn");
+
+    Run unasked = doc("erase", "{\"n\": 2}");
+
+    assertThat(unasked.exitCode()).isEqualTo(2);
+    assertThat(unasked.messages())
+        .contains("2 documents", "\"hedge\", \"lawn\"", "1 of them deleted", "--yes");
+    assertThat(values("history", "lawn")).hasSize(2);
+    assertThat(values("erase", "{}", "--deleted", "--yes"))
+        .containsExactly(Json.node("erasedCount", 1));
+    assertThat(values("history", "lawn")).isEmpty();
+    assertThat(values("erase", "hedge", "--yes")).containsExactly(Json.node("erasedCount", 1));
+    assertThat(ids(values("find"))).containsExactly("7");
+    assertThat(doc("restore", "hedge").exitCode()).isEqualTo(2);
+  }
+
+  @Test
+  void forgetHistory_leavesOneCommitOfEachDocument() {
+    insertThree();
+    values("update", "{}", "{\"$inc\": {\"n\": 1}}", "--many");
+    List<JsonNode> before = values("find");
+
+    assertThat(values("forget-history", "{\"n\": 3}", "--yes"))
+        .containsExactly(Json.node("forgottenCount", 2));
+
+    assertThat(values("find")).isEqualTo(before);
+    assertThat(values("history", "hedge")).hasSize(1);
+    assertThat(values("history", "7")).hasSize(2);
+  }
+
+  @Test
+  void eraseOverHttp_withoutAFilterOrForAnotherCount_erasesNothing() {
+    insertThree();
+    List<ObjectNode> calls =
+        List.of(
+            Json.node("collection", plants),
+            Json.node("collection", plants, "filter", Json.node(), "expect", 2),
+            Json.node("collection", plants, "filter", Json.node(), "dryRun", "yes"));
+
+    for (ObjectNode call : calls) {
+      assertThatThrownBy(() -> node.client().stream("doc/erase", call, answer -> {}))
+          .isInstanceOf(Failures.BadInputException.class);
+    }
+    assertThat(values("find")).hasSize(3);
   }
 
   @Test

@@ -88,7 +88,7 @@ final class ErasureApi {
           out,
           ids,
           "forgottenCount",
-          part -> collection.forgetHistory(Filter.in(Document.ID, part)));
+          part -> collection.forgetHistory(Filter.in(Document.ID, part.toArray())));
     }
   }
 
