@@ -248,11 +248,16 @@ public final class PeerSession {
   public void scopesChanged(long nowNanos) {
     context.at(nowNanos);
     if (isGreeted) {
-      List<SharedScope> news = scopes.match();
-      documents.dropUnshared();
-      comparisons.dropUnshared(scopes);
-      scopes.sayNew();
-      scopeExchanges.compareAfterHello(news);
+      scopeExchanges.scopesChanged();
+    }
+    settle();
+  }
+
+  /** As {@link #scopesChanged}, if one scope alone was joined or left: no other is looked at. */
+  public void scopeChanged(ScopeId scope, long nowNanos) {
+    context.at(nowNanos);
+    if (isGreeted) {
+      scopeExchanges.scopeChanged(scope);
     }
     settle();
   }
@@ -334,6 +339,16 @@ public final class PeerSession {
     return scopes.sharedIds();
   }
 
+  /** As {@link #sharedScopes}, without a copy: a view that follows the session. */
+  public Set<ScopeId> sharedScopesView() {
+    return scopes.liveIds();
+  }
+
+  /** Returns true if the peer has spoken of a shared scope since both have it, not just before. */
+  public boolean isConfirmed(ScopeId scope) {
+    return scopes.isConfirmed(scope);
+  }
+
   /** Returns true if the peer has said that it may be asked for chunks. */
   public boolean isPeerServingChunks() {
     return context.peerHas(Message.CAP_CHUNKS);
@@ -377,6 +392,7 @@ public final class PeerSession {
     context.giveBack();
     documents.settle();
     scopeExchanges.settle();
+    scopes.sayWaiting();
   }
 
   private void compareRound() {
@@ -494,7 +510,7 @@ public final class PeerSession {
     }
     switch (message.type()) {
       case 0 -> greeted((Message.Hello) message);
-      case 1 -> digests((Message.ScopeDigests) message);
+      case 1 -> scopeExchanges.digests((Message.ScopeDigests) message);
       case 2 -> credit((Message.Credit) message);
       case 3 -> {
         // Refusals are for the log alone; the timers deal with what was refused.
@@ -546,23 +562,10 @@ public final class PeerSession {
     }
     List<SharedScope> found = scopes.greeted(hello);
     // A sketch shows that scopes differ; the listener sees it first and says their digests.
-    hello.sketch().ifPresent(many -> claimed(many, !context.isDialler()));
+    hello.sketch().ifPresent(many -> scopeExchanges.claimed(many, !context.isDialler()));
     scopes.sayRest();
     hello.following().names().forEach(scopeExchanges::awaitSketch);
     scopeExchanges.compareAfterHello(found);
-  }
-
-  private void digests(Message.ScopeDigests digests) {
-    if (digests.form() > Message.FORM_SKETCH) {
-      context.err(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
-      return;
-    }
-    scopeExchanges.compareAfterDigest(scopes.claimed(digests.scopes()));
-    digests.sketch().ifPresent(many -> claimed(many, true));
-  }
-
-  private void claimed(Message.ClaimSketch many, boolean isToSpeak) {
-    scopes.claimed(many, isToSpeak).forEach(scopeExchanges::foundEqual);
   }
 
   private void credit(Message.Credit credit) {

@@ -28,7 +28,8 @@ public sealed interface SessionOutput {
   record WakeAt(long nanos) implements SessionOutput {}
 
   /**
-   * The peer has shown which scopes it has joined. Said again whenever the set changes.
+   * The peer has shown which scopes it has joined. Said again whenever the set changes; of more
+   * than 1,024, once it has by a sixteenth.
    *
    * @param shared the scopes that both sides have joined; others get DENIED
    */

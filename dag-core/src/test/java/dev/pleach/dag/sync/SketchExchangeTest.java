@@ -289,6 +289,45 @@ class SketchExchangeTest {
     assertThat(world.log).hasSizeLessThan(5).allMatch(sent -> sent.bytes() < 100);
   }
 
+  /** More claims than the outbox holds of control messages, and than a peer keeps. */
+  @Test
+  void peerOfThousandsOfScopes_answersForThoseThatTheOtherHas() {
+    for (int s = 0; s < 9_000; s++) {
+      at("bob", "scope" + s);
+    }
+    for (int s = 0; s < 100; s++) {
+      at("alice", "scope" + 90 * s);
+      change(s % 2 == 0 ? "alice" : "bob", "scope" + 90 * s, 0, s < 10 ? 1 : 0);
+    }
+    SyncWorld.Link link = world.connect("alice", "bob");
+    world.drive(3 * SyncWorld.SECOND);
+    assertThat(link.session("alice").sharedScopes()).hasSize(100);
+
+    change("alice", "scope8999", 0, 1);
+    link.session("alice").scopeChanged(at("alice", "scope8999").id(), world.now);
+    link.drain(0);
+    world.drive(3 * SyncWorld.SECOND);
+
+    assertEqual("scope8999");
+    for (int s = 0; s < 100; s++) {
+      assertEqual("scope" + 90 * s);
+    }
+    assertThat(world.bytesOf(1)).as("bytes of DIGESTs").isLessThan(20_000);
+  }
+
+  @Test
+  void connect_thousandsOfScopesThatNoSketchTellsApart_areAllSaid() {
+    for (int s = 0; s < 4_000; s++) {
+      at("alice", s < 3_000 ? "both" + s : "hers" + s);
+      at("bob", s < 3_000 ? "both" + s : "his" + s);
+    }
+    SyncWorld.Link link = world.connect("alice", "bob");
+    world.drive(3 * SyncWorld.SECOND);
+
+    assertThat(link.session("alice").sharedScopes()).hasSize(3_000);
+    assertThat(link.session("bob").sharedScopes()).hasSize(3_000);
+  }
+
   @Test
   void audit_findsWhatAForgedDigestHides() {
     share("tasks", 200);

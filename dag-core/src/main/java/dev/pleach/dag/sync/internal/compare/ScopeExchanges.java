@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync.internal.compare;
 
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sketch.SketchSizing;
 import dev.pleach.dag.sync.ErrorCode;
 import dev.pleach.dag.sync.Message;
@@ -81,6 +82,32 @@ public final class ScopeExchanges {
         .ifPresent(scope -> scope.awaitSketch(context.now() + 2 * ExchangeTimers.SECOND));
   }
 
+  /** Any scopes may have been joined or left here. */
+  public void scopesChanged() {
+    List<SharedScope> news = scopes.match();
+    dropUnshared();
+    scopes.sayNew();
+    compareAfterHello(news);
+  }
+
+  /** One scope was joined or left here. */
+  public void scopeChanged(ScopeId id) {
+    List<ScopeView> joined = context.replica().scope(id).stream().toList();
+    if (joined.isEmpty()) {
+      scopes.left(id);
+      dropUnshared();
+    } else {
+      List<SharedScope> news = scopes.match(joined);
+      scopes.sayNew(joined);
+      compareAfterHello(news);
+    }
+  }
+
+  private void dropUnshared() {
+    documents.dropUnshared();
+    comparisons.dropUnshared(scopes);
+  }
+
   /** After the greetings: both sides know both numbers, so both know who begins. */
   public void compareAfterHello(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
@@ -119,7 +146,7 @@ public final class ScopeExchanges {
   }
 
   /** The peer said its digests. */
-  public void compareAfterDigest(List<SharedScope> found) {
+  private void compareAfterDigest(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
       if (compareEqual(scope) || scope.isBusy()) {
@@ -165,6 +192,20 @@ public final class ScopeExchanges {
   }
 
   // ---- messages ----
+
+  public void digests(Message.ScopeDigests digests) {
+    if (digests.form() > Message.FORM_SKETCH) {
+      context.err(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
+      return;
+    }
+    compareAfterDigest(scopes.claimed(digests.scopes()));
+    digests.sketch().ifPresent(many -> claimed(many, true));
+  }
+
+  /** Claims came in a sketch; this side says those that differ if it is to speak. */
+  public void claimed(Message.ClaimSketch many, boolean isToSpeak) {
+    scopes.claimed(many, isToSpeak).forEach(this::foundEqual);
+  }
 
   public void scopeList(Message.ScopeList list) {
     ScopeAnswer answer =
@@ -295,7 +336,7 @@ public final class ScopeExchanges {
   /** Returns when {@link #compareDue} is due. */
   public long compareAt() {
     long next = Long.MAX_VALUE;
-    for (SharedScope scope : scopes.shared()) {
+    for (SharedScope scope : scopes.active()) {
       next = Math.min(next, scope.compareAt());
     }
     return next;
@@ -303,7 +344,7 @@ public final class ScopeExchanges {
 
   /** Says the digests of scopes whose comparison was put off until now. */
   public void compareDue() {
-    for (SharedScope scope : scopes.shared()) {
+    for (SharedScope scope : scopes.active()) {
       if (scope.takeDue(context.now()) && !scope.isBusy() && !compareEqual(scope)) {
         scopes.say(List.of(scope));
         scope.sayAgain(context.now(), context::aboutAsLongAs);
@@ -322,7 +363,7 @@ public final class ScopeExchanges {
 
   /** Compares scopes in which the last piece of work has just ended. */
   public void settle() {
-    for (SharedScope scope : scopes.shared()) {
+    for (SharedScope scope : scopes.active()) {
       if (!scope.takeSettled()) {
         continue;
       }

@@ -25,7 +25,7 @@ final class ClaimSketches {
   static final int SCOPES_MIN = Message.SCOPES_MAX + 1;
 
   private static final int SYMBOLS_MIN = 64;
-  private static final int SYMBOLS_MAX = 1_024;
+  static final int SYMBOLS_MAX = 1_024;
   private static final int SCOPES_PER_SYMBOL = 8;
   private static final SketchKind KIND = SketchKind.DOCUMENTS;
 

@@ -104,6 +104,11 @@ public final class Outbox {
     }
   }
 
+  /** True if control messages that can wait may be queued: others find room behind them. */
+  boolean hasRoomForControl() {
+    return control.bytes() < CONTROL_BYTES_MAX * 3 / 4;
+  }
+
   private void credit(Message.Credit credit) {
     credits.merge(credit.xid(), credit.bytes(), Long::sum);
     if (credits.size() > CREDITS_MAX) {

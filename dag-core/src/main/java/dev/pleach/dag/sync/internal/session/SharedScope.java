@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
 /** One scope that both sides have joined, as a session knows it. */
@@ -73,7 +74,23 @@ public final class SharedScope {
   private long listDelay;
   private long sayDelay;
 
-  public SharedScope(ReplicaView replica, ScopeId id, Sum128 ownTag, Message.ScopeClaim theirs) {
+  /** True until the peer says something of a scope that was joined after its last claim. */
+  private boolean isClaimOld;
+
+  private final Consumer<SharedScope> stirred;
+
+  /**
+   * Begins with a claim of the peer.
+   *
+   * @param stirred told whenever the scope may have become {@linkplain #isActive active}
+   */
+  public SharedScope(
+      ReplicaView replica,
+      ScopeId id,
+      Sum128 ownTag,
+      Message.ScopeClaim theirs,
+      Consumer<SharedScope> stirred) {
+    this.stirred = stirred;
     this.replica = replica;
     this.id = id;
     this.ownTag = ownTag;
@@ -113,6 +130,21 @@ public final class SharedScope {
 
   void claimed(Message.ScopeClaim claim) {
     theirs = claim;
+    isClaimOld = false;
+  }
+
+  /** The claim is from before this side joined, and the peer has not kept it up. */
+  void claimIsOld() {
+    isClaimOld = true;
+  }
+
+  boolean isClaimOld() {
+    return isClaimOld;
+  }
+
+  /** True if something is to be done about the scope once its work has ended, or at some time. */
+  boolean isActive() {
+    return isMoved || compareAt != Long.MAX_VALUE;
   }
 
   /**
@@ -228,11 +260,13 @@ public final class SharedScope {
   /** The scope is compared once the announced sketch has stayed away. */
   public void compareWithoutSketch() {
     compareAt = awaitsSketchUntil;
+    stirred.accept(this);
   }
 
   /** The scope is compared at this time at the latest. */
   public void compareBy(long time) {
     compareAt = Math.min(compareAt, time);
+    stirred.accept(this);
   }
 
   /** Returns when the scope is compared again, if that was put off. */
@@ -249,7 +283,7 @@ public final class SharedScope {
 
   public void workBegins() {
     work++;
-    isMoved = true;
+    moved();
   }
 
   /** Live blocks are being stored: no reason to compare as soon as they are. */
@@ -266,6 +300,7 @@ public final class SharedScope {
 
   public void moved() {
     isMoved = true;
+    stirred.accept(this);
   }
 
   /** Blocks come in outside of an exchange, so no word of one tells the peer that they are here. */
@@ -281,7 +316,7 @@ public final class SharedScope {
   /** Live blocks went or came: the scope is compared once that has had time to settle. */
   public void live(long now, long delay) {
     lastLive = now;
-    compareAt = Math.min(compareAt, now + delay);
+    compareBy(now + delay);
   }
 
   /**
@@ -290,7 +325,7 @@ public final class SharedScope {
    */
   public void sayAgain(long now, LongUnaryOperator about) {
     sayDelay = Math.min(SAY_DELAY_MAX, Math.max(SAY_DELAY_FIRST, 2 * sayDelay));
-    compareAt = Math.min(compareAt, now + about.applyAsLong(sayDelay));
+    compareBy(now + about.applyAsLong(sayDelay));
   }
 
   /** True if a difference may be no more than live blocks on their way; not for ever. */

@@ -8,15 +8,17 @@ import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.dag.sync.Sum128;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * The scopes that the two sides share, and their claims about them.
@@ -37,6 +39,9 @@ public final class SharedScopes {
   /** Scopes in the greeting; the rest follows in a DIGEST. */
   private static final int CLAIMS_IN_HELLO = 4_096;
 
+  /** Of more shared scopes the driver is not told at each change, but when a sixteenth more are. */
+  private static final int TOLD_EACH_MAX = 1_024;
+
   private final SessionContext context;
   private final Sum128 ownNonce;
   private Optional<Sum128> theirNonce = Optional.empty();
@@ -46,8 +51,21 @@ public final class SharedScopes {
 
   private final Map<Sum128, Message.ScopeClaim> claims = new LinkedHashMap<>();
   private final Map<ScopeId, SharedScope> shared = new LinkedHashMap<>();
-  private Set<ScopeId> sharedIds = Set.of();
+  private Optional<Set<ScopeId>> sharedIds = Optional.empty();
+  private int sharedWhenTold;
   private final Map<Long, SharedScope> byTheirTag8 = new HashMap<>();
+
+  /** Scopes here that the peer has not claimed, by the tag8 that it would name them by. */
+  private final Map<Long, ScopeId> unclaimed = new HashMap<>();
+
+  /** Those of the scopes that may be {@linkplain SharedScope#isActive active}. */
+  private final Set<SharedScope> stirred = new LinkedHashSet<>();
+
+  /** Scopes whose claims wait for room among the control messages. */
+  private final Set<ScopeId> unsaid = new LinkedHashSet<>();
+
+  /** How many scopes the peer had when it last said so. */
+  private long theirCount;
 
   /** Scopes of the peer that were not here when it said so in a sketch, by tag8. */
   private final Set<Long> foreign = new HashSet<>();
@@ -56,7 +74,7 @@ public final class SharedScopes {
   private final Map<ScopeId, SharedScope> expected = new HashMap<>();
 
   /** Scopes of which the peer has been told, shared or not. */
-  private Set<ScopeId> told = Set.of();
+  private Set<ScopeId> told = new HashSet<>();
 
   /** Digests in the greeting, for scopes that are found to be shared later. */
   private final Map<ScopeId, Sum128> said = new HashMap<>();
@@ -79,7 +97,27 @@ public final class SharedScopes {
   }
 
   public Set<ScopeId> sharedIds() {
-    return sharedIds;
+    if (sharedIds.isEmpty()) {
+      sharedIds = Optional.of(Set.copyOf(shared.keySet()));
+    }
+    return sharedIds.get();
+  }
+
+  /** Returns the shared scopes' ids as they change. */
+  public Set<ScopeId> liveIds() {
+    return Collections.unmodifiableSet(shared.keySet());
+  }
+
+  /** True if a scope is shared, and the peer has spoken of it since it is. */
+  public boolean isConfirmed(ScopeId scope) {
+    SharedScope known = shared.get(scope);
+    return known != null && !known.isClaimOld();
+  }
+
+  /** Returns the shared scopes about which something is to be done: few, however many there are. */
+  public List<SharedScope> active() {
+    stirred.removeIf(scope -> !scope.isActive() || !isShared(scope));
+    return List.copyOf(stirred);
   }
 
   public Optional<SharedScope> sharedScopeOf(DocumentId document) {
@@ -132,7 +170,12 @@ public final class SharedScopes {
   public List<SharedScope> greeted(Message.Hello hello) {
     theirNonce = Optional.of(hello.nonce());
     isMasked = hello.form() >= Message.FORMS_MASKED;
-    return claimed(hello.scopes());
+    theirCount = hello.scopes().size();
+    context
+        .replica()
+        .scopes()
+        .forEach(view -> unclaimed.put(theirTag(view, hello.nonce()).high(), view.id()));
+    return take(hello.scopes(), new ArrayList<>());
   }
 
   /** Returns the form of the claims in the greeting. */
@@ -167,6 +210,11 @@ public final class SharedScopes {
     if (theirNonce.isEmpty()) {
       return List.of();
     }
+    theirCount = sketch.scopes();
+    if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
+      sayInLists();
+      return List.of();
+    }
     List<OwnClaim> own = ownClaims(theirNonce.get());
     Optional<ClaimSketches.Read> read =
         ClaimSketches.read(
@@ -194,6 +242,23 @@ public final class SharedScopes {
       say(differing);
     }
     return equal;
+  }
+
+  /** Returns how many scopes this side has more than the peer, as far as is known. */
+  private long surplus() {
+    return context.replica().scopes().size() - Math.max(theirCount, shared.size());
+  }
+
+  /**
+   * No sketch shows a difference of so many scopes. The side with fewer names all of its own, and
+   * the other answers; so the cost follows the smaller number.
+   */
+  private void sayInLists() {
+    if (surplus() > 0) {
+      sayShared();
+    } else {
+      sayAll();
+    }
   }
 
   /** The claim that the peer would make about a scope if it had what is here. */
@@ -224,55 +289,85 @@ public final class SharedScopes {
     return new Message.ScopeClaim(own.tag(), own.documents(), digest);
   }
 
-  /** Claims came. Returns those of scopes that are joined here too. */
+  /**
+   * Claims came. Returns those of scopes that are joined here too. A claim that makes a scope
+   * shared is answered: what this side said of it before may be old, or not have been kept.
+   */
   public List<SharedScope> claimed(List<Message.ScopeClaim> made) {
+    List<SharedScope> news = new ArrayList<>();
+    List<SharedScope> found = take(made, news);
+    say(news);
+    return found;
+  }
+
+  private List<SharedScope> take(List<Message.ScopeClaim> made, List<SharedScope> news) {
+    List<SharedScope> found = new ArrayList<>();
     for (Message.ScopeClaim claim : made) {
       if (claims.size() < CLAIMS_MAX || claims.containsKey(claim.tag())) {
         claims.put(claim.tag(), claim);
       }
-    }
-    List<SharedScope> unused = matchMore();
-    List<SharedScope> found = new ArrayList<>();
-    for (Message.ScopeClaim claim : made) {
+      Optional.ofNullable(unclaimed.get(claim.tag().high()))
+          .flatMap(context.replica()::scope)
+          .filter(view -> theirTag(view, theirNonce.orElseThrow()).equals(claim.tag()))
+          .ifPresent(view -> news.add(share(view, claim)));
       SharedScope scope = byTheirTag8.get(claim.tag().high());
       if (scope != null) {
         scope.view().ifPresent(view -> scope.claimed(masked(view, claim)));
         found.add(scope);
       }
     }
+    tellOfNews(news);
     return found;
   }
 
   /** Finds out anew which scopes are shared; returns those that were not before. */
   public List<SharedScope> match() {
-    boolean isLess = shared.keySet().removeIf(id -> context.replica().scope(id).isEmpty());
-    if (isLess) {
-      byTheirTag8.values().removeIf(scope -> !shared.containsKey(scope.id()));
-      tellOfShared();
-    }
-    return matchMore();
+    List.copyOf(shared.keySet()).stream()
+        .filter(id -> context.replica().scope(id).isEmpty())
+        .forEach(this::left);
+    unclaimed.clear();
+    return match(context.replica().scopes());
   }
 
-  private List<SharedScope> matchMore() {
+  /** Finds out whether scopes that are joined here are shared; returns those that were not. */
+  public List<SharedScope> match(Collection<? extends ScopeView> views) {
     List<SharedScope> news = new ArrayList<>();
-    if (theirNonce.isEmpty()) {
-      return news;
-    }
-    for (ScopeView view : context.replica().scopes()) {
+    for (ScopeView view : views) {
       if (!shared.containsKey(view.id())) {
-        claimOf(view, theirTag(view, theirNonce.get()))
-            .ifPresent(claim -> news.add(share(view, claim)));
+        Sum128 tag = theirTag(view, theirNonce.orElseThrow());
+        unclaimed.put(tag.high(), view.id());
+        claimOf(view, tag).ifPresent(claim -> news.add(share(view, claim)));
       }
     }
-    if (!news.isEmpty() || shared.isEmpty()) {
-      tellOfShared();
-    }
+    news.forEach(SharedScope::claimIsOld);
+    tellOfNews(news);
     return news;
   }
 
+  /** A scope is not joined here any more. */
+  public void left(ScopeId id) {
+    told.remove(id);
+    said.remove(id);
+    SharedScope scope = shared.remove(id);
+    if (scope != null) {
+      byTheirTag8.remove(scope.theirs().tag().high());
+      sharedIds = Optional.empty();
+      tellOfShared();
+    }
+  }
+
+  private void tellOfNews(List<SharedScope> news) {
+    if (!news.isEmpty() || shared.isEmpty()) {
+      tellOfShared();
+    }
+  }
+
   private void tellOfShared() {
-    sharedIds = Set.copyOf(shared.keySet());
-    context.output(new SessionOutput.PeerScopes(sharedIds));
+    int count = shared.size();
+    if (count <= TOLD_EACH_MAX || Math.abs(count - sharedWhenTold) > count / 16) {
+      sharedWhenTold = count;
+      context.output(new SessionOutput.PeerScopes(sharedIds()));
+    }
   }
 
   private Optional<Message.ScopeClaim> claimOf(ScopeView view, Sum128 tag) {
@@ -286,84 +381,97 @@ public final class SharedScopes {
   public SharedScope expected(ScopeView view) {
     Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
     return expected.computeIfAbsent(
-        view.id(), id -> new SharedScope(context.replica(), id, ownTag(view), nothing));
+        view.id(),
+        id -> new SharedScope(context.replica(), id, ownTag(view), nothing, stirred::add));
   }
 
   private SharedScope share(ScopeView view, Message.ScopeClaim claim) {
     SharedScope scope = expected(view);
     expected.remove(view.id());
     scope.claimed(claim);
-    Optional.ofNullable(said.get(view.id())).ifPresent(scope::said);
+    Optional.ofNullable(said.remove(view.id())).ifPresent(scope::said);
     shared.put(view.id(), scope);
+    sharedIds = Optional.empty();
+    stirred.add(scope); // it may have been compared while it was expected
+    unclaimed.remove(claim.tag().high());
     byTheirTag8.put(claim.tag().high(), scope);
     return scope;
   }
 
   /** Says the present digests of shared scopes. */
   public void say(Collection<SharedScope> scopes) {
-    List<Message.ScopeClaim> made = new ArrayList<>();
-    for (SharedScope scope : scopes) {
-      Message.ScopeClaim claim = scope.claim();
-      scope.view().ifPresent(view -> made.add(masked(view, claim)));
+    scopes.forEach(scope -> unsaid.add(scope.id()));
+    sayWaiting();
+  }
+
+  /** Sends claims that wait, as far as the outbox would not drop them; the rest waits on. */
+  public void sayWaiting() {
+    while (!unsaid.isEmpty() && context.outbox().hasRoomForControl()) {
+      List<ScopeView> next = new ArrayList<>();
+      for (Iterator<ScopeId> ids = unsaid.iterator();
+          ids.hasNext() && next.size() < CLAIMS_PER_DIGEST;
+          ids.remove()) {
+        ScopeId id = ids.next();
+        context.replica().scope(id).ifPresent(next::add);
+        Optional.ofNullable(shared.get(id)).ifPresent(SharedScope::claim);
+      }
+      if (!next.isEmpty()) {
+        context.outbox().control(new Message.ScopeDigests(Message.FORM_LIST, claimsOf(next)));
+      }
     }
-    send(made);
   }
 
   /** A round of anti-entropy. */
   public void sayRound() {
-    if (areMany()) {
+    if (!areMany()) {
+      sayShared();
+    } else if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
+      sayInLists();
+    } else {
       Message.ClaimSketch sketch = claimSketch();
       context
           .outbox()
           .control(new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(sketch)));
-    } else {
-      say(shared.values().stream().filter(scope -> !scope.isBusy()).toList());
     }
+  }
+
+  private void sayShared() {
+    say(shared.values().stream().filter(scope -> !scope.isBusy()).toList());
   }
 
   /** Says the digests of all scopes that are joined here, shared or not. */
   public void sayAll() {
-    told = Set.of();
+    told.clear();
     sayNew();
   }
 
   /** Says the digests of those scopes of which the peer has not been told. */
   public void sayNew() {
-    List<ScopeView> news = new ArrayList<>();
-    for (ScopeView view : context.replica().scopes()) {
-      if (!told.contains(view.id())) {
-        news.add(view);
-        Optional.ofNullable(shared.get(view.id())).ifPresent(SharedScope::claim);
-      }
-    }
+    sayNew(context.replica().scopes());
     told = joinedIds();
-    send(claimsOf(news));
+  }
+
+  /** As above, among some. */
+  public void sayNew(Collection<? extends ScopeView> views) {
+    views.stream().map(ScopeView::id).filter(told::add).forEach(unsaid::add);
+    sayWaiting();
   }
 
   private Set<ScopeId> joinedIds() {
-    return context.replica().scopes().stream()
-        .map(ScopeView::id)
-        .collect(Collectors.toUnmodifiableSet());
+    Set<ScopeId> ids = new HashSet<>();
+    context.replica().scopes().forEach(view -> ids.add(view.id()));
+    return ids;
   }
 
-  /** Says the digests that did not fit the greeting, or that the peer could not read there. */
+  /**
+   * Says the digests of scopes joined since the greeting, or that the peer could not read there.
+   */
   public void sayRest() {
     if (!isMasked) {
       said.clear();
       sayAll();
       return;
     }
-    if (areMany()) {
-      return; // the sketch in the greeting has said all
-    }
-    List<Message.ScopeClaim> all = claimsOf(context.replica().scopes());
-    send(all.subList(Math.min(all.size(), CLAIMS_IN_HELLO), all.size()));
-  }
-
-  private void send(List<Message.ScopeClaim> made) {
-    for (int from = 0; from < made.size(); from += CLAIMS_PER_DIGEST) {
-      int to = Math.min(made.size(), from + CLAIMS_PER_DIGEST);
-      context.outbox().control(new Message.ScopeDigests(Message.FORM_LIST, made.subList(from, to)));
-    }
+    sayNew();
   }
 }

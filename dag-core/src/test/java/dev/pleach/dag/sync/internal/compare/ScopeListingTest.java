@@ -30,7 +30,7 @@ class ScopeListingTest {
             () -> 1,
             ScopeMemory.NONE);
     Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
-    SharedScope scope = new SharedScope(replica, replica.id(), Sum128.ZERO, nothing);
+    SharedScope scope = new SharedScope(replica, replica.id(), Sum128.ZERO, nothing, stirred -> {});
     ScopeListing listing = new ScopeListing(context, scope, replica.documentCount());
     List<PackedItems> parts = new ArrayList<>();
     while (listing.hasBulk()) {
