@@ -70,6 +70,9 @@ final class JoinedScope implements ScopeView {
   }
 
   private ScopeTally count() {
+    if (page(new byte[0], 1).isEmpty()) { // a new scope: its sketch would be dropped at once
+      return new ScopeTally(secret, KeptTallies.Tally.NONE);
+    }
     ScopeTally counted = new ScopeTally(secret);
     rows.forEachOfScope(
         id,

@@ -30,7 +30,9 @@ final class KeptTallies {
   private static final int SUMS = 2 * Long.BYTES + Sum128.BYTES;
 
   /** What is kept of one scope; the sketch only if it takes long to make. */
-  record Tally(long documents, Sum128 digest, Optional<Symbols> sketch) {}
+  record Tally(long documents, Sum128 digest, Optional<Symbols> sketch) {
+    static final Tally NONE = new Tally(0, Sum128.ZERO, Optional.empty());
+  }
 
   /** Takes up what the store has, if nothing has moved since. */
   void resume(Store store, long now) {

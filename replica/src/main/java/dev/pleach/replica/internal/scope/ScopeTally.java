@@ -26,8 +26,7 @@ final class ScopeTally {
 
   /** Begins with no documents. */
   ScopeTally(ScopeSecret secret) {
-    hash = new ScopeDigest(secret);
-    key = ScopeSketches.key(secret);
+    this(secret, KeptTallies.Tally.NONE);
     sketch = Optional.of(emptySketch());
   }
 
@@ -36,7 +35,8 @@ final class ScopeTally {
 
   /** Begins with documents that were counted before. */
   ScopeTally(ScopeSecret secret, KeptTallies.Tally kept) {
-    this(secret);
+    hash = new ScopeDigest(secret);
+    key = ScopeSketches.key(secret);
     documents = kept.documents();
     digest = kept.digest();
     sketch = kept.sketch().map(symbols -> new Sketch(key, symbols));
