@@ -295,6 +295,26 @@ public final class PeerLink {
 
   void scopesChanged() {
     step(() -> session.scopesChanged(now()));
+    inSync.retainAll(session.sharedScopesView());
+  }
+
+  void scopeChanged(ScopeId scope) {
+    inSync.remove(scope);
+    step(() -> session.scopeChanged(scope, now()));
+  }
+
+  boolean shares(ScopeId scope) {
+    return session.sharedScopesView().contains(scope);
+  }
+
+  /** True if both have the same in a scope, by what the peer has said since both have joined it. */
+  boolean isInSync(ScopeId scope) {
+    return inSync.contains(scope) && session.isConfirmed(scope);
+  }
+
+  private boolean isInSync() {
+    Set<ScopeId> shared = session.sharedScopesView();
+    return session.isIdle() && inSync.size() >= shared.size() && inSync.containsAll(shared);
   }
 
   void compare() {
@@ -500,13 +520,10 @@ public final class PeerLink {
     if (!told && now() - begunNanos < GREETING_NANOS_MAX) {
       return PoolPeer.State.CONNECTED;
     }
-    Set<ScopeId> shared = session.sharedScopes();
-    if (shared.isEmpty()) {
+    if (!isSharing()) {
       return PoolPeer.State.NOTHING_SHARED;
     }
-    return session.isIdle() && inSync.containsAll(shared)
-        ? PoolPeer.State.IN_SYNC
-        : PoolPeer.State.CONNECTED;
+    return isInSync() ? PoolPeer.State.IN_SYNC : PoolPeer.State.CONNECTED;
   }
 
   /**
@@ -519,7 +536,7 @@ public final class PeerLink {
 
   /** Returns true if the peer has said that it has joined something of what it is offered. */
   boolean isSharing() {
-    return !session.sharedScopes().isEmpty();
+    return !session.sharedScopesView().isEmpty();
   }
 
   /** Returns the number of documents that are being brought into agreement. */
@@ -534,7 +551,7 @@ public final class PeerLink {
         connection.isDialler(),
         shared,
         session.openExchanges(),
-        session.isIdle() && inSync.containsAll(shared),
+        isInSync(),
         bytesIn,
         bytesOut,
         blocksIn,

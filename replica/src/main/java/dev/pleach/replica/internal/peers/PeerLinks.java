@@ -15,6 +15,7 @@ import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -56,6 +57,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final Pools pools;
   private final Turns turns;
   private final SyncWaits awaitSync = new SyncWaits();
+  private final ScopeWaits awaitScopes = new ScopeWaits();
   private boolean closed;
 
   public PeerLinks(
@@ -105,6 +107,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     all().forEach(PeerLink::scopesChanged);
   }
 
+  /** One scope was joined or left. */
+  public void scopeChanged(ScopeId scope) {
+    if (replica.scope(scope).isEmpty()) {
+      awaitScopes.fail(scope, new UnknownScopeException(scope));
+    }
+    all().forEach(link -> link.scopeChanged(scope));
+  }
+
   public void compareAll() {
     all().forEach(PeerLink::compare);
   }
@@ -145,6 +155,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     all().forEach(link -> link.close("the replica closes"));
     links.clear();
     awaitSync.fail(new ReplicaClosedException());
+    awaitScopes.fail(new ReplicaClosedException());
   }
 
   /** As in a pool, over all that are connected and those of the replicators. */
@@ -152,6 +163,38 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
     checkSync();
     return result;
+  }
+
+  /** Completes once a peer or a storage has given all of a scope, and no peer has more. */
+  public CompletableFuture<Void> inSync(ScopeId scope) {
+    if (replica.scope(scope).isEmpty()) {
+      throw new UnknownScopeException(scope);
+    }
+    CompletableFuture<Void> result = awaitScopes.add(scope, ports.ticker().nanos());
+    agreed(scope);
+    checkSync();
+    return result;
+  }
+
+  @Override
+  public void agreed(ScopeId scope) {
+    if (awaitScopes.isAwaited(scope)
+        && links.values().stream().anyMatch(link -> link.isInSync(scope))) {
+      awaitScopes.given(scope);
+    }
+  }
+
+  /** All that others have written of a scope into a storage is here. */
+  public void readFromStorage(ScopeId scope) {
+    awaitScopes.given(scope);
+    checkSync();
+  }
+
+  private boolean isMoreComing(ScopeId scope, long sinceNanos) {
+    return links.values().stream()
+        .anyMatch(
+            link ->
+                link.shares(scope) && !link.isInSync(scope) && link.isWorthAwaiting(sinceNanos));
   }
 
   private void dutyDialled() {
@@ -162,6 +205,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   private void checkSync() {
     awaitSync.check(this::isInSync);
+    awaitScopes.check(this::isMoreComing);
   }
 
   private boolean isInSync(long sinceNanos) {
