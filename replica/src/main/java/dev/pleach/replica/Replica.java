@@ -521,6 +521,15 @@ public final class Replica implements AutoCloseable {
     return lane.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
   }
 
+  /**
+   * Completes once a peer or a storage that has a scope has given all of it, and no connected peer
+   * is known to have more. Fails with an {@link UnknownScopeException} if it is not joined, or
+   * left.
+   */
+  public CompletionStage<Void> awaitInSync(ScopeId scope) {
+    return lane.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
+  }
+
   /** Compares everything with every connected peer now. */
   public CompletionStage<Void> compareNow() {
     return run(() -> engine.links().compareAll());

@@ -326,7 +326,7 @@ public final class Engine {
       scopes.add(membership);
       stored.join(membership);
       membership.closedDatabase().ifPresent(members::moved);
-      links.scopesChanged();
+      links.scopeChanged(id);
       stored.events().tell(any -> any.joined(id));
     }
     return id;
@@ -337,7 +337,7 @@ public final class Engine {
       write(Scopes.removal(scope));
       scopes.remove(scope);
       stored.leave(scope);
-      links.scopesChanged();
+      links.scopeChanged(scope);
     }
   }
 

@@ -381,6 +381,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       place.reader().swept(place.sweep().isDeleting());
       in = place.reader().read(names, place.log().name());
       lane.await(engine.erasures()::done); // what is erased is not written again
+      boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
+      if (areOthers && place.reader().findings().isEmpty()) {
+        lane.run(() -> engine.links().readFromStorage(membership.scopeId()));
+      }
       Set<Digest> asked = place.reader().takeAsked();
       chunks.asked(asked);
       if (place.reader().isMistaken(names.keySet(), asked)) {
