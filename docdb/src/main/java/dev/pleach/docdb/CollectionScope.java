@@ -7,6 +7,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.ScopeMembership;
@@ -265,13 +267,23 @@ final class CollectionScope {
    * Shows an observer all documents there are, and then each change. Completes when all were shown.
    */
   CompletionStage<Observation> observeAll(Observation.Observer observer) {
+    return observe(List.of(OrderedKey.ANY), observer);
+  }
+
+  /** Ends an observation. */
+  void end(Observation observation) {
+    observations.remove(observation);
+  }
+
+  /** As {@link #observeAll}, but of the documents there are it shows those in some ranges alone. */
+  CompletionStage<Observation> observe(List<KeyRange> ranges, Observation.Observer observer) {
     CompletableFuture<Observation> done = new CompletableFuture<>();
     engine
         .lane()
         .call(
             () -> {
               Observation observation = observe(observer);
-              showNext(observation, Query.all(this), done);
+              showNext(observation, RowCursor.up(rows(), ranges, Sort.BY_ID.comparator()), done);
               return observation;
             })
         .exceptionally(

@@ -184,6 +184,25 @@ public final class Pleach implements AutoCloseable {
     return database;
   }
 
+  /**
+   * As {@link #join(Invite, String)}, for a device that is to keep a part: no other collection
+   * comes by itself, not even for a moment.
+   *
+   * @param patterns as for {@link Database#keep}
+   */
+  public Database join(Invite invite, String device, List<String> patterns) {
+    if (databases.containsKey(invite.database())) {
+      database(invite.database()).keep(patterns);
+    } else {
+      engine.lane().await(() -> noteKept(invite.database(), new CollectionPatterns(patterns)));
+    }
+    return join(invite, device);
+  }
+
+  private CompletionStage<Void> noteKept(DatabaseId database, CollectionPatterns patterns) {
+    return replica().putState(Records.kept(database, patterns));
+  }
+
   private void accept(DatabaseId database, InviteSecret secret, String device) {
     engine
         .lane()
@@ -234,12 +253,9 @@ public final class Pleach implements AutoCloseable {
   }
 
   private CompletionStage<Catalogue> open(Secrets secrets, Set<ScopeId> earlier) {
-    return new Catalogue(
-            engine,
-            secrets,
-            Records.dropped(options.store().states(), secrets.database()),
-            options.collectionsMax())
-        .open(earlier);
+    Choices choices =
+        new Choices(replica(), options.store().states(), secrets.database(), options.keeps());
+    return new Catalogue(engine, secrets, choices, options.collectionsMax()).open(earlier);
   }
 
   /**
@@ -282,7 +298,8 @@ public final class Pleach implements AutoCloseable {
         .await(
             () ->
                 open.thenCompose(this::leave)
-                    .thenCompose(left -> engine.replica().putState(Records.noDatabase(database))));
+                    .thenCompose(left -> engine.replica().putState(Records.noDatabase(database)))
+                    .thenCompose(left -> noteKept(database, CollectionPatterns.ALL)));
   }
 
   private CompletionStage<Void> leave(JoinedDatabase joined) {
