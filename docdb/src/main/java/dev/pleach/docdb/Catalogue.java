@@ -3,9 +3,10 @@ package dev.pleach.docdb;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.StateRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,45 +21,52 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The collections of a database: which there are, which this node has joined, which are open.
+ * The collections of a database: which there are, and which of them are on this device.
  *
  * <p>A collection is listed by a document of the scope with the empty name, whose {@code _id} is
- * the collection's name. Such a document is anybody's to write, so a name is checked and their
- * number is bounded before a scope is joined. The limit holds for new collections alone: what this
- * node has joined it joins again, whatever else is listed by now. Joining a scope costs its
- * traffic; its documents come into memory only when the collection is opened.
+ * the collection's name. It is <em>here</em> while its scope is joined, and stays until it is
+ * dropped or struck out. It comes when it is asked for; or by itself if it is kept, unless it was
+ * dropped or there is no room. Of all others there is nothing but their documents in the list.
+ *
+ * <p>The list is anybody's to write, so a name is checked and their number is bounded before a
+ * scope is joined. The limit holds for new collections alone: what this node has joined it joins
+ * again, whatever else is listed by now. For any thread; all is decided on the engine's lane.
  */
 final class Catalogue {
   private static final Logger LOG = LoggerFactory.getLogger(Catalogue.class);
 
+  /** The name of the list's own scope. */
+  private static final String LISTING = "";
+
   private final PleachParts engine;
   private final Secrets secrets;
+  private final Choices choices;
   private final int collectionsMax;
   private final CollectionScope listing;
-  private final Set<String> joined = ConcurrentHashMap.newKeySet();
-  private final Set<String> dropped = ConcurrentHashMap.newKeySet();
+  private final JoinedCollections joined;
 
-  /** Listed, and not joined for want of room. */
+  /** Listed and kept, and not joined for want of room. */
   private final NavigableSet<String> leftOut = new ConcurrentSkipListSet<>();
 
   /** Scopes joined before this start, until all of them are again. For the lane. */
   private Optional<Set<ScopeId>> earlier = Optional.empty();
 
-  private final Map<String, CompletableFuture<CollectionScope>> opened = new ConcurrentHashMap<>();
-
   /** Calls that wait for a name to be listed, each with the name. */
   private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
 
-  Catalogue(PleachParts engine, Secrets secrets, Set<String> dropped, int collectionsMax) {
+  Catalogue(PleachParts engine, Secrets secrets, Choices choices, int collectionsMax) {
     this.engine = engine;
     this.secrets = secrets;
+    this.choices = choices;
     this.collectionsMax = collectionsMax;
-    this.dropped.addAll(dropped);
-    listing = new CollectionScope(engine, secrets, "");
+    listing = new CollectionScope(engine, secrets, LISTING);
+    joined = new JoinedCollections(engine, secrets, choices);
   }
 
   DatabaseId database() {
@@ -74,52 +82,119 @@ final class Catalogue {
     return listing.id();
   }
 
+  private <T> CompletionStage<T> onLane(Supplier<CompletionStage<T>> work) {
+    return engine.lane().call(work).thenCompose(stage -> stage);
+  }
+
+  // ---- the start
+
   /**
-   * Joins the catalogue and what it lists; completes when all of it is joined.
+   * Joins the catalogue and what is to be here of it; completes when all of that is joined. Names
+   * that no pattern can match are not read.
    *
    * @param scopes those joined before
    */
   CompletionStage<Catalogue> open(Set<ScopeId> scopes) {
-    return engine
-        .lane()
-        .call(() -> remember(scopes))
-        .thenCompose(nothing -> listing.open())
-        .thenCompose(scope -> listing.observeAll(this::changed))
-        .thenCompose(scope -> engine.lane().call(this::joinOthers))
-        // The joins were handed to the lane before, so this comes after them.
-        .thenCompose(nothing -> engine.lane().call(() -> this));
+    return onLane(() -> begin(scopes))
+        .thenCompose(scope -> listing.observe(List.of(), this::changed))
+        .thenCompose(following -> walk(placesOfJoined(), name -> false))
+        .thenCompose(walked -> Sequentially.run(choices.asked(), this::forgetIfStale))
+        .thenCompose(resumed -> onLane(this::joinOthers))
+        .thenApply(all -> this);
   }
 
-  private boolean remember(Set<ScopeId> scopes) {
+  private CompletionStage<CollectionScope> begin(Set<ScopeId> scopes) {
     earlier = Optional.of(scopes);
-    return true;
+    return listing.open();
+  }
+
+  private List<KeyRange> placesOfJoined() {
+    List<KeyRange> ranges = new ArrayList<>(choices.patterns().ranges());
+    choices.asked().forEach(name -> ranges.add(KeyRange.of(OrderedKey.of(Value.of(name)))));
+    return ranges;
+  }
+
+  /**
+   * Considers all names in some ranges of the list.
+   *
+   * @param isArriving which of those that come were known by name so far
+   */
+  private CompletionStage<Void> walk(List<KeyRange> ranges, Predicate<String> isArriving) {
+    return listing
+        .observe(
+            ranges,
+            (id, before, after, isLocal) ->
+                CollectionName.of(id)
+                    .filter(name -> before.isEmpty())
+                    .ifPresent(name -> consider(name, isArriving.test(name))))
+        .thenAccept(listing::end);
+  }
+
+  /** A crash may have left the record of one that was asked for without its scope. */
+  private CompletionStage<Void> forgetIfStale(String name) {
+    return wasJoined(name) ? CompletableFuture.completedFuture(null) : choices.went(name);
+  }
+
+  private boolean wasJoined(String name) {
+    return earlier.filter(all -> all.contains(secrets.membership(name).scopeId())).isPresent();
   }
 
   /** Joins what came into the catalogue since, as far as there is room. */
-  private boolean joinOthers() {
+  private CompletionStage<Void> joinOthers() {
     earlier = Optional.empty();
     Set<String> others = new TreeSet<>(leftOut);
     leftOut.clear();
-    others.forEach(this::join);
-    return true;
+    others.forEach(name -> consider(name, false));
+    return joined.settled();
   }
 
+  // ---- what there is
+
+  /** Returns those that can be asked for; reads the whole list. */
   List<String> names() {
-    Set<String> names = new TreeSet<>();
-    Query.stream(Query.all(listing))
+    return Query.stream(Query.all(listing))
         .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream())
-        .filter(joined::contains)
-        .forEach(names::add);
-    return List.copyOf(names);
+        .filter(name -> isHere(name) || !choices.isKept(name))
+        .sorted()
+        .toList();
+  }
+
+  List<String> here() {
+    return joined.names().stream().sorted().toList();
   }
 
   List<String> leftOut() {
     return List.copyOf(leftOut);
   }
 
-  boolean isListed(String name) {
-    return joined.contains(name);
+  private boolean isHere(String name) {
+    return joined.names().contains(name);
   }
+
+  private boolean isInList(String name) {
+    return CollectionName.of(Value.of(name)).isPresent() && listing.get(Value.of(name)).isPresent();
+  }
+
+  /** Returns true if a name is among {@link #names}. */
+  boolean isListed(String name) {
+    return isHere(name) || isInList(name) && !choices.isKept(name);
+  }
+
+  private void require(String name) {
+    if (!isListed(name)) {
+      throw new UnknownCollectionException(name);
+    }
+  }
+
+  CollectionState state(String name) {
+    require(name);
+    if (!isHere(name)) {
+      return CollectionState.ELSEWHERE;
+    }
+    return choices.isArriving(name) ? CollectionState.ARRIVING : CollectionState.HERE;
+  }
+
+  // ---- what comes and goes by itself
 
   /** On the lane: somebody, here or elsewhere, listed a collection or struck it out. */
   private void changed(
@@ -130,52 +205,47 @@ final class Catalogue {
               if (after.isEmpty()) {
                 part(name);
               } else if (before.isEmpty()) {
-                join(name);
+                consider(name, false);
               }
             });
   }
 
-  private void join(String name) {
-    if (dropped.contains(name) || joined.contains(name)) {
+  /** Joins a listed collection if it is to be here; again does no harm. */
+  private void consider(String name, boolean isArriving) {
+    if (isHere(name)) {
       return;
     }
-    boolean isIn =
-        earlier
-            .map(scopes -> scopes.contains(scope(name).id()))
-            .orElseGet(() -> joined.size() < collectionsMax);
-    if (isIn) {
-      admit(name);
-    } else {
-      leaveOut(name);
+    if (wasJoined(name)) {
+      JoinedCollections.report("join", admit(name, false));
+    } else if (!choices.isKept(name)) {
+      tellAwaiting(name);
+    } else if (!choices.isDropped(name)) {
+      if (earlier.isEmpty() && hasRoom()) {
+        JoinedCollections.report("join", admit(name, isArriving));
+      } else {
+        leaveOut(name);
+      }
     }
   }
 
-  private void admit(String name) {
-    joined.add(name);
+  private boolean hasRoom() {
+    return joined.names().size() < collectionsMax;
+  }
+
+  private CompletionStage<Void> admit(String name, boolean isArriving) {
     leftOut.remove(name);
-    CollectionScope scope = scope(name);
-    report("join", scope.join().thenCompose(joined -> openIfIndexed(scope)));
-    engine.keeper().ifPresent(keeper -> keeper.follow(scope));
+    CompletionStage<Void> done = joined.join(name, isArriving);
+    tellAwaiting(name);
+    return done;
+  }
+
+  private void tellAwaiting(String name) {
     awaited.forEach(
         (future, wanted) -> {
           if (wanted.equals(name)) {
             future.complete(true);
           }
         });
-  }
-
-  /** Indexes are kept up, and go on being made, also while nobody asks for the collection. */
-  private CompletionStage<Boolean> openIfIndexed(CollectionScope scope) {
-    return scope
-        .indexes()
-        .areThere()
-        .thenApply(
-            areThere -> {
-              if (areThere && joined.contains(scope.name())) {
-                report("open", open(scope.name()));
-              }
-              return areThere;
-            });
   }
 
   private void leaveOut(String name) {
@@ -191,81 +261,76 @@ final class Catalogue {
 
   private void part(String name) {
     leftOut.remove(name);
-    if (joined.remove(name)) {
-      report("leave", close(name));
+    if (isHere(name)) {
+      JoinedCollections.report("leave", joined.leave(name));
     }
   }
 
-  private static void report(String what, CompletionStage<?> work) {
-    work.whenComplete(
-        (result, failure) -> {
-          if (failure != null) {
-            LOG.error("could not {} a collection", what, failure);
-          }
-        });
+  // ---- what is asked for
+
+  /** Sets the patterns, and completes when all that they bring is joined. */
+  CompletionStage<Void> keep(CollectionPatterns patterns) {
+    return onLane(() -> joined.inTurn(LISTING, () -> keepNow(patterns)))
+        .thenCompose(walked -> joined.settled());
   }
 
-  private CollectionScope scope(String name) {
-    return new CollectionScope(engine, secrets, name);
+  private CompletionStage<Void> keepNow(CollectionPatterns patterns) {
+    CollectionPatterns former = choices.patterns();
+    List.copyOf(leftOut).stream().filter(name -> !patterns.matches(name)).forEach(leftOut::remove);
+    return choices
+        .keep(patterns, joined.names())
+        .thenCompose(noted -> walk(patterns.ranges(), name -> !former.matches(name)));
   }
 
-  /** Leaves the scope and deletes what follows from its documents. */
-  private CompletionStage<Void> close(String name) {
-    CompletableFuture<CollectionScope> open = opened.remove(name);
-    CollectionScope unopened = scope(name);
-    return unopened
-        .leave()
-        .thenCompose(
-            left -> open == null ? unopened.forget() : open.thenCompose(CollectionScope::forget));
-  }
-
+  /** Opens a collection, which is here from now on. */
   CompletionStage<Collection> open(String name) {
-    CompletableFuture<CollectionScope> open =
-        opened.computeIfAbsent(name, key -> scope(key).open().toCompletableFuture());
-    report("open", open.exceptionally(failure -> forget(name, open, failure)));
-    return open.thenApply(Collection::new);
+    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name))).thenApply(Collection::new);
   }
 
-  /** So that the next one tries again. */
-  private CollectionScope forget(
-      String name, CompletableFuture<CollectionScope> open, Throwable failure) {
-    opened.remove(name, open);
-    throw EngineLane.unwrapped(failure);
+  private CompletionStage<CollectionScope> ask(String name) {
+    require(name);
+    return isHere(name) ? joined.open(name) : bring(name, true).thenCompose(here -> ask(name));
+  }
+
+  private CompletionStage<Void> bring(String name, boolean isArriving) {
+    if (!hasRoom()) {
+      throw new IllegalStateException(
+          "this node has "
+              + joined.names().size()
+              + " collections of the database, and its limit is "
+              + collectionsMax
+              + ": drop one to make room for '"
+              + name
+              + "'");
+    }
+    return admit(name, isArriving);
+  }
+
+  /** Opens a collection; completes with false if it is still arriving after the time. */
+  CompletionStage<Boolean> awaitHere(String name, Duration timeout) {
+    return open(name)
+        .thenCompose(
+            open ->
+                choices.isArriving(name)
+                    ? onLane(() -> joined.arrival(name))
+                        .handle((arrived, left) -> left == null)
+                        .toCompletableFuture()
+                        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    : CompletableFuture.completedFuture(true));
   }
 
   CompletionStage<Collection> create(String name) {
-    return engine
-        .lane()
-        .call(() -> admitNew(name))
-        .thenCompose(isNew -> isNew ? listOrPart(name) : list(name))
-        .thenCompose(nothing -> open(name));
+    return onLane(() -> isHere(name) ? list(name) : createNew(name))
+        .thenCompose(listed -> open(name));
   }
 
   /**
    * Joins before anything is written into the catalogue, so that a call for which there is no room
-   * leaves nothing behind. Returns false if it was joined.
+   * leaves nothing behind.
    */
-  private boolean admitNew(String name) {
-    if (joined.contains(name)) {
-      return false;
-    }
-    if (joined.size() >= collectionsMax) {
-      throw new IllegalStateException(
-          "this node has "
-              + joined.size()
-              + " collections of the database, and its limit is "
-              + collectionsMax
-              + ": drop one before you create '"
-              + name
-              + "'");
-    }
-    admit(name);
-    return true;
-  }
-
-  private CompletionStage<Void> listOrPart(String name) {
-    return undrop(name)
-        .thenCompose(nothing -> list(name))
+  private CompletionStage<Void> createNew(String name) {
+    return bring(name, !choices.isKept(name) && isInList(name))
+        .thenCompose(here -> list(name))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -274,32 +339,20 @@ final class Catalogue {
             });
   }
 
-  private CompletionStage<Void> undrop(String name) {
-    return dropped.contains(name)
-        ? put(Records.notDropped(database(), name)).thenAccept(done -> dropped.remove(name))
-        : CompletableFuture.completedFuture(null);
-  }
-
   private CompletionStage<Void> list(String name) {
-    Value id = Value.of(name);
-    if (listing.get(id).isPresent()) {
+    if (isInList(name)) { // also for who may not write
       return CompletableFuture.completedFuture(null);
     }
-    return new Writer(listing).insertIfAbsent(Document.of(Document.ID, id)).thenAccept(done -> {});
+    return new Writer(listing)
+        .insertIfAbsent(Document.of(Document.ID, Value.of(name)))
+        .thenAccept(done -> {});
   }
 
   /** Fails with an {@link UnknownCollectionException} if nobody lists it in time. */
   CompletionStage<Void> awaitListed(String name, Duration timeout) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     awaited.put(listed, name);
-    engine
-        .lane()
-        .run(
-            () -> {
-              if (joined.contains(name)) {
-                listed.complete(true);
-              }
-            });
+    var unused = engine.lane().call(() -> isListed(name) && listed.complete(true));
     return listed
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenAccept(
@@ -315,56 +368,40 @@ final class Catalogue {
   CompletionStage<Void> replicate(PeerAddress peer, List<String> names) {
     Set<ScopeId> scopes = new HashSet<>();
     for (String name : names) {
-      if (!isListed(name)) {
-        throw new UnknownCollectionException(name);
-      }
-      scopes.add(scope(name).id());
+      require(name);
+      scopes.add(secrets.membership(name).scopeId());
     }
     if (!scopes.isEmpty()) {
       scopes.add(listing.id());
     }
-    return engine.replica().addReplicator(peer, scopes);
+    return Sequentially.run(
+            names.stream().filter(name -> !isHere(name)).toList(),
+            name -> open(name).thenAccept(open -> {}))
+        .thenCompose(here -> engine.replica().addReplicator(peer, scopes));
   }
 
   CompletionStage<Void> drop(String name) {
-    if (!isListed(name)) {
-      return CompletableFuture.failedFuture(new UnknownCollectionException(name));
-    }
-    return put(Records.dropped(database(), name))
-        .thenCompose(
-            done -> {
-              dropped.add(name);
-              joined.remove(name);
-              return close(name);
-            });
+    return onLane(
+        () -> {
+          require(name);
+          return joined.drop(name);
+        });
   }
 
   CompletionStage<Void> dropEverywhere(String name) {
-    if (!isListed(name)) {
-      return CompletableFuture.failedFuture(new UnknownCollectionException(name));
-    }
+    require(name);
     Find entry = Find.in(listing, Filter.eq(Document.ID, name));
     return new Writer(listing)
         .changeOne(entry, Writer.DELETION)
-        .thenCompose(done -> engine.lane().call(() -> this))
-        .thenAccept(done -> {});
+        .thenCompose(done -> onLane(joined::settled));
   }
 
-  /** Leaves every scope of the database. */
+  /** Leaves every scope of the database; the list first, or it might bring more. */
   CompletionStage<Void> leave() {
-    List<CompletableFuture<Void>> left = new ArrayList<>();
-    for (String name : List.copyOf(joined)) {
-      joined.remove(name);
-      left.add(close(name).toCompletableFuture());
-    }
-    for (String name : dropped) {
-      left.add(put(Records.notDropped(database(), name)).toCompletableFuture());
-    }
-    left.add(listing.leave().thenCompose(nothing -> listing.forget()).toCompletableFuture());
-    return CompletableFuture.allOf(left.toArray(CompletableFuture[]::new));
-  }
-
-  private CompletionStage<Void> put(StateRecord record) {
-    return engine.replica().putState(record);
+    return listing
+        .leave()
+        .thenCompose(left -> listing.forget())
+        .thenCompose(gone -> onLane(() -> Sequentially.run(here(), joined::leave)))
+        .thenCompose(left -> choices.forget());
   }
 }

@@ -18,12 +18,13 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The names of the collections are the documents of its <em>catalogue</em>, which is replicated
  * like any collection. Who joins a database gets the catalogue first and then, without any call,
- * every collection in it; so does everybody when a collection is created.
+ * every collection in it that they {@linkplain #keep keep}; so does everybody when a collection is
+ * created. The others are known by name, and come when they are asked for.
  *
- * <p><b>Dropping</b> a collection is a decision about this node: it leaves the collection, forgets
- * its view, and does not take it up again, though others keep it. {@link #dropCollectionEverywhere}
- * asks all who see the catalogue to do the same. Either way documents stay in the stores until they
- * are collected; creating the collection again brings them back.
+ * <p>A collection that is here stays, and is synced, until it is dropped. {@link #dropCollection}
+ * is a decision about this device, and deletes its documents here. {@link
+ * #dropCollectionEverywhere} has all who see the catalogue leave the collection; its documents stay
+ * in their stores, and creating it again brings them back.
  *
  * <p>Safe for use by many threads; calls that wait throw {@link IllegalStateException} on the
  * engine's thread.
@@ -85,7 +86,7 @@ public final class Database {
         .ifPresent(
             all -> {
               scopes.add(all.scope());
-              all.names().forEach(name -> scopes.add(scope(name).scopeId()));
+              all.here().forEach(name -> scopes.add(scope(name).scopeId()));
             });
     if (isClosed()) {
       scopes.add(joined.commonScope());
@@ -137,11 +138,46 @@ public final class Database {
   }
 
   /**
-   * Returns the names of the collections known here and not dropped here, sorted; none while this
-   * device cannot read the database.
+   * Returns the names of the collections that {@link #collection} opens, sorted: those that are
+   * here, and those that this device does not keep. One that it would keep and has dropped or left
+   * out is not among them; none is while this device cannot read the database. Reads the whole
+   * catalogue.
    */
   public List<String> collectionNames() {
     return joined.readable().map(Catalogue::names).orElse(List.of());
+  }
+
+  /** Returns the names of the collections that are on this device or arriving, sorted. */
+  public List<String> collectionsHere() {
+    return joined.readable().map(Catalogue::here).orElse(List.of());
+  }
+
+  /**
+   * Returns where the documents of a collection are, without asking for them.
+   *
+   * @throws UnknownCollectionException if it is not among {@link #collectionNames}
+   */
+  public CollectionState collectionState(String name) {
+    return catalogue().state(name);
+  }
+
+  /**
+   * Sets, durably, which collections come here by themselves, instead of those set before; at first
+   * all do. Nothing is deleted: what is here stays until it is dropped, and what was dropped while
+   * it was kept stays away until it is created again.
+   *
+   * @param patterns up to 256, each as long as a name may be; {@code *} stands for any characters,
+   *     as in {@code house-5/*}. With none, only what is asked for comes
+   * @throws IllegalArgumentException if they are more, or one could be no name
+   */
+  public void keep(List<String> patterns) {
+    engine.lane().await(() -> joined.keep(engine, new CollectionPatterns(patterns)));
+  }
+
+  /** Returns the patterns of {@link #keep}. */
+  public List<String> kept() {
+    String record = Records.kept(id());
+    return Records.kept(record, engine.lane().await(() -> engine.replica().state(record))).texts();
   }
 
   /**
@@ -172,9 +208,11 @@ public final class Database {
   }
 
   /**
-   * Returns a collection; the first time, its documents are read into memory.
+   * Returns a collection. One that was known by name alone is here from now on, and its documents
+   * are on their way: {@link #awaitHere} waits for them.
    *
-   * @throws UnknownCollectionException if the catalogue as known here does not list it
+   * @throws UnknownCollectionException if it is not among {@link #collectionNames}
+   * @throws IllegalStateException if it would be one more than {@link PleachOptions#collectionsMax}
    */
   public Collection collection(String name) {
     return engine.lane().await(() -> collectionAsync(name));
@@ -193,10 +231,24 @@ public final class Database {
 
   /** As {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
-    Catalogue catalogue = catalogue();
-    return catalogue.isListed(name)
-        ? catalogue.open(name)
-        : CompletableFuture.failedFuture(new UnknownCollectionException(name));
+    return catalogue().open(name);
+  }
+
+  /**
+   * Asks for a collection as {@link #collection(String)} does, and waits while it is {@linkplain
+   * CollectionState#ARRIVING arriving}: until a peer or a storage that has it has given all it has,
+   * and no connected peer is known to have more. That is needed once; afterwards this returns at
+   * once, offline and after restarts too.
+   *
+   * @return false if the time is over first, or it is dropped meanwhile; it goes on arriving
+   */
+  public boolean awaitHere(String name, Duration timeout) {
+    return engine.lane().await(() -> awaitHereAsync(name, timeout));
+  }
+
+  /** As {@link #awaitHere}. */
+  public CompletionStage<Boolean> awaitHereAsync(String name, Duration timeout) {
+    return catalogue().awaitHere(name, timeout);
   }
 
   /**
@@ -226,8 +278,9 @@ public final class Database {
   /**
    * Takes on the duty to keep a peer up to date with some collections, in both directions, for ever
    * and over restarts. Nothing else is exchanged with that peer, but for the names of all
-   * collections. Repeating adds further ones. Pause and end it by the {@link Pleach#replica
-   * replica}, which also takes on the duty for everything.
+   * collections. Those that are known by name alone are asked for. Repeating adds further ones.
+   * Pause and end it by the {@link Pleach#replica replica}, which also takes on the duty for
+   * everything.
    *
    * @throws UnknownCollectionException if one of them is not known here, or dropped
    * @throws IllegalArgumentException if none is named, if no transport can dial the address, or if

@@ -95,6 +95,18 @@ final class JoinedDatabase {
     return List.copyOf(broadcasters);
   }
 
+  /** Sets which collections are kept, also before they can be read here. */
+  CompletionStage<Void> keep(PleachParts engine, CollectionPatterns patterns) {
+    return engine
+        .lane()
+        .call(
+            () ->
+                isOpening
+                    ? catalogue.thenCompose(known -> known.keep(patterns))
+                    : engine.replica().putState(Records.kept(id, patterns)))
+        .thenCompose(stage -> stage);
+  }
+
   DatabaseId id() {
     return id;
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * What a {@link Pleach} is opened with. Store and keys stay their maker's and may be used for the
@@ -37,6 +38,7 @@ import java.util.function.BooleanSupplier;
  * @param roomForAttachments whether there is room for those that nobody has read here; they wait
  *     while there is none
  * @param roomBytesMax what the store is to take at most ({@link Builder#roomBytesMax})
+ * @param keeps which collections come here by themselves, by their names ({@link Builder#keeps})
  */
 public record PleachOptions(
     Store store,
@@ -52,7 +54,8 @@ public record PleachOptions(
     Optional<WriteRule> rule,
     boolean keepsAttachments,
     BooleanSupplier roomForAttachments,
-    OptionalLong roomBytesMax) {
+    OptionalLong roomBytesMax,
+    Predicate<String> keeps) {
   private static final int COLLECTIONS_MAX = 4_096;
 
   /** Copies the list. */
@@ -65,6 +68,40 @@ public record PleachOptions(
       throw new IllegalArgumentException(
           "roomBytesMax must be positive: " + roomBytesMax.orElse(1));
     }
+  }
+
+  /** As the other; all collections are kept. */
+  public PleachOptions(
+      Store store,
+      KeyStore keys,
+      List<Transport> transports,
+      Optional<Scheduler> scheduler,
+      Ticker ticker,
+      WallClock wallClock,
+      Entropy entropy,
+      ReplicaOptions replica,
+      int collectionsMax,
+      boolean findsPeers,
+      Optional<WriteRule> rule,
+      boolean keepsAttachments,
+      BooleanSupplier roomForAttachments,
+      OptionalLong roomBytesMax) {
+    this(
+        store,
+        keys,
+        transports,
+        scheduler,
+        ticker,
+        wallClock,
+        entropy,
+        replica,
+        collectionsMax,
+        findsPeers,
+        rule,
+        keepsAttachments,
+        roomForAttachments,
+        roomBytesMax,
+        name -> true);
   }
 
   /** As the other; the store takes what room it needs. */
@@ -228,6 +265,7 @@ public record PleachOptions(
     private boolean keepsAttachments;
     private BooleanSupplier roomForAttachments = () -> true;
     private OptionalLong roomBytesMax = OptionalLong.empty();
+    private Predicate<String> keeps = name -> true;
 
     private Builder(Store store, KeyStore keys) {
       this.store = store;
@@ -265,7 +303,21 @@ public record PleachOptions(
       return this;
     }
 
-    /** Sets how many collections a catalogue may bring in. */
+    /**
+     * Sets which collections come here by themselves, in every database; otherwise all do. The
+     * others are known by name and come when they are asked for. What is here stays until it is
+     * dropped. A name has to match the patterns of {@link Database#keep} too; with those a start
+     * need not read every name.
+     *
+     * @param byName quick, and with the same answer for a name as long as the node is open; called
+     *     on any thread, the engine's too. If it throws, the collection is not kept
+     */
+    public Builder keeps(Predicate<String> byName) {
+      keeps = byName;
+      return this;
+    }
+
+    /** Sets how many collections of a database may be here. */
     public Builder collectionsMax(int count) {
       collectionsMax = count;
       return this;
@@ -335,7 +387,8 @@ public record PleachOptions(
           rule,
           keepsAttachments,
           roomForAttachments,
-          roomBytesMax);
+          roomBytesMax,
+          keeps);
     }
   }
 }

@@ -12,8 +12,11 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -29,7 +32,11 @@ import java.util.function.Function;
  *       the collection, each a list of its paths (text);
  *   <li>{@code docdb/schema/}, the same → the schema that this node asks of the collection (a map);
  *   <li>{@code docdb/dropped/}, the same, {@code /} and SHA-256 of a collection's name in hex →
- *       list of the name (text): dropped here, though the catalogue lists it.
+ *       list of the name (text): dropped here, though the catalogue lists it;
+ *   <li>{@code docdb/kept/} and SHA-256 of the database id in hex → list of the patterns (text) of
+ *       the collections that are kept; without it all are;
+ *   <li>{@code docdb/asked/}, the same, {@code /} and SHA-256 of a collection's name in hex → list
+ *       of the name (text) and whether it has arrived (bool): here, whatever the patterns say.
  * </ul>
  */
 final class Records {
@@ -39,6 +46,8 @@ final class Records {
   private static final String INDEXES = "docdb/indexes/";
   private static final String SCHEMA = "docdb/schema/";
   private static final String DROPPED = "docdb/dropped/";
+  private static final String KEPT = "docdb/kept/";
+  private static final String ASKED = "docdb/asked/";
   private static final int VALUE_BYTES_MAX = 2_048;
   private static final int ID_BYTES = 32;
 
@@ -65,11 +74,59 @@ final class Records {
 
   static StateRecord dropped(DatabaseId database, String collection) {
     byte[] value = CborWriter.write(64, writer -> writer.startList(1).text(collection).endList());
-    return StateRecord.put(droppedName(database, collection), value);
+    return StateRecord.put(about(DROPPED, database, collection), value);
   }
 
   static StateRecord notDropped(DatabaseId database, String collection) {
-    return StateRecord.delete(droppedName(database, collection));
+    return StateRecord.delete(about(DROPPED, database, collection));
+  }
+
+  static StateRecord asked(DatabaseId database, String collection, boolean hasArrived) {
+    Value value = Value.of(List.of(Value.of(collection), Value.of(hasArrived)));
+    return StateRecord.put(about(ASKED, database, collection), DagCbor.encode(value));
+  }
+
+  static StateRecord notAsked(DatabaseId database, String collection) {
+    return StateRecord.delete(about(ASKED, database, collection));
+  }
+
+  /** Returns the collections that were asked for, each with whether it has arrived. */
+  static Map<String, Boolean> asked(StateStore states, DatabaseId database) {
+    Map<String, Boolean> found = new HashMap<>();
+    states.forEach(
+        ASKED + hash(database) + "/",
+        (name, value) -> {
+          List<Value> items = items(name, value);
+          found.put(((Value.Text) items.get(0)).value(), ((Value.Bool) items.get(1)).value());
+        });
+    return found;
+  }
+
+  static StateRecord kept(DatabaseId database, CollectionPatterns patterns) {
+    Value all = Value.of(patterns.texts().stream().map(Value::of).toList());
+    return patterns.equals(CollectionPatterns.ALL)
+        ? StateRecord.delete(kept(database))
+        : StateRecord.put(kept(database), DagCbor.encode(all));
+  }
+
+  /** Returns the name of the record that says which collections are kept. */
+  static String kept(DatabaseId database) {
+    return KEPT + hash(database);
+  }
+
+  static CollectionPatterns kept(String name, Optional<byte[]> value) {
+    return value
+        .map(bytes -> items(name, bytes).stream().map(one -> ((Value.Text) one).value()).toList())
+        .map(CollectionPatterns::new)
+        .orElse(CollectionPatterns.ALL);
+  }
+
+  private static List<Value> items(String name, byte[] value) {
+    return DagCbor.decode(value, value.length)
+        .value()
+        .filter(Value.ListValue.class::isInstance)
+        .map(all -> ((Value.ListValue) all).values())
+        .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
   /** Returns the name of the record that keeps the indexes of a collection. */
@@ -89,11 +146,7 @@ final class Records {
   }
 
   static List<Index> indexes(String name, byte[] value) {
-    return DagCbor.decode(value, value.length)
-        .value()
-        .filter(Value.ListValue.class::isInstance)
-        .map(all -> ((Value.ListValue) all).values().stream().map(Records::index).toList())
-        .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
+    return items(name, value).stream().map(Records::index).toList();
   }
 
   private static Index index(Value paths) {
@@ -161,9 +214,9 @@ final class Records {
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
-  private static String droppedName(DatabaseId database, String collection) {
+  private static String about(String kind, DatabaseId database, String collection) {
     byte[] name = collection.getBytes(StandardCharsets.UTF_8);
-    return DROPPED + hash(database) + "/" + Digest.sha256(name).hex();
+    return kind + hash(database) + "/" + Digest.sha256(name).hex();
   }
 
   private static String hash(DatabaseId database) {

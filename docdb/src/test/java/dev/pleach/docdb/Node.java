@@ -10,6 +10,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A node over memory that can be closed and opened again. For one thread. */
 final class Node implements AutoCloseable {
@@ -18,6 +19,7 @@ final class Node implements AutoCloseable {
   private final InMemNetwork network;
   private final WriteRule rule;
   private int collectionsMax = 4_096;
+  private Predicate<String> keeps = name -> true;
   private boolean keepsAttachments;
   private BooleanSupplier roomForAttachments = () -> true;
   private volatile Duration clockAhead = Duration.ZERO;
@@ -43,6 +45,7 @@ final class Node implements AutoCloseable {
         PleachOptions.builder(store, keys)
             .transport(network.transport(peerId()))
             .collectionsMax(collectionsMax)
+            .keeps(keeps)
             .rule(rule)
             .clocks(Ticker.system(), () -> SystemPorts.wallClock().millis() + clockAhead.toMillis())
             .keepsAttachments(keepsAttachments)
@@ -53,6 +56,12 @@ final class Node implements AutoCloseable {
   /** Restarts with room for so many collections. */
   Node restartWithRoomFor(int collections) {
     collectionsMax = collections;
+    return restart();
+  }
+
+  /** Restarts as a program that keeps some collections. */
+  Node restartKeeping(Predicate<String> byName) {
+    keeps = byName;
     return restart();
   }
 

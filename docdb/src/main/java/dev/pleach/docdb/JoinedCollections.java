@@ -1,0 +1,212 @@
+package dev.pleach.docdb;
+
+import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.replica.ReplicaClosedException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The collections of a database that are on this device: joins, opens and leaves their scopes as
+ * the {@link Catalogue} decides. What is done to one name is done in the order of the calls, so one
+ * that is made again waits until the former is gone. For the engine's lane, unless said otherwise.
+ */
+final class JoinedCollections {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
+
+  private final PleachParts engine;
+  private final Secrets secrets;
+  private final Choices choices;
+  private final Set<String> names = ConcurrentHashMap.newKeySet();
+  private final Map<String, CompletableFuture<CollectionScope>> opened = new ConcurrentHashMap<>();
+
+  /** Of those that are arriving: completes once they have. */
+  private final Map<String, CompletableFuture<Void>> arrivals = new HashMap<>();
+
+  /** The last work on each name that is not done; it never fails. */
+  private final Map<String, CompletableFuture<Void>> turns = new ConcurrentHashMap<>();
+
+  JoinedCollections(PleachParts engine, Secrets secrets, Choices choices) {
+    this.engine = engine;
+    this.secrets = secrets;
+    this.choices = choices;
+  }
+
+  /** Returns the names as they change; for any thread. */
+  Set<String> names() {
+    return names;
+  }
+
+  /** Returns a collection that was opened before; for any thread. */
+  Optional<CompletionStage<CollectionScope>> opened(String name) {
+    return Optional.ofNullable(opened.get(name));
+  }
+
+  /** Runs work once all that was begun for the name before has ended, well or not. */
+  <T> CompletionStage<T> inTurn(String name, Supplier<CompletionStage<T>> work) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    CompletableFuture<Void> before = turns.put(name, over);
+    return (before == null ? done() : before)
+        .thenCompose(free -> work.get())
+        .whenComplete(
+            (result, failure) -> {
+              turns.remove(name, over);
+              over.complete(null);
+            });
+  }
+
+  /** Completes when all that was begun for collections has ended. */
+  CompletionStage<Void> settled() {
+    return Sequentially.run(List.copyOf(turns.values()), turn -> turn);
+  }
+
+  /**
+   * Joins a collection, durably.
+   *
+   * @param isArriving whether queries miss something until it was compared with a peer
+   */
+  CompletionStage<Void> join(String name, boolean isArriving) {
+    names.add(name);
+    return inTurn(
+        name,
+        () ->
+            choices
+                .comes(name, isArriving)
+                .thenCompose(noted -> follow(new CollectionScope(engine, secrets, name)))
+                .whenComplete(
+                    (joined, failure) -> {
+                      if (failure != null) {
+                        names.remove(name); // so that the next one tries again
+                      }
+                    }));
+  }
+
+  private CompletionStage<Void> follow(CollectionScope scope) {
+    return scope
+        .join()
+        .thenAccept(
+            joined -> {
+              engine.keeper().ifPresent(keeper -> keeper.follow(scope));
+              if (choices.isArriving(scope.name())) {
+                arrivals.put(scope.name(), awaitPeer(scope));
+              }
+              report("open", openIfIndexed(scope));
+            });
+  }
+
+  private CompletableFuture<Void> awaitPeer(CollectionScope scope) {
+    return engine
+        .replica()
+        .awaitInSync(scope.id())
+        .thenCompose(agreed -> choices.arrived(scope.name()))
+        .thenRun(() -> arrivals.remove(scope.name()))
+        .toCompletableFuture();
+  }
+
+  /** Completes once an open collection is not arriving any more; fails if it is left before. */
+  CompletionStage<Void> arrival(String name) {
+    return arrivals.getOrDefault(name, done());
+  }
+
+  /** Indexes are kept up, and go on being made, also while nobody asks for the collection. */
+  private CompletionStage<Void> openIfIndexed(CollectionScope scope) {
+    return scope
+        .indexes()
+        .areThere()
+        .thenAccept(
+            areThere -> {
+              if (areThere && names.contains(scope.name())) {
+                var unused = open(scope.name());
+              }
+            });
+  }
+
+  /** Opens a collection that is here. */
+  CompletionStage<CollectionScope> open(String name) {
+    CompletableFuture<CollectionScope> known = opened.get(name);
+    if (known != null) {
+      return known;
+    }
+    CompletableFuture<CollectionScope> open =
+        inTurn(name, () -> openNow(name)).toCompletableFuture();
+    opened.put(name, open);
+    return open.whenComplete(
+        (scope, failure) -> {
+          if (failure != null && opened.remove(name, open)) { // so that the next one tries again
+            LOG.error("could not open a collection", failure);
+          }
+        });
+  }
+
+  private CompletionStage<CollectionScope> openNow(String name) {
+    if (!names.contains(name)) {
+      throw new UnknownCollectionException(name);
+    }
+    return new CollectionScope(engine, secrets, name).open();
+  }
+
+  /** Leaves a collection and deletes what follows from its documents, which stay in the store. */
+  CompletionStage<Void> leave(String name) {
+    Supplier<CollectionScope> going = take(name);
+    return inTurn(
+        name,
+        () -> {
+          CollectionScope scope = going.get();
+          return scope.leave().thenCompose(left -> scope.forget()).thenCompose(gone -> went(name));
+        });
+  }
+
+  /**
+   * Leaves a collection and deletes all of it. The documents go last: views that outlived them in a
+   * crash would show them again.
+   */
+  CompletionStage<Void> drop(String name) {
+    Supplier<CollectionScope> going = take(name);
+    return inTurn(
+        name,
+        () -> {
+          CollectionScope scope = going.get();
+          return scope
+              .forget()
+              .thenCompose(gone -> choices.drop(name))
+              .thenCompose(noted -> scope.leave())
+              .thenCompose(gone -> went(name));
+        });
+  }
+
+  /** Takes a name out; what is returned gives its scope once it is its turn. */
+  private Supplier<CollectionScope> take(String name) {
+    names.remove(name);
+    CompletableFuture<CollectionScope> open = opened.remove(name);
+    return () ->
+        open == null || open.isCompletedExceptionally()
+            ? new CollectionScope(engine, secrets, name)
+            : open.join();
+  }
+
+  private CompletionStage<Void> went(String name) {
+    arrivals.remove(name);
+    return choices.went(name);
+  }
+
+  static void report(String what, CompletionStage<?> work) {
+    work.whenComplete(
+        (result, failure) -> {
+          if (failure != null && !(failure.getCause() instanceof ReplicaClosedException)) {
+            LOG.error("could not {} a collection", what, failure);
+          }
+        });
+  }
+
+  private static CompletableFuture<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+}
