@@ -61,7 +61,8 @@ final class Device implements AutoCloseable {
 
   private Pleach openPleach() {
     KeyStore keys = FileKeyStore.in(folder.resolve("keys"));
-    PleachOptions.Builder options = PleachOptions.builder(store, keys);
+    PleachOptions.Builder options =
+        PleachOptions.builder(store, keys).collectionsMax(Integer.MAX_VALUE);
     transports.apply(keys.peerKey()).ifPresent(options::transport);
     return Pleach.open(options.build());
   }
