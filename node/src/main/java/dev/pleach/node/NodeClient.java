@@ -47,6 +47,19 @@ final class NodeClient {
       description = "Which database, if the node has several.")
   private @Nullable String database;
 
+  @Option(
+      names = "--wait",
+      scope = ScopeType.INHERIT,
+      paramLabel = "SECONDS",
+      description = "How long to wait for a collection that this node has to fetch first (10).")
+  private @Nullable Integer wait;
+
+  @Option(
+      names = "--partial",
+      scope = ScopeType.INHERIT,
+      description = "Does not wait for such a collection, and works with what is here of it.")
+  private boolean isPartial;
+
   private @Nullable AdminClient connected;
 
   /** Calls the node, and prints each value of the answer as it comes. */
@@ -66,6 +79,12 @@ final class NodeClient {
   void stream(String path, ObjectNode arguments, Consumer<JsonNode> consumer) {
     if (database != null) {
       arguments.put("database", database);
+    }
+    if (wait != null) {
+      arguments.put("wait", wait);
+    }
+    if (isPartial) {
+      arguments.put("partial", true);
     }
     connected().stream(path, arguments, consumer);
   }

@@ -186,6 +186,13 @@ class StartCommand implements Callable<Integer> {
               + " that were stored here always stay.")
   private @Nullable Long roomBytes;
 
+  @Option(
+      names = "--collections-max",
+      paramLabel = "COUNT",
+      description =
+          "How many collections of a database may be on this node (4096); further ones are left out.")
+  private @Nullable Integer collectionsMax;
+
   private boolean hasGreeted;
 
   /** Which attachments of others a node keeps. */
@@ -333,6 +340,7 @@ class StartCommand implements Callable<Integer> {
 
   private PleachOptions.Builder choose(PleachOptions.Builder options) {
     Optional.ofNullable(roomBytes).ifPresent(options::roomBytesMax);
+    Optional.ofNullable(collectionsMax).ifPresent(options::collectionsMax);
     return options.findsPeers(!noPubsub).keepsAttachments(attachments == AttachmentsKept.ALL);
   }
 
@@ -379,8 +387,13 @@ class StartCommand implements Callable<Integer> {
     chosen.replaceAll(one -> one.name().equals(transport) ? one.with(setting, value) : one);
   }
 
+  /** Returns the patterns of the collections to keep of the database that is joined. */
+  Optional<List<String>> kept() {
+    return Optional.empty();
+  }
+
   private void join(NodeRuntime node, Invite invite) {
-    Database database = node.join(invite);
+    Database database = node.join(invite, kept());
     System.err.println(
         (database.isClosed() ? "pleach: looking" : "pleach: joined, and looking")
             + " for the others; the data is in '"
@@ -405,7 +418,7 @@ class StartCommand implements Callable<Integer> {
                 () ->
                     System.err.println(
                         "pleach: up to date; collections: "
-                            + String.join(", ", database.collectionNames())));
+                            + String.join(", ", database.collectionsHere())));
   }
 
   private AutoCloseable openFace(NodeRuntime node) {

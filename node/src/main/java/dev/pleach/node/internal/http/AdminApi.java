@@ -65,6 +65,7 @@ public final class AdminApi {
     Map<String, AdminServer.Handler> handlers = new HashMap<>(documents.handlers());
     handlers.putAll(new DocumentApi(documents::collection).handlers());
     handlers.putAll(new IndexApi(documents::collection).handlers());
+    handlers.putAll(new CollectionApi(node, documents::database).handlers());
     handlers.putAll(attachments.handlers());
     handlers.putAll(new PageApi(node, this::standing).handlers());
     handlers.putAll(erasures.handlers());

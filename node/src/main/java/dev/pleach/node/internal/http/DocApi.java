@@ -53,18 +53,11 @@ final class DocApi {
   Map<String, AdminServer.Handler> handlers() {
     return Map.ofEntries(
         Map.entry("database/create", (in, out) -> out.send(shown(MembersApi.create(pleach, in)))),
-        Map.entry(
-            "database/join",
-            (in, out) -> out.send(shown(node.join(Invite.parse(AdminApi.text(in, "address")))))),
+        Map.entry("database/join", this::join),
         Map.entry("database/share", this::share),
         Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
         Map.entry("database/list", (in, out) -> out.sendEach(pleach.databases(), this::shown)),
         Map.entry("collection/create", this::createCollection),
-        Map.entry(
-            "collection/list",
-            (in, out) ->
-                out.sendEach(database(in).collectionNames(), name -> Json.node("name", name))),
-        Map.entry("collection/drop", this::dropCollection),
         Map.entry(
             "doc/history", (in, out) -> out.sendEach(collection(in).history(id(in)), DocApi::json)),
         Map.entry("doc/at", this::at),
@@ -109,15 +102,15 @@ final class DocApi {
     return pleach.databases().stream()
         .flatMap(
             database ->
-                database.collectionNames().stream()
+                database.collectionsHere().stream()
                     .filter(name -> scopes.contains(scopeOf(database, name))))
         .sorted()
         .toList();
   }
 
-  /** Returns the number of collections of all databases. */
+  /** Returns the number of collections that are here, of all databases. */
   int collectionCount() {
-    return pleach.databases().stream().mapToInt(one -> one.collectionNames().size()).sum();
+    return pleach.databases().stream().mapToInt(one -> one.collectionsHere().size()).sum();
   }
 
   private static ScopeId scopeOf(Database database, String collection) {
@@ -127,7 +120,7 @@ final class DocApi {
   Collection collection(JsonNode in) {
     Database database = database(in);
     try {
-      return database.collection(AdminApi.text(in, "collection"));
+      return CollectionApi.arrived(database, in);
     } catch (NotAMemberException e) {
       throw new NotAllowedException(
           database.members().trouble().orElse(String.valueOf(e.getMessage())));
@@ -155,6 +148,12 @@ final class DocApi {
     return cids.stream().map(Cid::toString).toList();
   }
 
+  private void join(JsonNode in, AdminServer.Lines out) throws IOException {
+    Optional<List<String>> kept =
+        in.has("patterns") ? Optional.of(AdminApi.texts(in, "patterns")) : Optional.empty();
+    out.send(shown(node.join(Invite.parse(AdminApi.text(in, "address")), kept)));
+  }
+
   private void share(JsonNode in, AdminServer.Lines out) throws IOException {
     Database database = database(in);
     List<String> warnings =
@@ -169,12 +168,6 @@ final class DocApi {
   private void createCollection(JsonNode in, AdminServer.Lines out) throws IOException {
     Collection collection = database(in).createCollection(AdminApi.text(in, "collection"));
     out.send(Json.node("name", collection.name()));
-  }
-
-  private void dropCollection(JsonNode in, AdminServer.Lines out) throws IOException {
-    String name = AdminApi.text(in, "collection");
-    database(in).dropCollection(name);
-    out.send(Json.node("dropped", name));
   }
 
   private static ObjectNode json(Revision revision) {

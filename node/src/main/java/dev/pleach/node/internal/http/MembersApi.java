@@ -121,7 +121,7 @@ final class MembersApi {
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::ownUncounted));
     ObjectNode json = Json.node();
     if (!found.isEmpty()) {
-      for (String name : database.collectionNames()) {
+      for (String name : database.collectionsHere()) {
         int documents = found.getOrDefault(database.scope(name).scopeId(), List.of()).size();
         if (documents > 0) {
           json.put(name, documents);

@@ -78,7 +78,7 @@ final class PageApi {
         one.setAll(MembersApi.standing(replica, database));
       }
       ArrayNode collections = one.putArray("collections");
-      for (String name : database.collectionNames()) {
+      for (String name : database.collectionsHere()) {
         long documents = AdminApi.await(replica.documentCount(database.scope(name).scopeId()));
         collections.add(Json.node("name", name, "documents", documents));
       }

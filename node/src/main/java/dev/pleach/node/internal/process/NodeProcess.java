@@ -59,8 +59,10 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /** Starts {@code pleach join} with the link of an invite, otherwise as {@link #start}. */
-  public static NodeProcess join(Path data, Path log, String link) {
-    return run("join", SHORT_LIFE, data, log, List.of(link));
+  public static NodeProcess join(Path data, Path log, String link, String... options) {
+    List<String> all = new ArrayList<>(List.of(options));
+    all.add(link);
+    return run("join", SHORT_LIFE, data, log, all);
   }
 
   private static NodeProcess run(

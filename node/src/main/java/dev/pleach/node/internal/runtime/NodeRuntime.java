@@ -202,6 +202,11 @@ public final class NodeRuntime implements AutoCloseable {
    * @throws Failures.BadInputException if its peers are met over WebRTC and this node is not there
    */
   public Database join(Invite invite) {
+    return join(invite, Optional.empty());
+  }
+
+  /** As above, and sets which of its collections are kept. */
+  public Database join(Invite invite, Optional<List<String>> kept) {
     boolean isNobodyDialled = invite.peers().stream().noneMatch(replica()::canDial);
     if (isNobodyDialled && !invite.signals().isEmpty() && signals.isEmpty()) {
       throw new Failures.BadInputException(
@@ -209,7 +214,7 @@ public final class NodeRuntime implements AutoCloseable {
               + " start the node with --signal "
               + invite.signals().get(0));
     }
-    return pleach.join(invite);
+    return kept.isPresent() ? pleach.join(invite, "", kept.get()) : pleach.join(invite);
   }
 
   /**

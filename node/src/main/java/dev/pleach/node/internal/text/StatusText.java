@@ -347,7 +347,7 @@ public final class StatusText {
     if (!leftOut.isEmpty()) {
       lines.add(
           "  not synced, because this node has as many collections as it can: " + names(leftOut));
-      remedy("make room with 'client collection drop'");
+      remedy("make room with 'client collection drop', or start with --collections-max");
     }
     for (JsonNode offender : offenders) {
       lines.add(
