@@ -1,13 +1,17 @@
 package dev.pleach.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StatusText;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
+import java.io.Console;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -109,14 +113,60 @@ final class ClientCommand extends CommandGroup {
       call("collection/create", "collection", name);
     }
 
-    @Command(name = "list", description = "Lists the collections of the database.")
-    void list() {
-      call("collection/list");
+    @Command(
+        name = "list",
+        description = {
+          "Lists the collections of the database, each with its state.",
+          "'here': on this node. 'elsewhere': known by name; it comes when a command names it, and"
+              + " is 'arriving' until a peer or a storage has given all of it."
+        })
+    void list(
+        @Option(names = "--here", description = "Only those that are here or arriving.")
+            boolean isHereOnly) {
+      call("collection/list", "here", isHereOnly);
     }
 
-    @Command(name = "drop", description = "Removes a collection from this node only.")
-    void drop(@Parameters(paramLabel = "COLLECTION") String name) {
-      call("collection/drop", "collection", name);
+    @Command(
+        name = "status",
+        description =
+            "Prints how many documents of a collection are here, deleted ones too, and which"
+                + " connected peers and storages have all of them.")
+    void status(@Parameters(paramLabel = "COLLECTION") String name) {
+      call("collection/status", "collection", name);
+    }
+
+    @Command(
+        name = "drop",
+        description = {
+          "Deletes a collection from this node only, with its indexes and its schema.",
+          "Changes that no other device has are lost. On a terminal it asks first, unless a peer"
+              + " or a storage is known to have all of it."
+        })
+    void drop(
+        @Parameters(paramLabel = "COLLECTION") String name,
+        @Option(
+                names = {"--yes", "-y"},
+                description = "Does not ask.")
+            boolean isSure) {
+      if (!isSure && Terminal.isThere()) {
+        List<JsonNode> status = new ArrayList<>();
+        client().stream("collection/status", Json.node("collection", name), status::add);
+        DropWarning.confirm(status.get(0), CollectionGroup::ask);
+      }
+      client().stream(
+          "collection/drop",
+          Json.node("collection", name),
+          dropped -> {
+            Json.print(dropped);
+            if (dropped.has("documents")) { // nodes of before delete nothing
+              System.err.println("pleach: " + DropWarning.told(dropped));
+            }
+          });
+    }
+
+    private static String ask(String question) {
+      Console console = Objects.requireNonNull(System.console());
+      return Objects.requireNonNullElse(console.readLine("%s", question), "");
     }
   }
 

@@ -57,8 +57,38 @@ final class DatabaseCommands extends CommandGroup {
   @Command(name = "join", description = "Joins the database of an invite or an address.")
   void join(
       @Parameters(paramLabel = "LINK", arity = "1..*", description = JoinCommand.LINK_HELP)
-          List<String> link) {
-    call("database/join", "address", JoinCommand.text(link));
+          List<String> link,
+      @Option(names = "--collection", paramLabel = "PATTERN", description = JoinCommand.KEEP_HELP)
+          @Nullable List<String> patterns) {
+    ObjectNode arguments = Json.node("address", JoinCommand.text(link));
+    call(
+        "database/join",
+        patterns == null ? arguments : arguments.setAll(Json.node("patterns", patterns)));
+  }
+
+  @Command(
+      name = "keep",
+      description = {
+        "Sets which collections come to this node by themselves; without a PATTERN prints it.",
+        "The others are known by name, and come when a command names them. What is here stays"
+            + " until 'collection drop'."
+      })
+  void keep(
+      @Parameters(
+              paramLabel = "PATTERN",
+              arity = "0..*",
+              description =
+                  "A name in which * stands for any characters: 'house-5/*', or '*' for all.")
+          @Nullable List<String> patterns,
+      @Option(names = "--none", description = "No collection comes by itself.") boolean isNone) {
+    if (isNone && patterns != null) {
+      throw new Failures.BadInputException("--none cannot be combined with a PATTERN");
+    }
+    if (patterns == null && !isNone) {
+      call("database/keep");
+    } else {
+      call("database/keep", "patterns", Objects.requireNonNullElse(patterns, List.of()));
+    }
   }
 
   @Command(

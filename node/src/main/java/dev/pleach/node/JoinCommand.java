@@ -4,10 +4,12 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Joins a database by its invite and runs as {@link StartCommand} does. */
@@ -24,11 +26,24 @@ final class JoinCommand extends StartCommand {
       "The invite; in several parts if a mail has broken it. Or - to read it from standard input,"
           + " which other users of the machine do not see.";
 
+  static final String KEEP_HELP =
+      "Keeps only collections of this name, in which * stands for any characters: 'house-5/*'. May"
+          + " be given several times, and is remembered; 'client database keep' changes it. Others"
+          + " come when they are asked for.";
+
   /** Far more than any link has, with whatever a mail puts around it. */
   private static final int LINK_BYTES_MAX = 1 << 20;
 
   @Parameters(paramLabel = "LINK", arity = "1..*", description = LINK_HELP)
   private List<String> link = List.of();
+
+  @Option(names = "--collection", paramLabel = "PATTERN", description = KEEP_HELP)
+  private @Nullable List<String> patterns;
+
+  @Override
+  Optional<List<String>> kept() {
+    return Optional.ofNullable(patterns);
+  }
 
   @Override
   public Integer call() throws InterruptedException {

@@ -71,7 +71,9 @@ final class DocumentApi {
     } else {
       documents.add(document(in, "document"));
     }
-    InsertManyResult result = collection(in).insertMany(documents);
+    // What is there already does not matter to an insert, which has to work offline.
+    InsertManyResult result =
+        collection(((ObjectNode) in).put("partial", true)).insertMany(documents);
     ObjectNode answer = Json.node("commits", DocApi.texts(result.commits()));
     var ids = answer.putArray("insertedIds");
     result.insertedIds().forEach(id -> ids.add(DocApi.json(id)));

@@ -1,0 +1,133 @@
+package dev.pleach.node.internal.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.CollectionState;
+import dev.pleach.docdb.Database;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.replica.StorageStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The calls about which collections are on this node. */
+final class CollectionApi {
+  /** How long a call waits for a collection that is arriving, unless it says otherwise. */
+  private static final int WAIT_SECONDS = 10;
+
+  private static final int WAIT_SECONDS_MAX = 3_600;
+
+  private final NodeRuntime node;
+  private final Function<JsonNode, Database> databases;
+
+  /** Takes what finds the database that a call names. */
+  CollectionApi(NodeRuntime node, Function<JsonNode, Database> databases) {
+    this.node = node;
+    this.databases = databases;
+  }
+
+  Map<String, AdminServer.Handler> handlers() {
+    return Map.of(
+        "database/keep", this::keep,
+        "collection/list", this::list,
+        "collection/status", (in, out) -> out.send(status(in)),
+        "collection/drop", this::drop);
+  }
+
+  /**
+   * Returns the collection that a call names, once it has arrived; with {@code partial} at once.
+   */
+  static Collection arrived(Database database, JsonNode in) {
+    String name = AdminApi.text(in, "collection");
+    int seconds = waitSeconds(in);
+    if (!in.path("partial").asBoolean() && !database.awaitHere(name, Duration.ofSeconds(seconds))) {
+      throw new Failures.FailedException(
+          ("collection '%s' was asked for and has not arrived within %d s: no peer or storage has"
+                  + " given all of it yet. Try again, --wait longer, or take what is here by"
+                  + " --partial")
+              .formatted(name, seconds));
+    }
+    return database.collection(name);
+  }
+
+  private static int waitSeconds(JsonNode in) {
+    JsonNode wait = in.path("wait");
+    boolean isFit = wait.isInt() && wait.asInt() >= 0 && wait.asInt() <= WAIT_SECONDS_MAX;
+    if (!wait.isMissingNode() && !isFit) {
+      throw new Failures.BadInputException(
+          "'wait' must be whole seconds from 0 to " + WAIT_SECONDS_MAX + ", got " + wait);
+    }
+    return wait.asInt(WAIT_SECONDS);
+  }
+
+  private void keep(JsonNode in, AdminServer.Lines out) throws IOException {
+    Database database = databases.apply(in);
+    if (in.has("patterns")) {
+      database.keep(AdminApi.texts(in, "patterns"));
+    }
+    out.send(Json.node("kept", database.kept()));
+  }
+
+  private void list(JsonNode in, AdminServer.Lines out) throws IOException {
+    Database database = databases.apply(in);
+    List<String> here = database.collectionsHere();
+    Set<String> joined = new HashSet<>(here);
+    out.sendEach(
+        in.path("here").asBoolean() ? here : database.collectionNames(),
+        name ->
+            shown(
+                name,
+                joined.contains(name)
+                    ? database.collectionState(name)
+                    : CollectionState.ELSEWHERE));
+  }
+
+  private static ObjectNode shown(String name, CollectionState state) {
+    return Json.node("name", name, "state", state.name().toLowerCase(Locale.ROOT));
+  }
+
+  /** What a drop would take, and who is known to have it too; it asks for nothing. */
+  private ObjectNode status(JsonNode in) {
+    Database database = databases.apply(in);
+    String name = AdminApi.text(in, "collection");
+    ObjectNode json = shown(name, database.collectionState(name));
+    ScopeId scope = database.scope(name).scopeId();
+    json.put("documents", AdminApi.await(node.replica().documentCount(scope)));
+    return json.setAll(Json.node("copies", copies(scope)));
+  }
+
+  /** Only what holds now: a peer that had all yesterday may have dropped it since. */
+  private List<String> copies(ScopeId scope) {
+    List<String> copies = new ArrayList<>();
+    AdminApi.await(node.replica().status()).peers().stream()
+        .filter(peer -> peer.isInSync() && peer.shared().contains(scope))
+        .forEach(peer -> copies.add(peer.peer().toString()));
+    node.storages().stream()
+        .filter(CollectionApi::hasAll)
+        .forEach(storage -> copies.add(storage.address()));
+    return copies;
+  }
+
+  private static boolean hasAll(StorageStatus storage) {
+    return storage.lastSync().isPresent()
+        && storage.unwritten() == 0
+        && storage.trouble().isEmpty();
+  }
+
+  private void drop(JsonNode in, AdminServer.Lines out) throws IOException {
+    ObjectNode before = status(in);
+    String name = AdminApi.text(in, "collection");
+    databases.apply(in).dropCollection(name);
+    out.send(Json.node("dropped", name).setAll(before.retain("documents", "copies")));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.process.Pause;
+import dev.pleach.node.internal.text.Json;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Keeping a part of a database and dropping collections, from the shell. */
+class CollectionCommandsTest {
+  @TempDir private Path folder;
+
+  private static Run tried(NodeProcess node, String... args) {
+    List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
+    all.addAll(List.of(args));
+    return Run.of(all.toArray(String[]::new));
+  }
+
+  private static Run run(NodeProcess node, String... args) {
+    Run run = tried(node, args);
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+    return run;
+  }
+
+  private static void await(String what, BooleanSupplier condition) {
+    long from = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - from).as(what).isLessThan(TimeUnit.MINUTES.toNanos(1));
+      Pause.millis(20);
+    }
+  }
+
+  private static List<String> states(NodeProcess node) {
+    return run(node, "collection", "list").values().stream()
+        .map(one -> one.path("name").asText() + " " + one.path("state").asText())
+        .toList();
+  }
+
+  private NodeProcess start(String name, String... options) {
+    return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), List.of(options));
+  }
+
+  @Test
+  void phone_keepsAPart_asksForMore_andSaysWhenItCannotKnow() {
+    try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
+      run(server, "database", "create");
+      for (String name : List.of("h5/a", "h6/a", "jobs")) {
+        run(server, "collection", "create", name);
+        run(server, "doc", "insert", name, "{\"_id\": 1}");
+      }
+      String link = run(server, "database", "share").values().get(0).path("link").asText();
+      try (NodeProcess phone =
+          NodeProcess.join(
+              folder.resolve("phone"), folder.resolve("phone.log"), link, "--collection", "h5/*")) {
+        await("the names come", () -> states(phone).size() == 3);
+        assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
+        assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);
+        await(
+            "the server is known to have it",
+            () -> run(phone, "collection", "status", "jobs").output().contains(server.peerId()));
+        assertThat(run(phone, "collection", "drop", "jobs").messages())
+            .contains("deleted 1 document");
+      }
+    }
+    try (NodeProcess phone = start("phone")) {
+      assertThat(run(phone, "database", "keep").output()).contains("[\"h5/*\"]");
+      Run unknown = tried(phone, "doc", "find", "jobs", "--wait", "0");
+      assertThat(unknown.exitCode()).isEqualTo(1);
+      assertThat(unknown.messages()).contains("has not arrived", "--partial");
+      run(phone, "doc", "insert", "jobs", "{\"_id\": 2}");
+      assertThat(run(phone, "doc", "find", "jobs", "--partial").values()).hasSize(1);
+      run(phone, "database", "keep", "h*");
+      assertThat(states(phone)).containsExactly("h5/a here", "h6/a arriving", "jobs arriving");
+      assertThat(run(phone, "collection", "drop", "jobs").messages())
+          .contains("no peer or storage");
+      assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
+      assertThat(tried(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void drop_asksOnlyIfNoCopyIsKnown_andNeedsAYes() {
+    JsonNode alone = Json.node("name", "jobs", "documents", 3, "copies", List.of());
+    List<String> asked = new ArrayList<>();
+    for (String answer : List.of("", "no", "yesterday")) {
+      assertThatThrownBy(() -> DropWarning.confirm(alone, question -> answer))
+          .hasMessage("nothing was dropped");
+    }
+    JsonNode copied = Json.node("name", "jobs", "documents", 3, "copies", List.of("folder:x"));
+    for (JsonNode status : List.of(alone, copied, Json.node("documents", 0))) {
+      DropWarning.confirm(status, question -> asked.add(question) ? " Y " : "");
+    }
+    assertThat(asked).singleElement().asString().contains("3 documents of 'jobs'", "lost for ever");
+  }
+}
