@@ -434,7 +434,7 @@ public final class PeerSession {
         .control(
             new Message.Hello(
                 PROTO,
-                ownCaps(),
+                context.caps() | (isGreeted ? Message.CAP_GREETED : 0),
                 options.frameBytesMax(),
                 options.connectionWindowBytes(),
                 scopes.ownNonce(),
@@ -449,10 +449,6 @@ public final class PeerSession {
     long delay = ExchangeTimers.SECOND << Math.min(hellosSent - 1, HELLO_DOUBLINGS);
     helloAt =
         isAgain ? context.now() + ExchangeTimers.jitter(delay, context.random()) : Long.MAX_VALUE;
-  }
-
-  private long ownCaps() {
-    return context.caps() | (isGreeted ? Message.CAP_GREETED : 0);
   }
 
   private void message(byte[] bytes) {
