@@ -291,7 +291,12 @@ public final class Database {
   }
 
   /**
-   * Drops a collection here; others keep it.
+   * Deletes a collection from this device, with its documents, their histories, its indexes and its
+   * schema; returns when they are gone. Others keep it. <b>Changes that no peer or storage has got
+   * are lost for ever.</b>
+   *
+   * <p>It comes again, from peers, when it is created here; one that this device does not {@link
+   * #keep} stays known by name, and comes whenever it is asked for.
    *
    * @throws UnknownCollectionException if it is not known here, or dropped before
    */

@@ -165,8 +165,8 @@ final class JoinedCollections {
   }
 
   /**
-   * Leaves a collection and deletes all of it. The documents go last: views that outlived them in a
-   * crash would show them again.
+   * Leaves a collection and deletes all of it. The documents go last: after a crash it is here with
+   * all of them, or they go.
    */
   CompletionStage<Void> drop(String name) {
     Supplier<CollectionScope> going = take(name);
@@ -177,7 +177,7 @@ final class JoinedCollections {
           return scope
               .forget()
               .thenCompose(gone -> choices.drop(name))
-              .thenCompose(noted -> scope.leave())
+              .thenCompose(noted -> engine.replica().discard(scope.id()))
               .thenCompose(gone -> went(name));
         });
   }

@@ -83,7 +83,7 @@ class DatabaseTest {
   }
 
   @Test
-  void dropCollection_isForgottenHereUntilCreatedAgain() {
+  void dropCollection_deletesItHere_andItStaysAwayUntilCreatedAgain() {
     Database database = node.pleach().createDatabase();
     Collection dropped = database.createCollection("a");
     dropped.insertOne(json("{'_id':1}"));
@@ -95,7 +95,7 @@ class DatabaseTest {
     node.restart();
     Database again = node.database(database.id());
     assertThat(again.collectionNames()).isEmpty();
-    assertThat(again.createCollection("a").findById(1)).isPresent();
+    assertThat(again.createCollection("a").findById(1)).isEmpty();
     node.restart();
     assertThat(node.database(database.id()).collectionNames()).containsExactly("a");
   }

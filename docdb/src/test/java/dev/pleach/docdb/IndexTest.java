@@ -123,7 +123,8 @@ class IndexTest {
     database.dropCollection("people");
     Collection again = database.createCollection("people");
     assertThat(again.indexes()).isEmpty();
-    assertThat(again.find().count()).isEqualTo(300);
+    again.createIndex(Index.ascending("age"));
+    assertThat(again.find(Filter.gte("age", 0)).count()).isZero();
   }
 
   @Test

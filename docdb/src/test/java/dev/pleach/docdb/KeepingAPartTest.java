@@ -7,16 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.replica.StorageSync;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A phone keeps some collections of a database that a server has whole. */
 class KeepingAPartTest {
@@ -171,6 +177,67 @@ class KeepingAPartTest {
     assertThat(scopes()).isEqualTo(1);
     assertThat(part().awaitHere("jobs", PATIENCE)).isTrue();
     assertThat(part().collection("jobs").findById("jobs")).isPresent();
+  }
+
+  @Test
+  void dropped_leavesNoBlockNorRecordOfItsOwn() {
+    join();
+    Collection jobs = part().createCollection("mine");
+    jobs.createIndex(Index.ascending("n"));
+    jobs.setSchema(Document.parse("{\"required\": [\"n\"]}"));
+    List<Cid> commits = jobs.insertOne(Document.of("n", 1)).commits();
+    String scope = part().scope("mine").scopeId().hex();
+    goOffline();
+    part().dropCollection("mine");
+
+    assertThat(commits).noneMatch(phone.store().blocks()::contains);
+    List<String> records = new ArrayList<>();
+    phone.store().states().forEach("", (name, value) -> records.add(name));
+    assertThat(records)
+        .noneMatch(name -> name.startsWith("docdb/asked/"))
+        .filteredOn(name -> name.contains(scope))
+        .noneMatch(name -> name.matches("(docdb|view|scope|discard)/.*"));
+  }
+
+  @Test
+  void askedForWhileItIsBeingDropped_comesWhole_andWhatIsWrittenThenGetsThrough() {
+    join();
+    part().collection("jobs").insertOne(Document.of("_id", "before"));
+    Eventually.shows(whole.collection("jobs"), Document.of("_id", "before"));
+    Collection former = part().collection("jobs");
+    CompletableFuture<Void> dropped =
+        CompletableFuture.runAsync(() -> part().dropCollection("jobs"));
+    while (!part().collectionsHere().isEmpty()) {
+      Thread.onSpinWait();
+    }
+    assertThat(part().awaitHere("jobs", PATIENCE)).isTrue();
+    dropped.join();
+
+    assertThatThrownBy(() -> former.findById("jobs"))
+        .isInstanceOf(UnknownCollectionException.class);
+    assertThat(part().collection("jobs").countDocuments(Filter.all())).isEqualTo(2);
+    part()
+        .collection("jobs")
+        .updateOne(Filter.eq("_id", "before"), Document.parse("{\"$set\": {\"n\": 1}}"));
+    Eventually.shows(whole.collection("jobs"), Document.of("_id", "before", "n", 1));
+  }
+
+  @Test
+  void storage_givesWhatIsAskedFor_alsoWhatThisDeviceAloneWroteAndDropped(@TempDir Path folder) {
+    network.cut(phone.peerId(), server.peerId());
+    server.pleach().via("folder:" + folder).sync().toCompletableFuture().join();
+    phone.join(whole).keep(List.of());
+    StorageSync storage = phone.pleach().via("folder:" + folder);
+    part().createCollection("mine").insertOne(Document.of("_id", "mine"));
+    storage.sync().toCompletableFuture().join();
+    part().dropCollection("mine");
+
+    for (String name : List.of("jobs", "mine")) {
+      assertThat(part().awaitHere(name, PATIENCE)).as(name).isTrue();
+      assertThat(part().collection(name).findById(name)).isPresent();
+    }
+    server.pleach().close();
+    phone.pleach().close();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -90,6 +91,10 @@ final class Node implements AutoCloseable {
 
   Pleach pleach() {
     return pleach;
+  }
+
+  Store store() {
+    return store;
   }
 
   /** Returns how often rows of the store were looked through. */
