@@ -334,8 +334,9 @@ export interface Database {
   /** Completes once a collection that others created is known here; fails after the timeout, in ms, usually 30,000. */
   awaitCollection<T = any> (name: string, options?: { timeout?: number }): Promise<Collection<T>>
   /**
-   * Takes a collection from this device alone, or from all that have the database; false if there is none. Whoever
-   * uses it again gets its documents back.
+   * Takes a collection from this device alone, or from all that have the database; false if there is none. From
+   * this device alone, its documents are deleted here: changes that no peer has are lost, the rest comes from peers
+   * when it is used again. From all, they stay in the stores, and whoever uses it again gets them back.
    */
   dropCollection (name: string, options?: { everywhere?: boolean }): Promise<boolean>
   /** Ends syncing on this device. */
