@@ -30,7 +30,7 @@ import java.util.Set;
  */
 public final class ScopeExchanges {
   /** A scope of no more documents is listed: a sketch of 64 symbols costs as much. */
-  private static final int LISTED_MAX = 100;
+  static final int LISTED_MAX = 100;
 
   private final SessionContext context;
   private final SharedScopes scopes;

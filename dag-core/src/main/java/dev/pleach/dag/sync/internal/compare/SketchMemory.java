@@ -45,10 +45,11 @@ final class SketchMemory {
     compared.add(scope);
   }
 
-  /** Both sides have the same now. */
+  /** Both sides have the same now. A scope that is listed needs no sketch, nor a memory of one. */
   void agreed(ScopeView view) {
     compared.remove(view.id());
-    if (!view.digest().equals(remembered.get(view.id()))) {
+    if (view.documentCount() > ScopeExchanges.LISTED_MAX
+        && !view.digest().equals(remembered.get(view.id()))) {
       remembered.put(view.id(), view.digest());
       memory.remember(
           view.id(),
