@@ -167,7 +167,9 @@ public final class ManyCollectionsFigures {
         millis(
             () -> {
               part.awaitHere(name(KEPT), Device.PATIENCE);
-              part.collection(name(KEPT)).findById(KEPT).orElseThrow();
+              if (part.collection(name(KEPT)).findById(KEPT).isEmpty()) {
+                throw new IllegalStateException("the collection has arrived without its document");
+              }
             }),
         "ms");
   }
