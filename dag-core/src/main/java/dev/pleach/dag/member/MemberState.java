@@ -208,6 +208,22 @@ public final class MemberState {
     return List.copyOf(new LinkedHashSet<>(latestFirst));
   }
 
+  /**
+   * Returns what {@link #scopes} has more than in an earlier state, in time that follows their
+   * number; empty if this state was not made by going on from that one.
+   */
+  @SuppressWarnings("ReferenceEquality") // states share what they have in common
+  public Optional<List<ScopeSecret>> scopesAfter(MemberState earlier) {
+    List<ScopeSecret> more = new ArrayList<>();
+    for (Told told = scopes; told != earlier.scopes; told = told.before) {
+      if (told == null) {
+        return Optional.empty();
+      }
+      more.add(told.secret);
+    }
+    return Optional.of(more);
+  }
+
   /** Returns the id of the content key that writers use; empty before the log has begun. */
   public OptionalInt key() {
     return keys.current();

@@ -53,6 +53,8 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   /** Scopes that their log did not name when it was followed last. */
   private final Set<ScopeId> untold = new HashSet<>();
 
+  private final Map<DatabaseId, UntoldScopes> unnamed = new HashMap<>();
+
   private boolean isOver;
   private final Map<DatabaseId, List<Consumer<MemberState>>> watchers = new HashMap<>();
 
@@ -153,11 +155,18 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     if (log.role().filter(Role::mayWrite).isEmpty()) {
       return List.of();
     }
-    Set<ScopeSecret> told = Set.copyOf(log.state().scopes());
-    return scopes.all().values().stream()
-        .filter(one -> one.closedDatabase().equals(Optional.of(log.database())))
-        .filter(one -> !one.isMemberLog() && !told.contains(one.secret()))
-        .toList();
+    return unnamed
+        .computeIfAbsent(log.database(), database -> new UntoldScopes(scopes, database))
+        .by(log.state());
+  }
+
+  @Override
+  public void joined(ScopeId scope) {
+    scopes
+        .find(scope)
+        .flatMap(ScopeMembership::closedDatabase)
+        .map(unnamed::get)
+        .ifPresent(known -> known.joined(scope));
   }
 
   /** A reader may lack the key of what others write, after decisions made apart. */
