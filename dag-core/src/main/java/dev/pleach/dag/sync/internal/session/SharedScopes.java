@@ -296,8 +296,14 @@ public final class SharedScopes {
   public List<SharedScope> claimed(List<Message.ScopeClaim> made) {
     List<SharedScope> news = new ArrayList<>();
     List<SharedScope> found = take(made, news);
+    found.stream().filter(SharedScopes::isNewcomers).forEach(news::add);
     say(news);
     return found;
+  }
+
+  /** The peer may have left the scope and joined it again, and knows no more what was said. */
+  private static boolean isNewcomers(SharedScope scope) {
+    return scope.theirs().documents() == 0 && scope.documents() > 0;
   }
 
   private List<SharedScope> take(List<Message.ScopeClaim> made, List<SharedScope> news) {
