@@ -9,6 +9,7 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
 import java.util.List;
@@ -64,7 +65,10 @@ final class AttachmentKeeper implements AutoCloseable {
         .thenAcceptAsync(view -> wantAll(engine, view), thread)
         .exceptionally(
             failure -> {
-              LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
+              boolean isGone = failure.getCause() instanceof UnknownScopeException;
+              if (!isGone && !thread.isShutdown()) {
+                LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
+              }
               return null;
             });
   }

@@ -1,12 +1,16 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.Erasures;
+import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,15 +61,18 @@ final class Catalogue {
   /** Scopes joined before this start, until all of them are again. For the lane. */
   private Optional<Set<ScopeId>> earlier = Optional.empty();
 
+  private volatile Optional<Subscription> erasures = Optional.empty();
+
   /** Calls that wait for a name to be listed, each with the name. */
   private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
 
-  Catalogue(PleachParts engine, Secrets secrets, Choices choices, int collectionsMax) {
+  Catalogue(PleachParts engine, Secrets given, Choices choices, int collectionsMax) {
     this.engine = engine;
-    this.secrets = secrets;
     this.choices = choices;
     this.collectionsMax = collectionsMax;
-    listing = new CollectionScope(engine, secrets, LISTING);
+    listing = new CollectionScope(engine, given, LISTING);
+    Erasures all = engine.replica().erasures();
+    secrets = given.with(name -> all.timesErased(listing.naming().first(Value.of(name))));
     joined = new JoinedCollections(engine, secrets, choices);
   }
 
@@ -96,7 +103,9 @@ final class Catalogue {
    */
   CompletionStage<Catalogue> open(Set<ScopeId> scopes) {
     return onLane(() -> begin(scopes))
-        .thenCompose(scope -> listing.observe(List.of(), this::changed))
+        .thenCompose(scope -> engine.replica().subscribe(listing.id(), this::erased))
+        .thenAccept(subscription -> erasures = Optional.of(subscription))
+        .thenCompose(subscribed -> listing.observe(List.of(), this::changed))
         .thenCompose(following -> walk(placesOfJoined(), name -> false))
         .thenCompose(walked -> Sequentially.run(choices.asked(), this::forgetIfStale))
         .thenCompose(resumed -> onLane(this::joinOthers))
@@ -208,6 +217,22 @@ final class Catalogue {
                 consider(name, false);
               }
             });
+  }
+
+  /** On the lane. If the name is listed again by now, that is another collection. */
+  private void erased(DocumentChange change) {
+    if (change.heads().isEmpty()) {
+      Naming.ofErased(change.before())
+          .flatMap(CollectionName::of)
+          .ifPresent(
+              name -> {
+                part(name);
+                JoinedCollections.report("forget", choices.undrop(name));
+                if (isInList(name)) {
+                  consider(name, false);
+                }
+              });
+    }
   }
 
   /** Joins a listed collection if it is to be here; again does no harm. */
@@ -396,8 +421,28 @@ final class Catalogue {
         .thenCompose(done -> onLane(joined::settled));
   }
 
+  /** One that was struck out of the list is still in the stores, and can be erased. */
+  CompletionStage<Void> erase(String name) {
+    DocumentName entry = listing.naming().first(Value.of(name));
+    return engine
+        .replica()
+        .heads(listing.naming().current(entry).documentId())
+        .thenCompose(
+            heads -> {
+              if (heads.isEmpty()) {
+                throw new UnknownCollectionException(name);
+              }
+              return engine
+                  .replica()
+                  .erasures()
+                  .eraseScope(listing.id(), secrets.membership(name), List.of(entry));
+            })
+        .thenCompose(done -> onLane(joined::settled));
+  }
+
   /** Leaves every scope of the database; the list first, or it might bring more. */
   CompletionStage<Void> leave() {
+    erasures.ifPresent(Subscription::close);
     return listing
         .leave()
         .thenCompose(left -> listing.forget())

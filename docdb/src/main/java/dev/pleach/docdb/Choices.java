@@ -91,9 +91,12 @@ final class Choices {
   CompletionStage<Void> comes(String name, boolean isArriving) {
     boolean isFound = patterns.matches(name) || asked.containsKey(name);
     CompletionStage<Void> noted = isArriving || !isFound ? ask(name, !isArriving) : done();
-    return dropped.remove(name)
-        ? noted.thenCompose(done -> replica.putState(Records.notDropped(database, name)))
-        : noted;
+    CompletionStage<Void> undropped = undrop(name);
+    return noted.thenCompose(done -> undropped);
+  }
+
+  CompletionStage<Void> undrop(String name) {
+    return dropped.remove(name) ? replica.putState(Records.notDropped(database, name)) : done();
   }
 
   CompletionStage<Void> arrived(String name) {

@@ -313,4 +313,15 @@ public final class Database {
   public void dropCollectionEverywhere(String name) {
     engine.lane().await(() -> catalogue().dropEverywhere(name));
   }
+
+  /**
+   * Erases a collection and its name for good, on all devices, with what they write into it until
+   * they hear of it. In a closed database it takes an admin. Created again, it is empty. See
+   * docs/ERASING.md.
+   *
+   * @throws UnknownCollectionException if it was never known here, or is erased already
+   */
+  public void eraseCollection(String name) {
+    engine.lane().await(() -> catalogue().erase(CollectionName.require(name)));
+  }
 }

@@ -28,6 +28,9 @@ final class JoinedCollections {
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, CompletableFuture<CollectionScope>> opened = new ConcurrentHashMap<>();
 
+  /** How often each name had been erased when it was joined: that is the scope to be left. */
+  private final Map<String, Integer> lives = new ConcurrentHashMap<>();
+
   /** Of those that are arriving: completes once they have. */
   private final Map<String, CompletableFuture<Void>> arrivals = new HashMap<>();
 
@@ -90,6 +93,7 @@ final class JoinedCollections {
   }
 
   private CompletionStage<Void> follow(CollectionScope scope) {
+    lives.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
     return scope
         .join()
         .thenAccept(
@@ -188,12 +192,17 @@ final class JoinedCollections {
     CompletableFuture<CollectionScope> open = opened.remove(name);
     return () ->
         open == null || open.isCompletedExceptionally()
-            ? new CollectionScope(engine, secrets, name)
+            ? new CollectionScope(engine, secrets.with(this::life), name)
             : open.join();
+  }
+
+  private int life(String name) {
+    return lives.getOrDefault(name, secrets.timesErased().applyAsInt(name));
   }
 
   private CompletionStage<Void> went(String name) {
     arrivals.remove(name);
+    lives.remove(name);
     return choices.went(name);
   }
 

@@ -8,6 +8,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.LostEdits;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -242,5 +243,35 @@ class ErasingTest {
     assertThatThrownBy(() -> update(hers, "a", "{'$set':{'n':'x'}}"))
         .isInstanceOf(InvalidDocumentException.class);
     assertThat(hers.findById("a")).contains(json("{'_id':'a','n':1}"));
+  }
+
+  @Test
+  void collection_isErasedOnBothDevices_withWhatWasWrittenApart_andBeginsEmptyAgain() {
+    Database herDatabase = pair.alice().pleach().databases().get(0);
+    Database hisDatabase = pair.bob().pleach().databases().get(0);
+    hers.insertOne(json("{'_id':'a'}"));
+    pair.meet();
+    his.insertOne(json("{'_id':'apart'}"));
+    DocumentId apart = his.documentId("apart");
+
+    herDatabase.eraseCollection("c");
+    assertThat(herDatabase.collectionNames()).isEmpty();
+    assertThatThrownBy(() -> hers.insertOne(json("{}")))
+        .isInstanceOf(UnknownCollectionException.class);
+    assertThatThrownBy(() -> herDatabase.eraseCollection("c"))
+        .isInstanceOf(UnknownCollectionException.class);
+    herDatabase.createCollection("c").insertOne(json("{'_id':'new'}"));
+    pair.connectForGood();
+
+    Eventually.until(herDatabase.collection("c"), any -> isGone(pair.bob(), apart));
+    Collection again = hisDatabase.awaitCollection("c", Duration.ofSeconds(60));
+    Eventually.shows(again, json("{'_id':'new'}"));
+    assertThat(again.countDocuments()).isEqualTo(1);
+    assertThat(pair.bob().restart().database(hisDatabase.id()).collection("c").countDocuments())
+        .isEqualTo(1);
+  }
+
+  private static boolean isGone(Node node, DocumentId document) {
+    return node.pleach().replica().heads(document).toCompletableFuture().join().isEmpty();
   }
 }

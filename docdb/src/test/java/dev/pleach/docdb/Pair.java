@@ -60,6 +60,12 @@ final class Pair implements AutoCloseable {
     assertThat(his.find().toList()).isEqualTo(hers.find().toList());
   }
 
+  /** Connects them, and again whenever the connection ends. */
+  void connectForGood() {
+    network.mend(alice.peerId(), bob.peerId());
+    alice.follow(bob);
+  }
+
   private void connect() {
     dialledNanos = System.nanoTime();
     alice

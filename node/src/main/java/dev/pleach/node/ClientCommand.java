@@ -106,7 +106,10 @@ final class ClientCommand extends CommandGroup {
   }
 
   /** Collections. */
-  @Command(name = "collection", description = "Collections.")
+  @Command(
+      name = "collection",
+      description = "Collections.",
+      subcommands = ErasingCommand.EraseCollection.class)
   static final class CollectionGroup extends CommandGroup {
     @Command(name = "create", description = "Creates a collection.")
     void create(@Parameters(paramLabel = "COLLECTION") String name) {

@@ -7,12 +7,9 @@ import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.Sizes;
-import dev.pleach.node.internal.text.Terminal;
-import java.io.Console;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Deletes the bytes of an attachment for good. */
@@ -33,8 +30,7 @@ final class DocEraseAttachmentCommand extends NodeCommand implements Callable<In
   @Parameters(index = "2", paramLabel = "PATH", description = "The field, such as photos.front.")
   private String path = "";
 
-  @Option(names = "--yes", description = "Does not ask.")
-  private boolean isSure;
+  @Mixin private Consent consent = new Consent();
 
   @Override
   public Integer call() {
@@ -47,22 +43,9 @@ final class DocEraseAttachmentCommand extends NodeCommand implements Callable<In
         document
             .attachment(path)
             .orElseThrow(() -> new Failures.BadInputException(where + " is no attachment"));
-    if (!isSure) {
-      ask("the %s at %s".formatted(Sizes.text(attachment.length()), where));
-    }
+    consent.require("This erases the %s at %s.".formatted(Sizes.text(attachment.length()), where));
     String call = Document.of("attachment", attachment).toJson();
     node.call("attachment/erase", (ObjectNode) Json.parse("an attachment", call));
     return 0;
-  }
-
-  private static void ask(String what) {
-    Console console = System.console();
-    if (console == null || !Terminal.isThere()) {
-      throw new Failures.BadInputException("this erases " + what + " for good: add --yes");
-    }
-    String answer = console.readLine("Erase %s for good? [y/N] ", what);
-    if (!Optional.ofNullable(answer).orElse("").strip().matches("(?i)y(es)?")) {
-      throw new Failures.FailedException("nothing was erased");
-    }
   }
 }

@@ -118,4 +118,27 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
                   .formatted(documents));
     }
   }
+
+  /** Erases a collection. */
+  @Command(
+      name = "erase",
+      description =
+          "Erases a collection and its name for good, on all devices, relays and storages.")
+  static final class EraseCollection extends NodeCommand implements Runnable {
+    @Parameters(paramLabel = "COLLECTION")
+    private String collection = "";
+
+    @Mixin private Consent consent = new Consent();
+
+    @Override
+    public void run() {
+      List<JsonNode> found = new ArrayList<>();
+      client().stream(
+          "collection/erase", Json.node("collection", collection, "dryRun", true), found::add);
+      consent.require(
+          "This erases the collection '%s' on all devices, with all that they have written. Documents on this node: %s."
+              .formatted(collection, found.get(0).path("count")));
+      client().call("collection/erase", Json.node("collection", collection));
+    }
+  }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Pleach;
@@ -43,7 +44,13 @@ final class ErasureApi {
   }
 
   Map<String, AdminServer.Handler> handlers() {
-    return Map.of("doc/erase", this::erase, "doc/forget-history", this::forgetHistory);
+    return Map.of(
+        "doc/erase",
+        this::erase,
+        "doc/forget-history",
+        this::forgetHistory,
+        "collection/erase",
+        this::eraseCollection);
   }
 
   /** Unlike a query, it is never of all documents for want of a filter. */
@@ -89,6 +96,18 @@ final class ErasureApi {
           ids,
           "forgottenCount",
           part -> collection.forgetHistory(Filter.in(Document.ID, part.toArray())));
+    }
+  }
+
+  private void eraseCollection(JsonNode in, AdminServer.Lines out) throws IOException {
+    Database database = documents.database(in);
+    String name = AdminApi.text(in, "collection");
+    if (isDryRun(in)) {
+      ScopeId scope = database.scope(name).scopeId();
+      out.send(Json.node("count", AdminApi.await(pleach.replica().documentCount(scope))));
+    } else {
+      database.eraseCollection(name);
+      out.send(Json.node("erased", name));
     }
   }
 

@@ -21,7 +21,7 @@ import java.util.Objects;
  */
 final class Discards {
   private static final String RECORD = "discard/";
-  private static final int PAGE = 128;
+  private static final int PAGE = 64;
 
   private final Committer committer;
 

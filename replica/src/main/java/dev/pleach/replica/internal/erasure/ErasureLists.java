@@ -54,7 +54,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   /** Blocks that are read for one step, and documents after which it ends. */
   private static final int BLOCKS_PER_STEP = 64;
 
-  static final int DOCUMENTS_PER_STEP = 128;
+  static final int DOCUMENTS_PER_STEP = 32;
 
   private final TimedLane lane;
   private final Committer committer;

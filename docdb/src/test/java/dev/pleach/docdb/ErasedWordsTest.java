@@ -1,0 +1,212 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.adapter.rocksdb.RocksStoreOptions;
+import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.port.RemoteStorageProvider;
+import dev.pleach.port.Store;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.StorageSync;
+import dev.pleach.replica.StoreExport;
+import dev.pleach.replica.StoreImport;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three devices on RocksDB and a shared folder, which is written for all eyes. Each word is long
+ * and random and stands beside others of its kind, so compression cannot hide it.
+ */
+class ErasedWordsTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @TempDir private Path folder;
+  private final ExecutorService wires = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final List<Device> devices = new ArrayList<>();
+  private final Planted planted = new Planted();
+
+  private final class Device {
+    private final Path home = folder.resolve("device" + devices.size());
+    private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
+    private Store store = RocksStores.open(RocksStoreOptions.of(home));
+    private Pleach pleach = open();
+
+    Device() {
+      devices.add(this);
+    }
+
+    private Pleach open() {
+      return Pleach.open(
+          PleachOptions.builder(store, keys)
+              .transport(network.transport(keys.peerKey()))
+              .keepsAttachments(true)
+              .build());
+    }
+
+    void stop() {
+      pleach.close();
+      store.close();
+    }
+
+    void start() {
+      store = RocksStores.open(RocksStoreOptions.of(home));
+      pleach = open();
+    }
+
+    /** Waits until it has what another device has. */
+    void catchUp(Device other, Collection watched) {
+      Eventually.until(watched, any -> root().equals(other.root()));
+      pleach.replica().erasures().obeyed().toCompletableFuture().join();
+    }
+
+    private Digest root() {
+      return pleach.replica().roots().toCompletableFuture().join().stateRoot();
+    }
+
+    /** Ends the node for it. */
+    byte[] export(DatabaseId database) throws IOException {
+      pleach.close();
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      var unused = StoreExport.run(store, List.of(database), scope -> true, out, (at, of) -> {});
+      pleach = open();
+      return out.toByteArray();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    devices.forEach(Device::stop);
+    wires.shutdown();
+  }
+
+  private Set<String> inFiles(Path place) throws IOException {
+    Set<String> found = new TreeSet<>();
+    try (Stream<Path> files = Files.walk(place)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        found.addAll(planted.in(Files.readAllBytes(file)));
+      }
+    }
+    return found;
+  }
+
+  private Collection plant(Device device, Database database) throws IOException {
+    Collection people = database.createCollection("people");
+    people.createIndex(Index.ascending("name"));
+    Attachment photo =
+        device.pleach.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
+    people.insertOne(
+        Document.of("_id", planted.word("_id"))
+            .with("name", planted.word("name"))
+            .with("photo", photo));
+    people.insertOne(Document.of("_id", "stays").with("name", planted.word("former value")));
+    people.updateOne(Filter.eq("_id", "stays"), Update.set("name", "Lund"));
+    database
+        .createCollection(planted.word("collection"))
+        .insertOne(Document.of("text", planted.word("text")));
+    return people;
+  }
+
+  @Test
+  void erasedWords_areInNoFile_andNoArchiveBringsThemBack() throws IOException {
+    Device alice = new Device();
+    Device bob = new Device();
+    Device away = new Device();
+    Database database = alice.pleach.createDatabase();
+    Collection people = plant(alice, database);
+    RemoteStorage shared = RemoteStorageProvider.openAny("folder:" + folder.resolve("shared"));
+    StorageSync sync = alice.pleach.replica().viaPublic(shared);
+    sync.sync().toCompletableFuture().join();
+    for (Device other : List.of(bob, away)) {
+      other.pleach.join(database.invite()).awaitCollection("people", PATIENCE);
+      other.catchUp(alice, people);
+    }
+    byte[] before = away.export(database.id());
+    away.stop();
+    assertThat(planted.in(before)).containsAll(planted.all());
+    assertThat(inFiles(away.home)).isNotEmpty();
+    assertThat(inFiles(folder.resolve("shared"))).isNotEmpty();
+
+    people.eraseById(planted.word("_id"));
+    people.forgetHistory(Filter.all());
+    database.eraseCollection(planted.word("collection"));
+    sync.sync().toCompletableFuture().join();
+    away.start(); // with its collection unopened
+    bob.catchUp(alice, people);
+    away.catchUp(alice, people);
+    bob.pleach.close();
+    PeerId self = new PeerId(bob.keys.peerKey().publicKey());
+    var unused =
+        StoreImport.run(bob.store, new ByteArrayInputStream(before), self, (at, of) -> {})
+            .orThrow();
+    bob.pleach = bob.open();
+
+    for (Device device : devices) {
+      assertThat(device.pleach.database(database.id()).collection("people").find().toList())
+          .containsExactly(Document.of("_id", "stays").with("name", "Lund"));
+      assertThat(planted.in(device.export(database.id()))).isEmpty();
+      device.pleach.compact();
+      device.stop();
+    }
+    shared.close();
+    assertThat(inFiles(folder)).isEmpty();
+  }
+
+  @Test
+  void closedDatabase_isErasedByAdminsAlone_andItsRelayObeys() {
+    Device alice = new Device();
+    Device writer = new Device();
+    Device relay = new Device();
+    Database database = alice.pleach.createClosedDatabase("Alice");
+    Collection people = database.createCollection("people");
+    people.insertOne(Document.of("_id", "meier"));
+    database.createCollection("whole").insertOne(Document.of("_id", "any"));
+    List<DocumentId> documents =
+        List.of(people.documentId("meier"), database.collection("whole").documentId("any"));
+    relay.pleach.join(database.members().invite(InviteTerms.of(Role.RELAY)));
+    Database his = writer.pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
+    Collection written = his.awaitCollection("people", PATIENCE);
+    Eventually.shows(written, Document.of("_id", "meier"));
+    Eventually.until(people, any -> held(relay, documents) == 2);
+
+    assertThatThrownBy(() -> written.eraseById("meier")).isInstanceOf(NotAllowedException.class);
+    assertThatThrownBy(() -> written.forgetHistory(Filter.all()))
+        .isInstanceOf(NotAllowedException.class);
+    assertThat(written.history("meier")).hasSize(1);
+    people.eraseById("meier");
+    database.eraseCollection("whole");
+
+    Eventually.until(people, any -> held(relay, documents) + held(writer, documents) == 0);
+  }
+
+  private static long held(Device device, List<DocumentId> documents) {
+    return documents.stream()
+        .filter(one -> !device.pleach.replica().heads(one).toCompletableFuture().join().isEmpty())
+        .count();
+  }
+}
