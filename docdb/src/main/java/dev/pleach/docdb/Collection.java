@@ -221,7 +221,7 @@ public final class Collection {
       Filter filter, Update update, UpdateOptions options) {
     return start(
         () -> {
-          UpdateCall call = call(filter, update, options);
+          UpdateCall call = updates.call(filter, update, options);
           return writer
               .changeAll(find(filter), call)
               .thenCompose(
@@ -303,7 +303,8 @@ public final class Collection {
 
   /** Updates the document with this {@code _id} and returns it, or empty if there is none. */
   public Optional<Document> findByIdAndUpdate(Object id, Update update, Returned returned) {
-    return findOneAndUpdate(byId(id), Sort.BY_ID, update, UpdateOptions.defaults(), returned);
+    return findOneAndUpdate(
+        Filter.eq(Document.ID, id), Sort.BY_ID, update, UpdateOptions.defaults(), returned);
   }
 
   /** As {@link #findByIdAndUpdate(Object, Update, Returned)}, by either form of the update. */
@@ -365,7 +366,7 @@ public final class Collection {
 
   /** Deletes the document with this {@code _id} and returns it, or empty if there is none. */
   public Optional<Document> findByIdAndDelete(Object id) {
-    return findOneAndDelete(byId(id), Sort.BY_ID);
+    return findOneAndDelete(Filter.eq(Document.ID, id), Sort.BY_ID);
   }
 
   // ---------------------------------------------------------------- several writes
@@ -388,7 +389,7 @@ public final class Collection {
   /** As {@link #bulkWrite(List, BulkWriteOptions)}. */
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
-    return start(() -> new BulkWrite(this, List.copyOf(writes), options).run());
+    return start(() -> new BulkWrite(this, updates, List.copyOf(writes), options).run());
   }
 
   // ---------------------------------------------------------------- erase
@@ -406,8 +407,7 @@ public final class Collection {
 
   /** As {@link #eraseById}, in several commits; returns how many of them were here. */
   public long eraseByIds(List<?> ids) {
-    return new Erasing(scope)
-        .erase(ids.stream().map(id -> Ids.require(Values.at(Document.ID, id))).toList());
+    return new Erasing(scope).erase(ids.stream().map(id -> Values.at(Document.ID, id)).toList());
   }
 
   /** As {@link #eraseByIds}: the documents that match, and deleted ones that matched last. */
@@ -580,17 +580,9 @@ public final class Collection {
     return new DocumentHistory(scope, Ids.require(Values.at(Document.ID, id)));
   }
 
-  private static Filter byId(Object id) {
-    return Filter.eq(Document.ID, id);
-  }
-
   /** Makes changes that share a commit; each is of another document. */
   CompletionStage<List<Writer.Touched>> changeEach(Supplier<List<Writer.Target>> targets) {
     return start(() -> writer.changeEach(targets.get()));
-  }
-
-  UpdateCall call(Filter filter, Update update, UpdateOptions options) {
-    return updates.call(filter, update, options);
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {

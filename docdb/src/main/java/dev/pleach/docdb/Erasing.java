@@ -38,7 +38,7 @@ final class Erasing {
 
   /** Returns how many of the documents were here. */
   long erase(List<Value> ids) {
-    List<DocumentName> names = ids.stream().map(scope.naming()::first).toList();
+    List<DocumentName> names = ids.stream().map(Ids::require).map(scope.naming()::first).toList();
     return lane.await(
         () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
   }
