@@ -60,7 +60,10 @@ class CollectionCommandsTest {
       String link = run(server, "database", "share").values().get(0).path("link").asText();
       try (NodeProcess phone =
           NodeProcess.join(
-              folder.resolve("phone"), folder.resolve("phone.log"), link, "--collection", "h5/*")) {
+              folder.resolve("phone"),
+              folder.resolve("phone.log"),
+              link,
+              List.of("--collection", "h5/*"))) {
         await("the names come", () -> states(phone).size() == 3);
         assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
         assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);

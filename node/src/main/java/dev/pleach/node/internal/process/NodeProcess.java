@@ -59,8 +59,13 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /** Starts {@code pleach join} with the link of an invite, otherwise as {@link #start}. */
-  public static NodeProcess join(Path data, Path log, String link, String... options) {
-    List<String> all = new ArrayList<>(List.of(options));
+  public static NodeProcess join(Path data, Path log, String link) {
+    return join(data, log, link, List.of());
+  }
+
+  /** As above, with further options. */
+  public static NodeProcess join(Path data, Path log, String link, List<String> options) {
+    List<String> all = new ArrayList<>(options);
     all.add(link);
     return run("join", SHORT_LIFE, data, log, all);
   }
