@@ -1,6 +1,7 @@
 package dev.pleach.node.internal.text;
 
 import java.io.Console;
+import java.util.Objects;
 
 /** Whether a person looks at what the command prints. */
 public final class Terminal {
@@ -25,7 +26,7 @@ public final class Terminal {
 
   /** Asks a question on the terminal, which has to be there; true if the answer is yes. */
   public static boolean agrees(String question) {
-    String answer = System.console().readLine("%s [y/N] ", question);
+    String answer = Objects.requireNonNull(System.console()).readLine("%s [y/N] ", question);
     return answer != null && answer.strip().matches("(?i)y|yes");
   }
 
