@@ -6,12 +6,10 @@ import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.StatusText;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
-import java.io.Console;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +152,7 @@ final class ClientCommand extends CommandGroup {
       if (!isSure && Terminal.isThere()) {
         List<JsonNode> status = new ArrayList<>();
         client().stream("collection/status", Json.node("collection", name), status::add);
-        DropWarning.confirm(status.get(0), CollectionGroup::ask);
+        DropWarning.confirm(status.get(0), Terminal::agrees);
       }
       client().stream(
           "collection/drop",
@@ -165,11 +163,6 @@ final class ClientCommand extends CommandGroup {
               System.err.println("pleach: " + DropWarning.told(dropped));
             }
           });
-    }
-
-    private static String ask(String question) {
-      Console console = Objects.requireNonNull(System.console());
-      return Objects.requireNonNullElse(console.readLine("%s", question), "");
     }
   }
 

@@ -2,8 +2,7 @@ package dev.pleach.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.text.Failures;
-import java.util.Locale;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 
 /** Says what dropping a collection takes, and asks if that may be the only copy. */
 final class DropWarning {
@@ -13,15 +12,15 @@ final class DropWarning {
    * Returns if the collection may be dropped.
    *
    * @param status what the node says of it
-   * @param person answers a question
+   * @param person says whether the answer to a question is yes
    * @throws Failures.FailedException if the answer is not yes
    */
-  static void confirm(JsonNode status, UnaryOperator<String> person) {
+  static void confirm(JsonNode status, Predicate<String> person) {
     if (isAtRisk(status)) {
       String question =
-          "This deletes %s of '%s' from this node. No peer or storage is known to have all of it:%nchanges that only this node has are lost for ever. Drop it? [y/N] "
+          "This deletes %s of '%s' from this node. No peer or storage is known to have all of it:%nchanges that only this node has are lost for ever. Drop it?"
               .formatted(documents(status), status.path("name").asText());
-      if (!person.apply(question).strip().toLowerCase(Locale.ROOT).matches("y|yes")) {
+      if (!person.test(question)) {
         throw new Failures.FailedException("nothing was dropped");
       }
     }

@@ -94,13 +94,11 @@ class CollectionCommandsTest {
   void drop_asksOnlyIfNoCopyIsKnown_andNeedsAYes() {
     JsonNode alone = Json.node("name", "jobs", "documents", 3, "copies", List.of());
     List<String> asked = new ArrayList<>();
-    for (String answer : List.of("", "no", "yesterday")) {
-      assertThatThrownBy(() -> DropWarning.confirm(alone, question -> answer))
-          .hasMessage("nothing was dropped");
-    }
+    assertThatThrownBy(() -> DropWarning.confirm(alone, question -> false))
+        .hasMessage("nothing was dropped");
     JsonNode copied = Json.node("name", "jobs", "documents", 3, "copies", List.of("folder:x"));
     for (JsonNode status : List.of(alone, copied, Json.node("documents", 0))) {
-      DropWarning.confirm(status, question -> asked.add(question) ? " Y " : "");
+      DropWarning.confirm(status, asked::add);
     }
     assertThat(asked).singleElement().asString().contains("3 documents of 'jobs'", "lost for ever");
   }
