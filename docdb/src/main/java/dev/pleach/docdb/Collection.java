@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 public final class Collection {
   private final CollectionScope scope;
   private final Writer writer;
-  private final Updates updates;
+  final Updates updates;
 
   Collection(CollectionScope scope) {
     this.scope = scope;
@@ -389,7 +389,7 @@ public final class Collection {
   /** As {@link #bulkWrite(List, BulkWriteOptions)}. */
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
-    return start(() -> new BulkWrite(this, updates, List.copyOf(writes), options).run());
+    return start(() -> new BulkWrite(this, List.copyOf(writes), options).run());
   }
 
   // ---------------------------------------------------------------- erase

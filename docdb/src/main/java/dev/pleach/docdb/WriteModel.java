@@ -47,7 +47,7 @@ public final class WriteModel {
         collection -> collection.updateOneAsync(which, what, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, collection -> collection.call(which, what, options), false));
+            : named(which, collection -> collection.updates.call(which, what, options), false));
   }
 
   /** As {@link Collection#updateMany(Filter, Update)}. */

@@ -100,7 +100,7 @@ public final class SharedScopes {
     if (sharedIds.isEmpty()) {
       sharedIds = Optional.of(Set.copyOf(shared.keySet()));
     }
-    return sharedIds.get();
+    return sharedIds.orElseThrow();
   }
 
   /** Returns the shared scopes' ids as they change. */
