@@ -135,6 +135,14 @@ public final class Attachments {
     engine.lane().await(() -> engine.sets().erase(attachment.stored().set()));
   }
 
+  /**
+   * Deletes the attachments that only erased documents have named, as {@link Pleach#compact} does
+   * first; for whoever compacts the store in a way of their own. Others work meanwhile.
+   */
+  public CompletionStage<Void> collectAsync() {
+    return engine.sets().collect();
+  }
+
   private InputStream stream(Attachment attachment, Purpose purpose, boolean isForKeeping) {
     return new AttachmentStream(
         engine.lane(),

@@ -141,7 +141,8 @@ final class JoinedDatabase {
         .orElseThrow(
             () ->
                 new NotAMemberException(
-                    "this device cannot read the database: it is no member yet, or one that keeps"
-                        + " what it cannot read; its members say more"));
+                    "this device cannot read the database: it is no member yet, or a relay. One"
+                        + " that is invited becomes a member when it reaches another: wait for that"
+                        + " (awaitCollection), or ask what keeps it (trouble, or the status of a node)"));
   }
 }
