@@ -23,6 +23,7 @@ final class Engine implements StoreTables.Records<Table> {
   /** More runs than this make reads slow. */
   private static final int RUNS_MAX = 8;
 
+  private final List<DiskFile> files;
   private final Limits limits;
   private final ManifestFiles manifests;
   private final Log log;
@@ -48,6 +49,7 @@ final class Engine implements StoreTables.Records<Table> {
   private boolean isClosed;
 
   Engine(List<DiskFile> files, Limits limits) {
+    this.files = List.copyOf(files);
     this.limits = limits;
     manifests = new ManifestFiles(files.get(0), files.get(1));
     log = new Log(files.get(2));
@@ -224,7 +226,7 @@ final class Engine implements StoreTables.Records<Table> {
             > runs.stream().mapToLong(Run::bytes).sum();
   }
 
-  private void makeSegments() {
+  void makeSegments() {
     List<Run> runs = new ArrayList<>(manifest.runs());
     List<Segment> written = new ArrayList<>();
     SegmentWriter segment = new SegmentWriter(limits);
@@ -270,7 +272,7 @@ final class Engine implements StoreTables.Records<Table> {
   }
 
   /** Makes a manifest the present one, once all that it names is durable. */
-  private void install(Manifest next) {
+  void install(Manifest next) {
     segments.flush();
     manifests.write(next);
     manifest = next;
@@ -282,6 +284,43 @@ final class Engine implements StoreTables.Records<Table> {
     if (!isFreeingDue) {
       segments.keep(manifest.runs());
     }
+  }
+
+  // ---- compacting
+
+  Compaction compaction() {
+    return new Compaction(this, segments, merger);
+  }
+
+  Manifest manifest() {
+    return manifest;
+  }
+
+  /** Runs a step of a compaction; nothing is lost if it fails. */
+  void compacting(Runnable step) {
+    checkOpen();
+    if (scans > 0) {
+      throw new StoreException("the store cannot be compacted during a scan: try again after it");
+    }
+    try {
+      manifests.settle();
+      step.run();
+    } catch (StoreException e) {
+      freePlaces();
+      throw e;
+    }
+  }
+
+  /** Clears what earlier logs and manifests have left, and makes all clearing durable. */
+  void clearRest() {
+    log.clear();
+    install(manifest.with(manifest.runs()));
+    install(manifest.with(manifest.runs())); // there are two files
+  }
+
+  long fileBytes() {
+    checkOpen();
+    return files.stream().mapToLong(DiskFile::size).sum();
   }
 
   // ---- reading

@@ -110,6 +110,12 @@ final class Log {
     }
   }
 
+  /** Overwrites what lies behind the last record, durably. */
+  void clear() {
+    Zeros.fill(file, end, Long.MAX_VALUE);
+    file.flush();
+  }
+
   /** Writes the witness; the next record makes it durable. */
   private void witness(long manifest) {
     witnessAt = SECTOR_BYTES - witnessAt;

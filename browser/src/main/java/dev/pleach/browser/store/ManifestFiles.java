@@ -85,6 +85,9 @@ final class ManifestFiles {
     DiskFile file = files.get(1 - present);
     isUnsure = true;
     file.write(bytes.array(), 0, length, 0);
+    if (file.size() > length) {
+      file.truncate(length); // a longer one has left keys there
+    }
     file.flush();
     isUnsure = false;
     present = 1 - present;

@@ -121,6 +121,27 @@ final class Merger {
             && Keys.compare(newer.entry().key(), ofOlder.get(next).first()) >= 0;
   }
 
+  /** Writes the values that count in segments of the oldest run anew, without all else. */
+  List<Segment> valuesOf(List<Segment> segments) {
+    List<Segment> written = new ArrayList<>();
+    SegmentWriter values = new SegmentWriter(limits);
+    Cursor cursor = RunCursor.toMerge(file, Run.of(segments));
+    for (; !cursor.isDone(); cursor.advance()) {
+      if (cursor.entry().isDeletion()) {
+        continue;
+      }
+      if (!values.fits(cursor.entry())) {
+        written.add(file.write(values));
+        values = new SegmentWriter(limits);
+      }
+      values.add(cursor.entry());
+    }
+    if (!values.isEmpty()) {
+      written.add(file.write(values));
+    }
+    return written;
+  }
+
   /** Moves the segment that lies last in the file to free places before it, if there are any. */
   List<Run> moveLast(List<Run> runs) {
     return runs.stream().map(run -> new Run(moved(run.segments()), run.isDraining())).toList();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -31,9 +32,14 @@ public final class PageStore implements Store {
   /** What the files are called, in the order in which {@link #open} takes them. */
   public static final List<String> FILES = List.of("manifest-0", "manifest-1", "log", "segments");
 
+  /** The key of the note that documents were removed which may be in the files still. */
+  private static final byte[] DUE = {1};
+
   private final Engine engine;
   private final StoreTables<Table> tables;
   private final PageBlocks blocks;
+  private Runnable onRemoval = () -> {};
+  private long removals;
 
   private PageStore(Engine engine) {
     this.engine = engine;
@@ -76,7 +82,16 @@ public final class PageStore implements Store {
     if (!entries.isEmpty()) {
       engine.write(entries);
     }
+    if (isRemoving(batch)) {
+      removals++;
+      onRemoval.run();
+    }
     return new CommitResult.Committed();
+  }
+
+  /** Dropped blocks are no sign of it: packing a history drops them too. */
+  private static boolean isRemoving(Batch batch) {
+    return batch.headMoves().stream().anyMatch(move -> move.next().isEmpty());
   }
 
   private List<Entry> entries(Batch batch) {
@@ -95,6 +110,9 @@ public final class PageStore implements Store {
     }
     for (Cid dropped : batch.dropped()) {
       add(entries, Table.BLOCKS, PageBlocks.key(dropped), Optional.empty());
+    }
+    if (isRemoving(batch)) {
+      add(entries, Table.NOTES, DUE, Optional.of(new byte[0]));
     }
     return entries;
   }
@@ -142,6 +160,45 @@ public final class PageStore implements Store {
   @Override
   public Optional<String> trouble() {
     return engine.trouble();
+  }
+
+  /** Others wait meanwhile; {@link Compactor} lets them have their turns. */
+  @Override
+  public void compact() {
+    Compaction compaction = engine.compaction();
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = compaction.step();
+    }
+    compacted(removals);
+  }
+
+  /** Tells of each commit that removes documents, in place of whoever was told before. */
+  void onRemoval(Runnable listener) {
+    onRemoval = listener;
+  }
+
+  /** Returns how many commits have removed documents since the store was opened. */
+  long removals() {
+    return removals;
+  }
+
+  /** Returns true if documents were removed since the last compaction that ended has begun. */
+  boolean isCompactionDue() {
+    return engine.get(Table.NOTES, DUE, () -> "the note on compaction").isPresent();
+  }
+
+  /** A compaction has ended, which began at this number of {@link #removals}. */
+  void compacted(long removalsBefore) {
+    if (removals == removalsBefore && isCompactionDue()) {
+      engine.prepare();
+      engine.write(List.of(engine.deletion(Table.NOTES.key(DUE))));
+    }
+  }
+
+  @Override
+  public OptionalLong bytes() {
+    return OptionalLong.of(engine.fileBytes());
   }
 
   @Override

@@ -90,6 +90,46 @@ final class SegmentFile {
     return free;
   }
 
+  /**
+   * Overwrites all in a place that is no part of a segment of some runs, which are those that are
+   * kept; it is durable after {@link #flush}. Returns false if the file ends before it.
+   */
+  boolean clear(int place, List<Run> runs) {
+    long needed = (long) (taken.length() + PLACES_SPARE) * limits.placeBytes();
+    if (file.size() > needed) {
+      file.truncate(needed);
+    }
+    long begin = (long) place * limits.placeBytes();
+    long free = begin;
+    for (Run run : runs) {
+      for (Segment one : run.segments()) {
+        if (one.place() <= place) {
+          free = Math.max(free, (long) one.place() * limits.placeBytes() + one.bytes());
+        }
+      }
+    }
+    Zeros.fill(file, free, begin + limits.placeBytes());
+    return begin < file.size();
+  }
+
+  /** Returns how many of the first segments fit into one place together. */
+  int fitting(List<Segment> segments) {
+    int count = 0;
+    long left = limits.placeBytes();
+    while (count < segments.size() && segments.get(count).bytes() <= left) {
+      left -= segments.get(count++).bytes();
+    }
+    return count;
+  }
+
+  /** Returns true if a segment has no entries before its first key. */
+  boolean countsWholly(Segment segment) {
+    Entry first = index(segment).get(0);
+    int checksum = ByteBuffer.wrap(first.value()).getInt(Integer.BYTES);
+    byte[] least = entries(segment, 0, end(first), checksum, false).get(0).key();
+    return Keys.compare(least, segment.first()) == 0;
+  }
+
   void flush() {
     file.flush();
   }

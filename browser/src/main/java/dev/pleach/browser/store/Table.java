@@ -5,7 +5,10 @@ enum Table {
   BLOCKS(1),
   HEADS(2),
   INDEXES(3),
-  STATES(4);
+  STATES(4),
+
+  /** What the store notes for itself. */
+  NOTES(5);
 
   private final byte number;
 

@@ -75,6 +75,9 @@ class PageStoreCrashTest {
           if (isSaved(store, changes)) {
             rows = next;
           }
+          if (random.nextInt(25) == 0) {
+            compact(store);
+          }
           if (random.nextInt(10) == 0) {
             assertThat(found(store)).isEqualTo(rows);
           }
@@ -83,6 +86,14 @@ class PageStoreCrashTest {
         return next;
       }
       return next;
+    }
+
+    private static void compact(PageStore store) {
+      try {
+        store.compact();
+      } catch (StoreException e) {
+        assertThat(e).hasMessageStartingWith("the disk ");
+      }
     }
 
     private static boolean isSaved(PageStore store, List<IndexRow> changes) {

@@ -1,0 +1,197 @@
+package dev.pleach.browser.store;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.Batch;
+import dev.pleach.port.HeadMove;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.Scheduler;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+/** What was deleted is in no file after a compaction. */
+class PageStoreCompactionTest {
+  private static final String WORD = "SECRET";
+  private static final int ROWS = 600;
+
+  private static PageStore open(SimulatedDisk disk) {
+    return PageStore.open(disk.open(), PageStoreCrashTest.SMALL);
+  }
+
+  private static String contents(SimulatedDisk disk) {
+    return disk.files.stream()
+        .map(file -> new String(file.present, ISO_8859_1))
+        .collect(Collectors.joining());
+  }
+
+  private static Batch batch(IndexRow row) {
+    return new Batch(List.of(), List.of(), List.of(row), List.of());
+  }
+
+  /** A store beside a map. */
+  private static final class Rows {
+    final TreeMap<String, String> all = new TreeMap<>();
+    final PageStore store;
+
+    Rows(PageStore store) {
+      this.store = store;
+    }
+
+    void put(String key, String value) {
+      all.put(key, value);
+      store.commit(batch(IndexRow.put("x", key.getBytes(ISO_8859_1), value.getBytes(ISO_8859_1))));
+    }
+
+    void delete(String key) {
+      all.remove(key);
+      store.commit(batch(IndexRow.delete("x", key.getBytes(ISO_8859_1))));
+    }
+
+    void assertAreIn(PageStore other) {
+      TreeMap<String, String> found = new TreeMap<>();
+      other
+          .indexes()
+          .scan(
+              "x",
+              new byte[0],
+              new byte[0],
+              (key, value) ->
+                  found.put(new String(key, ISO_8859_1), new String(value, ISO_8859_1)) == null);
+      assertThat(found).isEqualTo(all);
+    }
+  }
+
+  @Property(tries = 60)
+  void plantedWord_isInNoFile_whateverIsWrittenBetweenTheSteps(@ForAll long seed) {
+    Random random = new Random(seed);
+    SimulatedDisk disk = new SimulatedDisk();
+    Rows rows = new Rows(open(disk));
+    int plantedOfTen = 1 + random.nextInt(10);
+    for (int i = random.nextInt(2 * ROWS); i >= 0; i--) {
+      boolean isPlanted = i == 0 || random.nextInt(10) < plantedOfTen;
+      rows.put(
+          random.nextInt(ROWS) + (isPlanted && random.nextBoolean() ? WORD : ""),
+          (isPlanted ? WORD : "public").repeat(1 + random.nextInt(i % 50 == 1 ? 3_000 : 20)));
+    }
+    for (String key : List.copyOf(rows.all.keySet())) {
+      if (key.contains(WORD)) {
+        rows.delete(key);
+      } else if (rows.all.get(key).contains(WORD)) {
+        rows.put(key, "new");
+      }
+    }
+    assertThat(contents(disk).contains(WORD)).as("the word is there before").isTrue();
+
+    Compaction compaction = rows.store.engine().compaction();
+    int writesMax = random.nextBoolean() ? 1 : 20;
+    while (compaction.step()) {
+      for (int i = random.nextInt(writesMax); i > 0; i--) {
+        rows.put(String.valueOf(random.nextInt(ROWS)), "later".repeat(random.nextInt(20)));
+      }
+    }
+
+    SimulatedDisk later = disk.afterPowerLoss(random);
+    assertThat(contents(later).indexOf(WORD)).as("where the word is").isNegative();
+    rows.assertAreIn(rows.store);
+    rows.assertAreIn(open(later));
+  }
+
+  @Test
+  void room_isGivenBack() {
+    SimulatedDisk disk = new SimulatedDisk();
+    Rows rows = new Rows(open(disk));
+    for (int i = 0; i < ROWS; i++) {
+      rows.put("k" + i, "v".repeat(1_000));
+    }
+    for (int i = 10; i < ROWS; i++) {
+      rows.delete("k" + i);
+    }
+    rows.store.compact();
+    assertThat(rows.store.bytes()).hasValue(disk.bytes());
+    assertThat(disk.bytes()).isLessThan(ROWS * 1_000 / 6);
+    rows.assertAreIn(rows.store);
+  }
+
+  /** Runs tasks when it is told to. */
+  private static final class Lane implements Scheduler {
+    final Queue<Runnable> tasks = new ArrayDeque<>();
+    final List<Duration> delays = new ArrayList<>();
+
+    @Override
+    public void run(Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public Cancellation runAfter(Duration delay, Runnable task) {
+      delays.add(delay);
+      tasks.add(task);
+      return () -> tasks.remove(task);
+    }
+
+    void runAll() {
+      while (!tasks.isEmpty()) {
+        tasks.remove().run();
+      }
+    }
+  }
+
+  private static Compactor watch(PageStore store, Lane lane) {
+    return new Compactor(store, lane, () -> CompletableFuture.completedFuture(null));
+  }
+
+  @Test
+  void removedDocument_goesByItself_alsoIfThePageWasClosedBefore() {
+    SimulatedDisk disk = new SimulatedDisk();
+    PageStore store = open(disk);
+    AuthorId author = AuthorId.of(new byte[32]);
+    DocumentId document = DocumentId.of(new byte[32]);
+    Block block =
+        Block.append(author, document, Optional.empty(), List.of(), 1, WORD.getBytes(ISO_8859_1));
+    Frontier heads = Frontier.of(List.of(block.cid()));
+    Lane lane = new Lane();
+    Compactor first = watch(store, lane);
+    store.commit(
+        new Batch(
+            List.of(new SignedBlock(block, Optional.empty())),
+            List.of(new HeadMove(document, Frontier.EMPTY, heads)),
+            List.of(),
+            List.of()));
+    assertThat(lane.tasks).isEmpty();
+    store.commit(
+        new Batch(
+            List.of(),
+            List.of(new HeadMove(document, heads, Frontier.EMPTY)),
+            List.of(),
+            List.of(),
+            List.of(block.cid())));
+    assertThat(lane.delays).containsExactly(Compactor.DELAY);
+    first.close();
+    assertThat(lane.tasks).isEmpty();
+    assertThat(contents(disk)).contains(WORD);
+
+    watch(open(disk), lane);
+    lane.runAll();
+    assertThat(contents(disk)).doesNotContain(WORD);
+
+    watch(open(disk), lane);
+    assertThat(lane.tasks).as("nothing is due any more").isEmpty();
+  }
+}
