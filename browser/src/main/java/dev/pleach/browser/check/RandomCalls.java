@@ -3,8 +3,10 @@ package dev.pleach.browser.check;
 import dev.pleach.browser.engine.Engine;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.history.internal.columns.RawDeflate;
 import dev.pleach.docdb.Document;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -53,6 +55,7 @@ public final class RandomCalls {
     for (int i = 0; i < calls; i++) {
       made.next();
     }
+    made.deflateRepetitions();
     return made.said.toString();
   }
 
@@ -88,7 +91,7 @@ public final class RandomCalls {
   }
 
   private void next() {
-    switch (below(12)) {
+    switch (below(13)) {
       case 0, 1, 2 -> call("insert", Document.of("documents", List.of(document(), document())));
       case 3, 4 ->
           call("update", Document.of("filter", filter(), "update", update(), "many", true));
@@ -101,10 +104,32 @@ public final class RandomCalls {
       case 7 -> call("distinct", Document.of("path", "word", "filter", filter()));
       case 8 -> call("count", Document.of("filter", filter()));
       case 9 -> call(below(2) == 0 ? "createIndex" : "dropIndex", Document.of("paths", paths()));
+      case 10 ->
+          call(
+              below(2) == 0 ? "erase" : "forgetHistory",
+              Document.of("filter", below(2) == 0 ? filter() : Document.of("_id", below(IDS))));
       default ->
           call(
               "find",
               Document.of("filter", filter(), "sort", oneOf(SORTS), "skip", below(4), "limit", 30));
+    }
+  }
+
+  /**
+   * What deflates better than a peer accepts must inflate all the same. Deflaters may differ, so
+   * their bytes are not compared.
+   */
+  private void deflateRepetitions() {
+    for (int length : new int[] {0, 1, 4_000, 100_000, 3_000_000}) {
+      for (int period : new int[] {1, 7}) {
+        byte[] raw = new byte[length];
+        for (int i = 0; i < length; i++) {
+          raw[i] = (byte) (i % period);
+        }
+        byte[] again = RawDeflate.inflate(RawDeflate.deflate(raw, -1), length, length);
+        said.append("deflate ").append(length).append(" -> ").append(Arrays.equals(raw, again));
+        said.append('\n');
+      }
     }
   }
 

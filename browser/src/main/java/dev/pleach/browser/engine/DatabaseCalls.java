@@ -30,10 +30,12 @@ final class DatabaseCalls {
 
   private final Pleach pleach;
   private final Meetings meetings;
+  private final Links links;
 
-  DatabaseCalls(Pleach pleach, Meetings meetings) {
+  DatabaseCalls(Pleach pleach, Meetings meetings, Links links) {
     this.pleach = pleach;
     this.meetings = meetings;
+    this.links = links;
   }
 
   Map<String, Call> all() {
@@ -44,7 +46,7 @@ final class DatabaseCalls {
         Map.entry("createDatabase", this::create),
         Map.entry("join", this::join),
         Map.entry("leave", this::leave),
-        Map.entry("share", in -> Value.of(database(in).invite().link())),
+        Map.entry("share", in -> links.of(database(in).invite())),
         Map.entry("collections", in -> Answers.ofTexts(database(in).collectionNames().stream())),
         Map.entry("createCollection", in -> Value.of(collection(in).name())),
         Map.entry("dropCollection", this::dropCollection),

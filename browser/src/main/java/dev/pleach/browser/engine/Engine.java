@@ -19,6 +19,7 @@ public final class Engine implements AutoCloseable {
   private final Map<String, Call> calls = new HashMap<>();
   private final Map<String, Call.Late> lateCalls = new HashMap<>();
   private final Openings openings;
+  private final ErasingCalls erasing;
 
   /** Told the answer to a call. */
   @FunctionalInterface
@@ -42,22 +43,27 @@ public final class Engine implements AutoCloseable {
   public Engine(PleachOptions options, Scheduler lane, BiConsumer<String, String> events) {
     this.pleach = Pleach.open(options);
     Observations observations = new Observations(lane, events);
-    DatabaseCalls databases = new DatabaseCalls(pleach, new Meetings(pleach, options));
+    Meetings meetings = new Meetings(pleach, options);
+    Links links = new Links(pleach, meetings);
+    DatabaseCalls databases = new DatabaseCalls(pleach, meetings, links);
+    erasing = new ErasingCalls(pleach, options.store(), lane, databases::collection);
     DocumentCalls documents = new DocumentCalls(databases::collection);
     AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
     openings = new Openings(databases::open, observations::later);
     calls.putAll(databases.all());
-    calls.putAll(new MemberCalls(databases::database, observations).all());
+    calls.putAll(new MemberCalls(databases::database, observations, links).all());
     calls.putAll(new QueryCalls(databases::collection, observations).all());
     calls.putAll(documents.all());
     calls.putAll(new PastCalls(databases::collection).all());
     calls.putAll(new TextCalls(databases, observations).all());
+    calls.putAll(erasing.all());
     calls.putAll(attachments.all());
     calls.putAll(new TopicCalls(databases::database, observations).all());
     calls.put("stopObserving", observations::stop);
     lateCalls.putAll(databases.allLate());
     lateCalls.putAll(documents.allLate());
     lateCalls.putAll(attachments.allLate());
+    lateCalls.putAll(erasing.allLate());
   }
 
   /**
@@ -110,6 +116,7 @@ public final class Engine implements AutoCloseable {
 
   @Override
   public void close() {
+    erasing.close();
     pleach.close();
   }
 }

@@ -30,6 +30,11 @@ final class Meetings {
     pleach.databases().forEach(database -> join(database.id()));
   }
 
+  /** Returns true if pages find each other without any address. */
+  boolean hasPlace() {
+    return hasPlace;
+  }
+
   /** Repeating does nothing. */
   void join(DatabaseId database) {
     if (hasPlace) {

@@ -20,10 +20,12 @@ import java.util.stream.Collectors;
 final class MemberCalls {
   private final Function<Arguments, Database> databases;
   private final Observations observations;
+  private final Links links;
 
-  MemberCalls(Function<Arguments, Database> databases, Observations observations) {
+  MemberCalls(Function<Arguments, Database> databases, Observations observations, Links links) {
     this.databases = databases;
     this.observations = observations;
+    this.links = links;
   }
 
   Map<String, Call> all() {
@@ -35,7 +37,7 @@ final class MemberCalls {
         "invite",
         this::invite,
         "inviteOwnDevice",
-        in -> Value.of(members(in).inviteOwnDevice(validFor(in)).link()),
+        in -> links.of(members(in).inviteOwnDevice(validFor(in))),
         "grant",
         this::grant,
         "revoke",
@@ -117,7 +119,7 @@ final class MemberCalls {
             .withName(in.optionalText("name").orElse(""))
             .withExpires(validFor(in))
             .withCollections(in.texts("collections"));
-    return Value.of(members(in).invite(terms).link());
+    return links.of(members(in).invite(terms));
   }
 
   private Value grant(Arguments in) {

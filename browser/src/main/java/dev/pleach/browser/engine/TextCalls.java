@@ -17,6 +17,7 @@ import dev.pleach.replica.Subscription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** What a page does with a text that several people edit. */
 final class TextCalls {
@@ -105,7 +106,8 @@ final class TextCalls {
   private Value observe(Arguments in) {
     String name = Observations.name(in);
     Collection collection = databases.collection(in);
-    DocumentId document = collection.documentId(in.value("id"));
+    Value id = in.value("id");
+    AtomicReference<DocumentId> document = new AtomicReference<>(collection.documentId(id));
     ScopeId scope = databases.database(in).scope(collection.name()).scopeId();
     Observation<List<Document>> one =
         new Observation<>(
@@ -117,7 +119,9 @@ final class TextCalls {
         databases.listen(
             scope,
             change -> {
-              if (change.document().equals(document)) {
+              // An erasure, or a history that is forgotten, gives the document another id.
+              DocumentId now = collection.documentId(id);
+              if (!document.getAndSet(now).equals(now) || change.document().equals(now)) {
                 one.changed();
               }
             });

@@ -22,6 +22,12 @@ public final class JavaScript {
               + "return short.charAt(1) == 'e' ? number.toExponential(1) : short;")
   public static native String digits(double number);
 
+  /** Calls a function of the console, such as {@code warn}. */
+  @JSBody(
+      params = {"level", "text"},
+      script = "console[level](text);")
+  public static native void log(String level, String text);
+
   @JSBody(script = "return performance;")
   static native JSObject performance();
 

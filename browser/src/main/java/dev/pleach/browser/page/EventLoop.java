@@ -31,6 +31,7 @@ public final class EventLoop implements Scheduler {
   private static final Deque<Runnable> TASKS = new ArrayDeque<>();
   private static final List<Timer> TIMERS = new ArrayList<>();
   private static boolean isTurnComing;
+  private static boolean hasTimers = true;
 
   /** What JavaScript calls. */
   @JSFunctor
@@ -97,7 +98,13 @@ public final class EventLoop implements Scheduler {
 
   /** Runs a task once some time has passed. */
   public static Cancellation schedule(long millis, Runnable task) {
-    return new Timer(Math.max(0, millis), task);
+    return hasTimers ? new Timer(Math.max(0, millis), task) : () -> {};
+  }
+
+  /** Cancels all timers, and those to come: each would keep a process of Node from ending. */
+  static void endTimers() {
+    hasTimers = false;
+    List.copyOf(TIMERS).forEach(Timer::cancel);
   }
 
   /**

@@ -96,6 +96,7 @@ public final class Exports {
   public static void close() {
     engine.ifPresent(Engine::close);
     engine = Optional.empty();
+    EventLoop.endTimers();
   }
 
   /** Returns what {@link RandomDocuments#make} does; a test compares it with that of a JVM. */

@@ -43,6 +43,25 @@ class SharingTest {
   }
 
   @Test
+  void observedText_goesOn_afterItsHistoryIsForgotten_andAfterItIsErased() throws Exception {
+    share();
+    String text = "'id': 1, 'path': 'text', ";
+    alice.call("mergeText", text + "'seen': '', 'text': 'milk'");
+    bob.call("observeText", text + "'observation': 'o'");
+    bob.awaitEvent("o: [{\"insert\":\"milk\"}]");
+    assertThat(alice.call("forgetHistory", "'filter': {}")).isEqualTo("{\"forgottenCount\":1}");
+    alice.call("mergeText", text + "'seen': 'milk', 'text': 'oat milk'");
+    bob.awaitEvent("o: [{\"insert\":\"oat milk\"}]");
+    bob.call("mergeText", text + "'seen': 'oat milk', 'text': 'oat milk!'");
+    bob.awaitEvent("o: [{\"insert\":\"oat milk!\"}]");
+
+    assertThat(alice.call("erase", "'filter': {'_id': 1}")).isEqualTo("{\"erasedCount\":1}");
+    bob.awaitEvent("o: []");
+    alice.call("mergeText", text + "'seen': '', 'text': 'eggs'");
+    bob.awaitEvent("o: [{\"insert\":\"eggs\"}]");
+  }
+
+  @Test
   void collectionThatNobodyHas_isAwaitedForSomeTime() {
     bob.create("");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 10"))

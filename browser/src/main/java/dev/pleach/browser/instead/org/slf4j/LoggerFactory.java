@@ -1,5 +1,6 @@
 package dev.pleach.browser.instead.org.slf4j;
 
+import dev.pleach.browser.instead.JavaScript;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
@@ -29,14 +30,12 @@ public final class LoggerFactory {
     @Override
     protected void handleNormalizedLoggingCall(
         Level level, Marker marker, String pattern, Object[] arguments, Throwable failure) {
-      System.err.println(
-          level
-              + " "
-              + name
-              + " "
+      String text =
+          "pleach: "
               + filled(pattern, arguments == null ? new Object[0] : arguments)
-              + (failure == null ? "" : " " + failure));
-      if (failure != null) failure.printStackTrace();
+              + (failure == null ? "" : " " + failure);
+      JavaScript.log(level == Level.ERROR ? "error" : "warn", text);
+      if (failure != null && level == Level.ERROR) failure.printStackTrace();
     }
 
     private static String filled(String pattern, Object[] arguments) {
@@ -62,9 +61,10 @@ public final class LoggerFactory {
       return false;
     }
 
+    /** The console is the application's; {@code status} tells what goes on. */
     @Override
     public boolean isInfoEnabled() {
-      return true;
+      return false;
     }
 
     @Override

@@ -1,0 +1,63 @@
+package dev.pleach.browser.engine;
+
+import dev.pleach.browser.store.Compactor;
+import dev.pleach.browser.store.PageStore;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Store;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** What a page takes away for good, and how its files are rid of it. */
+final class ErasingCalls implements AutoCloseable {
+  private final Pleach pleach;
+  private final Function<Arguments, Collection> collections;
+
+  /** None for a store in memory. */
+  private final Optional<Compactor> compactor;
+
+  ErasingCalls(
+      Pleach pleach, Store store, Scheduler lane, Function<Arguments, Collection> collections) {
+    this.pleach = pleach;
+    this.collections = collections;
+    compactor =
+        store instanceof PageStore files
+            ? Optional.of(new Compactor(files, lane, pleach.attachments()::collectAsync))
+            : Optional.empty();
+  }
+
+  Map<String, Call> all() {
+    return Map.of("erase", this::erase, "forgetHistory", this::forgetHistory);
+  }
+
+  Map<String, Call.Late> allLate() {
+    return Map.of("compact", in -> compact());
+  }
+
+  private Value erase(Arguments in) {
+    Document filter = in.document("filter");
+    return Document.of("erasedCount", collections.apply(in).erase(filter)).toValue();
+  }
+
+  private Value forgetHistory(Arguments in) {
+    Document filter = in.document("filter");
+    return Document.of("forgottenCount", collections.apply(in).forgetHistory(filter)).toValue();
+  }
+
+  private CompletionStage<Value> compact() {
+    return compactor
+        .map(Compactor::compact)
+        .orElseGet(pleach.attachments()::collectAsync)
+        .thenApply(done -> Call.nothing());
+  }
+
+  @Override
+  public void close() {
+    compactor.ifPresent(Compactor::close);
+  }
+}
