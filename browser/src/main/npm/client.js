@@ -6,10 +6,15 @@ import { read, write } from './values.js'
 const REPEATABLE = new Set([
   'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
-  'join', 'addPeer', 'createCollection', 'awaitCollection', 'awaitInSync', 'createIndex', 'setSchema', 'stopObserving'
+  'join', 'addPeer', 'createCollection', 'awaitCollection', 'awaitInSync', 'createIndex', 'setSchema', 'stopObserving',
+  'compact'
 ])
 
 const GONE = 'the tab that kept the data was closed at this moment: look whether the change is there'
+
+/** Between two tries to begin an observation. */
+const PAUSE_MILLIS_MIN = 50
+const PAUSE_MILLIS_MAX = 1000
 
 export class Client {
   #line
@@ -111,25 +116,33 @@ export class Client {
    * Begins something that tells events, and again with each new engine.
    *
    * @param {(name: string) => (event: any[]) => void} listen makes a listener for each beginning
+   * @param {(error: PleachError) => boolean} isEarly true if it may begin later, so that it is tried again
    * @returns {() => void} ends it
    */
-  observe (call, args, listen, failed) {
+  observe (call, args, listen, failed, isEarly = e => e.kind === 'NotAMember') {
     const name = this.name()
     const observation = { failed }
+    let pause = PAUSE_MILLIS_MIN
     observation.begin = () => {
+      clearTimeout(observation.timer)
       observation.heard = listen(name)
       this.call(call, { ...args, observation: name }, name).catch(e => {
-        if (this.#observations.delete(name)) failed(e)
+        if (this.#observations.has(name) && isEarly(e)) {
+          observation.timer = setTimeout(observation.begin, pause)
+          pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)
+        } else if (this.#observations.delete(name)) failed(e)
       })
     }
     this.#observations.set(name, observation)
     observation.begin()
     return () => {
+      clearTimeout(observation.timer)
       if (this.#observations.delete(name)) this.call('stopObserving', { observation: name }).catch(() => {})
     }
   }
 
   close () {
+    for (const { timer } of this.#observations.values()) clearTimeout(timer)
     this.#line.close()
   }
 }

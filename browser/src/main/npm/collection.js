@@ -1,5 +1,6 @@
 import { invalid, shown } from './error.js'
 import { Find, orderOf } from './find.js'
+import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
 import { Text } from './text.js'
 import { filterOf } from './values.js'
 
@@ -14,14 +15,26 @@ function pathsOf (index) {
   return order.map(([path]) => path)
 }
 
-function optionsOf ({ sort, returnDocument = 'before', ...options } = {}) {
+const UPDATE = { upsert: FLAG, arrayFilters: LIST }
+const FIND = { sort: ANY, skip: NUMBER, limit: NUMBER, projection: ANY }
+
+function findOneAndOptionsOf (call, given) {
+  const { sort, returnDocument = 'before', ...options } =
+    driverOptionsOf(call, given, { ...UPDATE, sort: ANY, returnDocument: TEXT })
   if (returnDocument !== 'before' && returnDocument !== 'after') {
     throw invalid(`returnDocument is 'before' or 'after', got ${shown(returnDocument)}`)
   }
   return { ...options, before: returnDocument === 'before', sort: sort && orderOf(sort) }
 }
 
-const OPERATIONS = ['updateOne', 'updateMany', 'replaceOne', 'deleteOne', 'deleteMany']
+/** What the operations of bulkWrite that have a filter take besides. */
+const OPERATIONS = {
+  updateOne: { update: ANY, ...UPDATE },
+  updateMany: { update: ANY, ...UPDATE },
+  replaceOne: { replacement: ANY, upsert: FLAG },
+  deleteOne: {},
+  deleteMany: {}
+}
 
 export class Collection {
   #client
@@ -36,61 +49,98 @@ export class Collection {
 
   async #call (call, args) { return this.#client.call(call, { ...args, ...this.#place }) }
 
-  async insertOne (document) {
+  async insertOne (document, options) {
+    driverOptionsOf('insertOne', options)
     const { insertedIds } = await this.#call('insert', { documents: [document] })
     return { insertedId: insertedIds[0] }
   }
 
-  async insertMany (documents) {
+  async insertMany (documents, options) {
+    driverOptionsOf('insertMany', options, { ordered: FLAG }) // all or none, in any order
     const { insertedIds } = await this.#call('insert', { documents })
     return { insertedCount: insertedIds.length, insertedIds: { ...insertedIds } }
   }
 
-  find (filter = {}, { sort, skip, limit, projection } = {}) {
-    const order = sort && orderOf(sort)
-    return new Find(this.#client, { filter: filterOf(filter), sort: order, skip, limit, projection, ...this.#place })
+  #find (call, filter, options) {
+    const { sort, ...more } = driverOptionsOf(call, options, FIND)
+    return new Find(this.#client, { filter: filterOf(filter), sort: sort && orderOf(sort), ...more, ...this.#place })
   }
 
-  async findOne (filter = {}, options) { return (await this.find(filter, options).limit(1))[0] ?? null }
-  async countDocuments (filter = {}) { return this.#call('count', { filter: filterOf(filter) }) }
+  find (filter = {}, options) { return this.#find('find', filter, options) }
+  async findOne (filter = {}, options) { return (await this.#find('findOne', filter, options).limit(1))[0] ?? null }
+
+  async countDocuments (filter = {}, options) {
+    driverOptionsOf('countDocuments', options)
+    return this.#call('count', { filter: filterOf(filter) })
+  }
+
   async estimatedDocumentCount () { return this.#call('count') }
-  async distinct (path, filter = {}) { return this.#call('distinct', { path, filter: filterOf(filter) }) }
+
+  async distinct (path, filter = {}, options) {
+    driverOptionsOf('distinct', options)
+    return this.#call('distinct', { path, filter: filterOf(filter) })
+  }
 
   async updateOne (filter, update, options) {
-    return this.#call('update', { ...options, filter: filterOf(filter), update })
+    return this.#call('update', { ...driverOptionsOf('updateOne', options, UPDATE), filter: filterOf(filter), update })
   }
 
   async updateMany (filter, update, options) {
-    return this.#call('update', { ...options, filter: filterOf(filter), update, many: true })
+    const given = driverOptionsOf('updateMany', options, UPDATE)
+    return this.#call('update', { ...given, filter: filterOf(filter), update, many: true })
   }
 
   async replaceOne (filter, replacement, options) {
-    return this.#call('replace', { ...options, filter: filterOf(filter), replacement })
+    const given = driverOptionsOf('replaceOne', options, { upsert: FLAG })
+    return this.#call('replace', { ...given, filter: filterOf(filter), replacement })
   }
 
-  async deleteOne (filter) { return this.#call('delete', { filter: filterOf(filter) }) }
-  async deleteMany (filter) { return this.#call('delete', { filter: filterOf(filter), many: true }) }
-
-  async findOneAndUpdate (filter, update, options) {
-    return this.#call('findOneAndUpdate', { ...optionsOf(options), filter: filterOf(filter), update })
+  async deleteOne (filter, options) {
+    driverOptionsOf('deleteOne', options)
+    return this.#call('delete', { filter: filterOf(filter) })
   }
+
+  async deleteMany (filter, options) {
+    driverOptionsOf('deleteMany', options)
+    return this.#call('delete', { filter: filterOf(filter), many: true })
+  }
+
+  async erase (filter, options) {
+    optionsOf('erase', options, {})
+    return this.#call('erase', { filter: filterOf(filter) })
+  }
+
+  async forgetHistory (filter, options) {
+    optionsOf('forgetHistory', options, {})
+    return this.#call('forgetHistory', { filter: filterOf(filter) })
+  }
+
+  #findOneAnd (call, filter, options, more) {
+    return this.#call(call, { ...findOneAndOptionsOf(call, options), filter: filterOf(filter), ...more })
+  }
+
+  async findOneAndUpdate (filter, update, options) { return this.#findOneAnd('findOneAndUpdate', filter, options, { update }) }
 
   async findOneAndReplace (filter, replacement, options) {
-    return this.#call('findOneAndReplace', { ...optionsOf(options), filter: filterOf(filter), replacement })
+    return this.#findOneAnd('findOneAndReplace', filter, options, { replacement })
   }
 
-  async findOneAndDelete (filter, options) {
-    return this.#call('findOneAndDelete', { ...optionsOf(options), filter: filterOf(filter) })
-  }
+  async findOneAndDelete (filter, options) { return this.#findOneAnd('findOneAndDelete', filter, options) }
 
-  async bulkWrite (operations, { ordered = true } = {}) {
+  async bulkWrite (operations, options) {
+    const { ordered = true } = driverOptionsOf('bulkWrite', options, { ordered: FLAG })
     for (const operation of operations) {
-      for (const name of OPERATIONS) if (operation[name]) filterOf(operation[name].filter)
+      for (const [name, known] of Object.entries(OPERATIONS)) {
+        if (operation[name]) filterOf(driverOptionsOf(name, operation[name], { filter: ANY, ...known }).filter)
+      }
     }
     return this.#call('bulkWrite', { operations, unordered: !ordered })
   }
 
-  async createIndex (index) {
+  async createIndex (index, options) {
+    if (driverOptionsOf('createIndex', options, { unique: FLAG }).unique) {
+      throw invalid('no index is unique, since others may write the same value meanwhile: put what must be unique into the _id')
+    }
     const paths = pathsOf(index)
     await this.#call('createIndex', { paths })
     return nameOf(paths)

@@ -1,10 +1,14 @@
 import { Collection } from './collection.js'
 import { invalid } from './error.js'
+import { FLAG, LIST, NUMBER, TEXT, TIME, optionsOf } from './options.js'
+
+const TERMS = { role: TEXT, name: TEXT, collections: LIST }
 
 /** Until when an invite holds, as the engine is told: by how long, since clocks differ. */
-const validity = ({ expires, ...terms } = {}) => expires === undefined
-  ? terms
-  : { ...terms, validForEver: expires === null, validForMillis: expires === null ? undefined : expires - Date.now() }
+function termsOf (call, given, known) {
+  const { expires, ...terms } = optionsOf(call, given, { ...known, expires: TIME })
+  return { ...terms, validForEver: given?.expires === null, validForMillis: expires === undefined ? undefined : expires - Date.now() }
+}
 
 export class Database {
   #client
@@ -34,26 +38,34 @@ export class Database {
 
   async collections () { return (await this.#call('collections')).map(name => this.collection(name)) }
 
-  async awaitCollection (name, { timeout } = {}) {
+  async awaitCollection (name, options) {
+    const { timeout } = optionsOf('awaitCollection', options, { timeout: NUMBER })
     const collection = this.collection(name)
     await this.#call('awaitCollection', { collection: name, timeoutMillis: timeout })
     return collection
   }
 
-  dropCollection (name, options) { return this.#call('dropCollection', { ...options, collection: name }) }
+  async dropCollection (name, options) {
+    return this.#call('dropCollection', { ...optionsOf('dropCollection', options, { everywhere: FLAG }), collection: name })
+  }
+
   leave () { return this.#call('leave') }
 
   async invite (terms) {
     if (!this.isClosed && !terms) return this.#call('share')
     if (!this.isClosed) throw invalid('the database is open: who is invited may do everything; create one with closed: true to give roles')
     if (!terms?.role) throw invalid("say what the invited may do, as in invite({ role: 'write' })")
-    return this.#call('invite', validity(terms))
+    return this.#call('invite', termsOf('invite', terms, TERMS))
   }
 
-  inviteOwnDevice (terms) { return this.#call('inviteOwnDevice', validity(terms)) }
+  async inviteOwnDevice (terms) { return this.#call('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
   members () { return this.#call('members') }
   observeMembers (next, failed) { return this.#observe('observeMembers', {}, () => next, failed) }
-  grant (member, role, options) { return this.#call('grant', { ...options, member, role }) }
+
+  async grant (member, role, options) {
+    return this.#call('grant', { ...optionsOf('grant', options, { collections: LIST }), member, role })
+  }
+
   revoke (member) { return this.#call('revoke', { member }) }
   removeDevice (peer) { return this.#call('removeDevice', { peer }) }
   trouble () { return this.#call('trouble') }

@@ -20,3 +20,6 @@ export function shown (value) {
   if (Array.isArray(value)) return 'an array'
   return [Object, undefined].includes(value.constructor) ? 'an object' : `an object of ${value.constructor.name}`
 }
+
+/** True while a collection cannot be read yet: this device is not admitted, or may not create one that has not come. */
+export const isBeforeCollection = error => error.kind === 'NotAMember' || error.kind === 'NotAllowed'

@@ -1,10 +1,13 @@
-import { invalid, shown } from './error.js'
+import { invalid, isBeforeCollection, shown } from './error.js'
 import { write } from './values.js'
 
 const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending: -1 }
 
 /** The text of an order, whose paths count as they are written; all forms of MongoDB's driver. */
 export function orderOf (order, direction = 1) {
+  if (order != null && !['string', 'object'].includes(typeof order)) {
+    throw invalid(`an order names paths, as in { title: 1, at: -1 }; got ${shown(order)}`)
+  }
   const isPair = Array.isArray(order) && order.length === 2 && order[1] in DIRECTIONS
   const pairs = typeof order === 'string'
     ? [[order, direction]]
@@ -48,7 +51,7 @@ export class Find {
         documents = parts.flatMap(part => Array.isArray(part) ? documents.slice(part[0], part[0] + part[1]) : [part])
         next(documents)
       }
-    }, failed)
+    }, failed, isBeforeCollection)
   }
 
   /** For RxJS and others that take observables. */

@@ -5,7 +5,8 @@ export class PleachError extends Error {
    * - `InvalidArgument`, `InvalidQuery`, `InvalidDocument`, `InvalidJson`: the message names the value and what to
    *   write; `InvalidDocument` also says what the schema of the collection refuses
    * - `UnknownCollection`, `UnknownDatabase`: not known here, or not yet
-   * - `NotAMember`, `NotAllowed`: of a closed database: this device has no role yet, or none that allows it
+   * - `NotAMember`, `NotAllowed`: of a closed database: this device has no role yet, which
+   *   `awaitCollection` waits for, or none that allows it
    * - `BulkWrite`: some of several writes failed; what the others did stays
    * - `Unavailable`: no connected peer has the bytes of an attachment
    * - `Timeout`: others did not answer in time
@@ -177,7 +178,7 @@ export interface Find<T = any> extends PromiseLike<T[]>, AsyncIterable<T> {
   explain (): Promise<string>
   /**
    * Calls with the result now and whenever it has changed, here or elsewhere. Documents that are the same are the
-   * same objects as before.
+   * same objects as before. In a closed database it begins once this device is admitted and has the collection.
    */
   observe (next: (documents: T[]) => void, failed?: (error: PleachError) => void): Stop
   /** The same, for RxJS (`from(find)`) and others that take observables. */
@@ -219,6 +220,13 @@ export interface Collection<T = any> {
   deleteOne (filter: Filter<T>): Promise<{ deletedCount: number }>
   /** The filter is required: `{}` deletes all. */
   deleteMany (filter: Filter<T>): Promise<{ deletedCount: number }>
+  /**
+   * Erases the documents that match, and deleted ones that matched last, with their histories: for good, on all
+   * devices, with what others have written into them meanwhile. In a closed database it takes an admin.
+   */
+  erase (filter: Filter<T>): Promise<{ erasedCount: number }>
+  /** Erases all that the documents that match were before. They stay as they are; concurrent edits are kept. */
+  forgetHistory (filter: Filter<T>): Promise<{ forgottenCount: number }>
   findOneAndUpdate (filter: Filter<T>, update: Update<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndReplace (filter: Filter<T>, replacement: Replacement<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndDelete (filter: Filter<T>, options?: { sort?: Order }): Promise<WithId<T> | null>
@@ -291,7 +299,7 @@ export interface Text {
   edit (edits: readonly TextEdit[], seen: string): Promise<Span[] | null>
   /** A name for the place behind a letter: it stays there, whatever others type. Share it by `shareValues`. */
   cursor (at: number): Promise<string>
-  /** Where a cursor is now; null if its letter has not come here yet. */
+  /** Where a cursor is now; null if its letter has not come here yet, or the history was forgotten since. */
   indexOf (cursor: string): Promise<number | null>
   /** Calls with the text now and after each change, here or elsewhere. */
   observe (next: (text: string, spans: Span[]) => void, failed?: (error: PleachError) => void): Stop
@@ -400,8 +408,13 @@ export interface Pleach {
   awaitInSync (options?: { timeout?: number }): Promise<void>
   /** Stores a file, bytes or a text; documents hold what this returns. */
   putAttachment (data: Blob | ArrayBuffer | ArrayBufferView | string, options?: { type?: string }): Promise<Attachment>
-  /** The bytes of an attachment. Those that are not on this device come from connected peers, and stay. */
-  getAttachment (attachment: Attachment): Promise<Blob>
+  /**
+   * The bytes of an attachment. Those that are not on this device come from connected peers, and stay. While none has
+   * them it tries again; no try begins after the timeout in ms, usually 10,000.
+   */
+  getAttachment (attachment: Attachment, options?: { timeout?: number }): Promise<Blob>
+  /** Clears this device's files of what was erased. It happens by itself half a minute after an erasure. */
+  compact (): Promise<void>
   close (): void
 }
 

@@ -1,6 +1,7 @@
 // A database of documents in a page, shared with other devices. See README.md and index.d.ts.
 import { Client } from './client.js'
 import { PleachError } from './error.js'
+import { OPEN, optionsOf } from './options.js'
 import { Pleach } from './pleach.js'
 import { serveConnections } from './webrtc.js'
 
@@ -27,7 +28,8 @@ function passEvents (worker, client) {
 }
 
 /** Opens the peer of this site; all its tabs share one. */
-export async function open ({ name = 'default', peers = [], signals = [], persist = true } = {}) {
+export async function open (options) {
+  const { name = 'default', peers = [], signals = [], persist = true } = optionsOf('open', options, OPEN)
   if (!globalThis.navigator?.locks || !navigator.storage?.getDirectory) {
     throw new PleachError('Unsupported', 'a page needs https or localhost, and a browser of 2024 or later')
   }

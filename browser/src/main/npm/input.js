@@ -6,7 +6,8 @@ import { follow } from './text.js'
  *
  * @param {import('./index.js').Text} text what collection.text(id, path) returns
  * @param {HTMLTextAreaElement | HTMLInputElement} input
- * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next letter
+ * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next
+ *   letter, but what this device may not write is taken back
  * @returns {() => void} ends it
  */
 export function bindInput (text, input, failed = reportError) {
@@ -28,6 +29,7 @@ export function bindInput (text, input, failed = reportError) {
     isStale = true
     if (isBusy) return
     isBusy = true
+    let isRefused = false
     try {
       while (isStale) {
         if (isComposing) return // its end calls again
@@ -38,9 +40,14 @@ export function bindInput (text, input, failed = reportError) {
         else [seen, isStale] = [typed, true] // more was typed meanwhile, over the same text
       }
     } catch (e) {
+      isRefused = e.kind === 'NotAllowed' && input.value !== seen
       failed(e)
     } finally {
       isBusy = false
+    }
+    if (isRefused) { // it would look as if it were saved
+      input.value = seen
+      sync()
     }
   }
 

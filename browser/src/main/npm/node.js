@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { Client } from './client.js'
 import { PleachError } from './error.js'
+import { OPEN, optionsOf } from './options.js'
 import { Pleach } from './pleach.js'
 import { FILES, serve } from './serve.js'
 
@@ -63,7 +64,8 @@ function line () {
 }
 
 /** Opens the peer of a folder; it lives until it is closed. */
-export async function open ({ name = 'default', folder = path.resolve('pleach', name), peers = [] } = {}) {
+export async function open (options) {
+  const { name = 'default', folder = path.resolve('pleach', name), peers = [] } = optionsOf('open', options, OPEN)
   fs.mkdirSync(folder, { recursive: true })
   const unlock = lock(folder)
   const [near, far] = line()

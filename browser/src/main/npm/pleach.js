@@ -1,10 +1,18 @@
 // What a page calls. See README.md and index.d.ts.
 import { Database } from './database.js'
 import { invalid, shown } from './error.js'
-import { Attachment } from './values.js'
+import { FLAG, NUMBER, TEXT, optionsOf } from './options.js'
+import { Attachment, original } from './values.js'
 
 /** Bytes that are handed to the engine at a time. */
 const PART_BYTES = 1 << 20
+
+/** A document is often here before a node between has fetched the bytes of its attachment. */
+const ATTACHMENT_MILLIS = 10_000
+
+/** A Blob would make a text such as '[object FileList]' of all else. */
+const isData = data => typeof data === 'string' || data instanceof Blob || ArrayBuffer.isView(data) ||
+  Object.prototype.toString.call(data) === '[object ArrayBuffer]'
 
 export class Pleach {
   #client
@@ -20,22 +28,30 @@ export class Pleach {
     return (await this.#client.call('databases')).map(one => new Database(this.#client, one))
   }
 
-  async createDatabase (options = {}) {
+  async createDatabase (given) {
+    const options = optionsOf('createDatabase', given, { closed: FLAG, owner: TEXT })
+    if (options.owner !== undefined && !options.closed) throw invalid('only a closed database has an owner: add closed: true')
     return new Database(this.#client, await this.#client.call('createDatabase', options))
   }
 
-  async join (invite, options = {}) {
+  async join (invite, given) {
+    const options = optionsOf('join', given, { device: TEXT })
     return new Database(this.#client, await this.#client.call('join', { ...options, invite }))
   }
 
   addPeer (address) { return this.#client.call('addPeer', { address }) }
   removePeer (address) { return this.#client.call('removePeer', { address }) }
   status () { return this.#client.call('status') }
-  awaitInSync ({ timeout } = {}) { return this.#client.call('awaitInSync', { timeoutMillis: timeout }) }
+  compact () { return this.#client.call('compact') }
+
+  async awaitInSync (options) {
+    return this.#client.call('awaitInSync', { timeoutMillis: optionsOf('awaitInSync', options, { timeout: NUMBER }).timeout })
+  }
 
   /** Keeps a file; returns what a document holds of it. */
-  async putAttachment (data, { type } = {}) {
-    if (data === undefined || data === null) throw invalid(`putAttachment takes a file, bytes or a text, got ${shown(data)}`)
+  async putAttachment (data, options) {
+    const { type } = optionsOf('putAttachment', options, { type: TEXT })
+    if (!isData(data)) throw invalid(`putAttachment takes a file, bytes or a text, got ${shown(data)}`)
     const blob = data instanceof Blob ? data : new Blob([data])
     const observation = this.#client.name()
     const call = (name, args, begun) => this.#client.call(name, { ...args, observation }, begun)
@@ -52,7 +68,10 @@ export class Pleach {
   }
 
   /** Returns the bytes as a Blob; those that are not here come from peers. */
-  async getAttachment (attachment) {
+  async getAttachment (given, options) {
+    const { timeout = ATTACHMENT_MILLIS } = optionsOf('getAttachment', options, { timeout: NUMBER })
+    const end = performance.now() + timeout
+    const attachment = original(given)
     if (!(attachment instanceof Attachment)) throw invalid(`getAttachment takes an attachment of a document, got ${shown(attachment)}`)
     return new Promise((resolve, reject) => {
       const stop = this.#client.observe('readAttachment', { attachment }, () => {
@@ -62,7 +81,7 @@ export class Pleach {
           stop()
           resolve(new Blob(parts, { type: attachment.type }))
         }
-      }, reject)
+      }, reject, e => e.kind === 'Unavailable' && performance.now() < end)
     })
   }
 

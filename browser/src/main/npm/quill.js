@@ -6,7 +6,8 @@
  *
  * @param {import('./index.js').Text} text what collection.text(id, path) returns
  * @param {object} quill the editor; with the option history: { userOnly: true }, undo leaves alone what others typed
- * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next letter
+ * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next
+ *   letter, but what this device may not write is taken back
  * @returns {() => void} ends it
  */
 export function bindQuill (text, quill, failed = reportError) {
@@ -55,6 +56,10 @@ export function bindQuill (text, quill, failed = reportError) {
         hear(spans ?? await text.spans())
       }
     } catch (e) {
+      if (e.kind === 'NotAllowed') { // it would look as if it were saved
+        isTyped = false
+        hear(await text.spans().catch(() => seen.ops))
+      }
       failed(e)
     } finally {
       isBusy = false

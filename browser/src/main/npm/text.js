@@ -1,3 +1,5 @@
+import { isBeforeCollection } from './error.js'
+
 const textOf = spans => spans.map(span => span.insert).join('')
 
 /** Returns where a place in a text is after changes, which go from the text's end to its beginning. */
@@ -41,6 +43,7 @@ export class Text {
 
   /** Calls with the text and its spans now and after each change; returns a function that ends it. */
   observe (next, failed = reportError) {
-    return this.#client.observe('observeText', this.#place, () => spans => next(textOf(spans), spans), failed)
+    const listen = () => spans => next(textOf(spans), spans)
+    return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)
   }
 }

@@ -4,31 +4,59 @@ import { invalid, shown } from './error.js'
 
 const WHOLE_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 
+// The field $class is what remains of a class in a copy, such as structuredClone makes.
+
 /** An ObjectId, as files of MongoDB have them. */
 export class ObjectId {
+  $class = 'ObjectId'
   constructor (hex) { this.hex = hex }
   toString () { return this.hex }
 }
 
 /** A number with all its decimal digits, such as an amount of money. */
 export class Decimal {
+  $class = 'Decimal'
   constructor (text) { this.text = String(text) }
   toString () { return this.text }
 }
 
 /** A UUID. */
 export class Uuid {
+  $class = 'Uuid'
   constructor (text) { this.text = text }
   toString () { return this.text }
 }
 
 /** What a document holds of a photo or another file. */
 export class Attachment {
+  $class = 'Attachment'
   constructor ({ chunk, key, length, type }) {
     this.chunk = chunk
     this.key = key
     this.length = length
     this.type = type
+  }
+}
+
+const CLASSES = { ObjectId, Decimal, Uuid, Attachment }
+
+/** Returns a value, or what it is a copy of. */
+export const original = value => Object.hasOwn(CLASSES, value?.$class ?? '')
+  ? Object.assign(Object.create(CLASSES[value.$class].prototype), value)
+  : value
+
+/** True of a form, an element, an error and the like: what they hold is not in their fields, so JSON has none of it. */
+function isOpaque (value) {
+  const prototype = Object.getPrototypeOf(value)
+  if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null) return false
+  if (typeof value.toJSON === 'function' || [String, Number, Boolean].includes(value.constructor)) return false
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1)
+  return Object.keys(value).length === 0 || (tag !== 'Object' && tag in globalThis)
+}
+
+function checkText (key, text) {
+  if (text.isWellFormed?.() === false) {
+    throw invalid(`'${key.toWellFormed()}' has half of a character, as when an emoji is cut in two: toWellFormed() mends the text`)
   }
 }
 
@@ -44,7 +72,10 @@ function base64 (bytes) {
 const fromBase64 = text =>
   Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), letter => letter.charCodeAt(0))
 
-function typed (key, value) {
+function typed (key, given) {
+  const value = original(given)
+  checkText(key, key)
+  if (typeof value === 'string') checkText(key, value)
   if (typeof value === 'bigint') return { $numberLong: String(value) }
   // JSON would write large ones as whole numbers, of which the engine takes 64 bits.
   if (typeof value === 'number' && !(Math.abs(value) < 2 ** 63)) return { $numberDouble: String(value) }
@@ -66,10 +97,14 @@ function typed (key, value) {
   if (value instanceof ObjectId) return { $oid: value.hex }
   if (value instanceof Decimal) return { $numberDecimal: value.text }
   if (value instanceof Uuid) return { $uuid: value.text }
-  if (value instanceof Attachment) return { $attachment: { ...value } }
+  if (value instanceof Attachment) return { $attachment: { ...value, $class: undefined } }
   if (value instanceof Blob) throw invalid(`'${key}' is a file: store what putAttachment(file) returns`)
   if (value instanceof Set) return [...value]
   if (value instanceof Map) return Object.fromEntries(value)
+  if (isOpaque(value)) {
+    const remedy = typeof value.entries === 'function' ? 'Object.fromEntries(it)' : 'what you need of it, such as its value'
+    throw invalid(`${/^\d*$/.test(key) ? 'a value' : `'${key}'`} is ${shown(value)}, whose contents are not in its fields: take ${remedy}`)
+  }
   return value
 }
 
@@ -121,10 +156,9 @@ export function read (text) {
 
 function pathOfUndefined (value, path) {
   if (value === undefined) return path
-  const isPlain = Array.isArray(value) ||
-    (value !== null && typeof value === 'object' && [Object.prototype, null].includes(Object.getPrototypeOf(value)))
-  if (!isPlain) return undefined
-  for (const [name, part] of Object.entries(value)) {
+  if (value === null || typeof value !== 'object' || ArrayBuffer.isView(value) || value.toJSON) return undefined
+  const parts = value instanceof Map ? value : isOpaque(value) ? [] : Object.entries(value)
+  for (const [name, part] of parts) {
     const found = pathOfUndefined(part, path ? `${path}.${name}` : name)
     if (found !== undefined) return found
   }

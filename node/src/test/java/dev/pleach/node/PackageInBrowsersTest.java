@@ -127,6 +127,60 @@ class PackageInBrowsersTest {
     }
   }
 
+  /** They deflate better than a peer accepts. */
+  @Test
+  void repetitiveValues_goBothWays() throws Exception {
+    try (Site site = new Site(folder);
+        Chromium browser = Chromium.start(folder);
+        Tab tab = browser.open(site)) {
+      site.todos().insertOne(Document.of("bytes", new byte[100_001]));
+      tab.run(Site.OPEN);
+      tab.run(site.join(site.nodePort()));
+      tab.run("await todos.insertOne({ bytes: new Uint8Array(100000) })");
+      tab.await("(await todos.find()).map(one => one.bytes.length).sort().join()", "100000,100001");
+      awaitAtNode(site, 2);
+    }
+  }
+
+  /** The reader begins before the node, its only way to the owner, has heard of the database. */
+  @Test
+  void closedDatabaseOfAPage_reachesAReader_onceTheNodeHasJoined() throws Exception {
+    try (Site site = new Site(folder);
+        Chromium browser = Chromium.start(folder);
+        Tab tab = browser.open(site)) {
+      String link =
+          tab.run(
+              """
+              const { open } = await import('/index.js')
+              const { bindInput } = await import('/input.js')
+              const owner = await open({ name: 'owner', peers: ['/ip4/127.0.0.1/tcp/%d/ws'] })
+              const made = await owner.createDatabase({ closed: true })
+              window.todos = made.collection('todos')
+              await todos.insertOne({ _id: 1, title: 'eggs', photo: await owner.putAttachment('egg') })
+
+              const reader = await open({ name: 'reader' })
+              const seen = (await reader.join(await made.invite({ role: 'read' }))).collection('todos')
+              window.failures = []
+              window.photo = ''
+              const fail = e => failures.push(e.kind)
+              seen.find().observe(([todo]) => todo && reader.getAttachment(todo.photo, { timeout: 120000 })
+                .then(async blob => { photo = await blob.text() }, fail), fail)
+              window.input = document.createElement('input')
+              bindInput(seen.text(1, 'title'), input, fail)
+              return made.invite({ role: 'read' })
+              """
+                  .formatted(site.nodePort()));
+      site.joinAtNode(link);
+      tab.await("`${input.value},${photo},${failures}`", "eggs,egg,");
+
+      tab.run("input.value = 'typed'; input.dispatchEvent(new Event('input'))");
+      tab.await("`${input.value},${failures}`", "eggs,NotAllowed");
+
+      tab.run("await todos.forgetHistory({}); await todos.text(1, 'title').insert(0, 'ten ')");
+      tab.await("input.value", "ten eggs");
+    }
+  }
+
   @Test
   void page_leavesASilentConnection_whenItsWindowIsOnlineAgain() throws Exception {
     try (Site site = new Site(folder);

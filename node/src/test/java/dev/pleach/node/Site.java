@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Invite;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.PeerAddress;
@@ -84,6 +85,11 @@ final class Site implements AutoCloseable {
         window.todos = await database.awaitCollection('todos', { timeout: 120000 })
         """
         .formatted(database.address(), port);
+  }
+
+  /** Lets the node join by a link. */
+  Database joinAtNode(String link) {
+    return node.pleach().join(Invite.parse(link));
   }
 
   void endNode() {
