@@ -2,6 +2,9 @@ import { Collection } from './collection.js'
 import { invalid } from './error.js'
 import { FLAG, LIST, NUMBER, TEXT, TIME, optionsOf } from './options.js'
 
+const DIAL_LOOKS = 60
+const DIAL_LOOK_MILLIS = 50
+
 const TERMS = { role: TEXT, name: TEXT, collections: LIST }
 
 /** Until when an invite holds, as the engine is told: by how long, since clocks differ. */
@@ -51,14 +54,23 @@ export class Database {
 
   leave () { return this.#call('leave') }
 
-  async invite (terms) {
-    if (!this.isClosed && !terms) return this.#call('share')
-    if (!this.isClosed) throw invalid('the database is open: who is invited may do everything; create one with closed: true to give roles')
-    if (!terms?.role) throw invalid("say what the invited may do, as in invite({ role: 'write' })")
-    return this.#call('invite', termsOf('invite', terms, TERMS))
+  /** Waits a moment for first answers: a node that joins by a link with its address but not its id dials itself. */
+  async #link (call, args) {
+    const isDialled = ({ address, isConnected, lastError }) => !isConnected && !lastError && !address.includes('/p2p/')
+    for (let left = DIAL_LOOKS; left > 0 && (await this.#client.call('status')).addresses.some(isDialled); left--) {
+      await new Promise(resolve => setTimeout(resolve, DIAL_LOOK_MILLIS))
+    }
+    return this.#call(call, args)
   }
 
-  async inviteOwnDevice (terms) { return this.#call('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
+  async invite (terms) {
+    if (!this.isClosed && !terms) return this.#link('share')
+    if (!this.isClosed) throw invalid('the database is open: who is invited may do everything; create one with closed: true to give roles')
+    if (!terms?.role) throw invalid("say what the invited may do, as in invite({ role: 'write' })")
+    return this.#link('invite', termsOf('invite', terms, TERMS))
+  }
+
+  async inviteOwnDevice (terms) { return this.#link('inviteOwnDevice', termsOf('inviteOwnDevice', terms)) }
   members () { return this.#call('members') }
   observeMembers (next, failed) { return this.#observe('observeMembers', {}, () => next, failed) }
 

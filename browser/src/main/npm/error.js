@@ -21,5 +21,8 @@ export function shown (value) {
   return [Object, undefined].includes(value.constructor) ? 'an object' : `an object of ${value.constructor.name}`
 }
 
-/** True while a collection cannot be read yet: this device is not admitted, or may not create one that has not come. */
-export const isBeforeCollection = error => error.kind === 'NotAMember' || error.kind === 'NotAllowed'
+/**
+ * True while a collection cannot be read yet: this device is not admitted, or may not create one that has not come,
+ * or has left it again after such a try.
+ */
+export const isBeforeCollection = error => ['NotAMember', 'NotAllowed', 'UnknownScope'].includes(error.kind)

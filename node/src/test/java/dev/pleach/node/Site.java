@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
+import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.PeerAddress;
@@ -42,7 +43,13 @@ final class Site implements AutoCloseable {
             new NodeParts.Choice(NodeParts.STORE, Settings.NONE),
             List.of(new NodeParts.Choice(NodeParts.TRANSPORT, Settings.NONE)),
             List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0/ws")));
-    node = NodeRuntime.open(folder.resolve("node"), parts, List.of());
+    node =
+        NodeRuntime.open(
+            DataDirectory.of(folder.resolve("node")),
+            parts,
+            List.of(),
+            List.of(),
+            options -> options.keepsAttachments(true));
     database = node.pleach().createDatabase();
     todos = database.createCollection("todos");
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);

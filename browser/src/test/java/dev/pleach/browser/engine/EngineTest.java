@@ -49,7 +49,7 @@ class EngineTest {
     assertThat(answers).allMatch(CompletableFuture::isDone);
     assertThat(call("dropCollection", "")).isEqualTo("true");
     assertThat(call("dropCollection", "")).isEqualTo("false");
-    assertThat(call("find", "")).as("they come back").isEqualTo("[{\"_id\":1,\"n\":6}]");
+    assertThat(call("find", "")).as("no peer has them").isEqualTo("[]");
   }
 
   @Test
