@@ -359,9 +359,16 @@ final class Catalogue {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                engine.lane().run(() -> part(name));
+                engine.lane().run(() -> partUnlessListed(name));
               }
             });
+  }
+
+  /** Another may have listed it meanwhile, which nobody would tell a second time. */
+  private void partUnlessListed(String name) {
+    if (!isInList(name)) {
+      part(name);
+    }
   }
 
   private CompletionStage<Void> list(String name) {
