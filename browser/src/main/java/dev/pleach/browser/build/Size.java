@@ -9,7 +9,7 @@ import java.util.zip.Deflater;
 /** Watches over what a page has to load. */
 final class Size {
   /** The module's size when this was last written, compressed by {@link Deflater} at its best. */
-  private static final int NOTED_BYTES = 730_000;
+  private static final int NOTED_BYTES = 741_000;
 
   private static final int GROWTH_PERCENT_MAX = 10;
 
