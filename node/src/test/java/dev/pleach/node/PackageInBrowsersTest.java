@@ -156,14 +156,17 @@ class PackageInBrowsersTest {
               const owner = await open({ name: 'owner', peers: ['/ip4/127.0.0.1/tcp/%d/ws'] })
               const made = await owner.createDatabase({ closed: true })
               window.todos = made.collection('todos')
-              await todos.insertOne({ _id: 1, title: 'eggs', photo: await owner.putAttachment('egg') })
+              const egg = await owner.putAttachment('egg')
+              await todos.insertOne({ _id: 1, title: 'eggs', photo: egg })
 
               const reader = await open({ name: 'reader' })
-              const seen = (await reader.join(await made.invite({ role: 'read' }))).collection('todos')
+              const joined = await reader.join(await made.invite({ role: 'read' }))
+              const seen = joined.collection('todos')
               window.failures = []
               window.photo = ''
               const fail = e => failures.push(e.kind)
-              seen.find().observe(([todo]) => todo && reader.getAttachment(todo.photo, { timeout: 120000 })
+              seen.find().observe(([todo]) => todo && reader
+                .getAttachment(todo.photo, { timeout: 120000 })
                 .then(async blob => { photo = await blob.text() }, fail), fail)
               window.input = document.createElement('input')
               bindInput(seen.text(1, 'title'), input, fail)
