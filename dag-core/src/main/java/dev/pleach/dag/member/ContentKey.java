@@ -2,9 +2,11 @@ package dev.pleach.dag.member;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -29,12 +31,17 @@ public final class ContentKey {
   private final SyntheticIv contents;
 
   ContentKey(byte[] secret) {
+    this(secret, ByteBuffer.wrap(Hmac.derive(secret, "pleach key id 1")).getInt());
+  }
+
+  /** Makes the key of a collection, which goes by the id of the content key it follows from. */
+  ContentKey(byte[] secret, int id) {
     this.secret = secret.clone();
-    this.id = ByteBuffer.wrap(Hmac.derive(secret, "pleach key id 1")).getInt();
+    this.id = id;
     this.contents = new SyntheticIv(Hmac.derive(secret, "pleach contents 1"));
   }
 
-  /** Returns the four bytes by which blocks name this key; they follow from it. */
+  /** Returns the four bytes by which blocks name this key. */
   public int id() {
     return id;
   }
@@ -43,7 +50,13 @@ public final class ContentKey {
     return secret.clone();
   }
 
-  /** Returns what seals the names of members. */
+  /** Returns the key of one collection; it tells nothing of this one, or of another's. */
+  ContentKey of(ScopeId scope) {
+    byte[] use = "pleach collection 1".getBytes(StandardCharsets.US_ASCII);
+    return new ContentKey(new Hmac(secret).of(use, scope.bytes()), id);
+  }
+
+  /** Returns what seals the names of members, or that of a collection. */
   SyntheticIv names() {
     return new SyntheticIv(Hmac.derive(secret, "pleach names 1"));
   }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A role that a member was given, or none, and the collections it may write, all if there are none.
- * Of decisions that were made apart the least stands.
+ * A role that a member was given, or none, and the collections it is limited to, all if there are
+ * none. Of decisions that were made apart the least stands.
  */
 record Decision(PlacedEntry place, Optional<Role> role, SortedSet<ScopeId> only)
     implements Comparable<Decision> {

@@ -13,7 +13,8 @@ import java.util.SortedSet;
 /** What one block of the member log says; {@link EntryCodec} has the layout. */
 sealed interface Entry {
   /** Founds the database, with its first member and content key. */
-  record Begin(Card card, SealedName name, HandedKey handed) implements Entry {}
+  record Begin(boolean hasKeyPerCollection, Card card, SealedName name, HandedKey handed)
+      implements Entry {}
 
   /** Invites a new member. */
   record Invite(
@@ -56,6 +57,12 @@ sealed interface Entry {
 
   /** Tells relays the secret of a collection. */
   record Scope(ScopeSecret secret) implements Entry {}
+
+  /** Tells those who have a collection's keys its {@link CollectionSecret}. */
+  record Label(ScopeId scope, byte[] sealed) implements Entry {}
+
+  /** Gives limited readers keys of one collection, sealed under a key that serves nothing else. */
+  record Share(ScopeId scope, HandedKey handed, List<FormerKey> keys) implements Entry {}
 
   /** A content key sealed under a later one: id (4 bytes), synthetic IV (16), key (32). */
   record FormerKey(int id, byte[] sealed) {}

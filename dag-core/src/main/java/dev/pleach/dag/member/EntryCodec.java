@@ -36,6 +36,9 @@ final class EntryCodec {
   private static final int SCOPE = 8;
   private static final int TAKE_BACK = 9;
   private static final int INVITE_DEVICES = 10;
+  private static final int BEGIN_BY_COLLECTION = 11;
+  private static final int LABEL = 12;
+  private static final int SHARE = 13;
 
   private static final int FORMER_BYTES =
       ContentKey.ID_BYTES + SyntheticIv.BYTES_MORE + ContentKey.BYTES;
@@ -56,12 +59,12 @@ final class EntryCodec {
 
   private static Entry read(CborReader in) {
     in.startList();
-    int kind = (int) in.int64("kind of entry", 0, INVITE_DEVICES);
+    int kind = (int) in.int64("kind of entry", 0, SHARE);
     Entry entry =
         switch (kind) {
-          case BEGIN -> {
+          case BEGIN, BEGIN_BY_COLLECTION -> {
             Card card = card(in);
-            yield new Entry.Begin(card, name(in, card.device()), handed(in));
+            yield new Entry.Begin(kind != BEGIN, card, name(in, card.device()), handed(in));
           }
           case INVITE -> invite(in);
           case INVITE_DEVICE, INVITE_DEVICES ->
@@ -78,6 +81,9 @@ final class EntryCodec {
           case OUT -> new Entry.Out(publicKey(in), seen(in));
           case KEY -> new Entry.Key(handed(in), former(in));
           case SCOPE -> new Entry.Scope(ScopeSecret.of(in.bytesOf("secret", 32)));
+          case LABEL ->
+              new Entry.Label(scope(in), in.bytes("label", CollectionSecret.SEALED_BYTES_MAX));
+          case SHARE -> new Entry.Share(scope(in), handed(in), former(in));
           default -> new Entry.TakeBack(block(in), seen(in));
         };
     in.endList();
@@ -94,8 +100,8 @@ final class EntryCodec {
 
   private static void write(CborWriter out, Entry entry) {
     if (entry instanceof Entry.Begin begin) {
-      start(out, BEGIN, 3).bytes(begin.card().bytes()).bytes(begin.name().bytes());
-      out.bytes(begin.handed().bytes());
+      start(out, begin.hasKeyPerCollection() ? BEGIN_BY_COLLECTION : BEGIN, 3);
+      out.bytes(begin.card().bytes()).bytes(begin.name().bytes()).bytes(begin.handed().bytes());
     } else if (entry instanceof Entry.Invite invite) {
       start(out, INVITE, 7).int64(invite.role().ordinal());
       scopes(out, invite.only());
@@ -126,6 +132,11 @@ final class EntryCodec {
     } else if (entry instanceof Entry.TakeBack back) {
       start(out, TAKE_BACK, 2).bytes(back.invite().digest().bytes());
       seen(out, back.seen());
+    } else if (entry instanceof Entry.Label label) {
+      start(out, LABEL, 2).bytes(label.scope().bytes()).bytes(label.sealed());
+    } else if (entry instanceof Entry.Share share) {
+      start(out, SHARE, 3).bytes(share.scope().bytes()).bytes(share.handed().bytes());
+      former(out, share.keys());
     }
     out.endList();
   }
@@ -182,11 +193,15 @@ final class EntryCodec {
     return millis.isPresent() ? out.int64(millis.getAsLong()) : out.nil();
   }
 
+  private static ScopeId scope(CborReader in) {
+    return ScopeId.of(in.bytesOf("scope", 32));
+  }
+
   private static SortedSet<ScopeId> scopes(CborReader in) {
     SortedSet<ScopeId> scopes = new TreeSet<>();
     in.startList();
     while (!in.atEnd()) {
-      scopes.add(ScopeId.of(in.bytesOf("scope", 32)));
+      scopes.add(scope(in));
     }
     in.endList();
     return scopes;

@@ -25,6 +25,7 @@ final class EntryEffect {
   private SharedMap<Cid, DeviceRow> invites;
   private SharedMap<Cid, MemberRow> members;
   private KeyHistory keys;
+  private CollectionKeys collectionKeys;
   private MemberState.@Nullable Told told;
 
   private EntryEffect(MemberState before, PlacedEntry place, PriorEntries past) {
@@ -35,6 +36,7 @@ final class EntryEffect {
     this.invites = before.invites();
     this.members = before.rows();
     this.keys = before.keys();
+    this.collectionKeys = before.collectionKeys();
     this.told = before.told();
   }
 
@@ -50,9 +52,18 @@ final class EntryEffect {
     }
     EntryEffect step = new EntryEffect(before, place, past);
     step.take(entry);
+    if (isTaking) {
+      step.collectionKeys = step.collectionKeys.withDecision(place, past);
+    }
     MemberState after =
         new MemberState(
-            step.authors, step.devices, step.invites, step.members, step.keys, step.told);
+            step.authors,
+            step.devices,
+            step.invites,
+            step.members,
+            step.keys,
+            step.collectionKeys,
+            step.told);
     boolean leavesNoOwner =
         isTaking && before.concernsOwner(entry) && after.ownerDevices().isEmpty();
     return leavesNoOwner ? before : after;
@@ -83,10 +94,13 @@ final class EntryEffect {
       hand(key.handed(), former);
     } else if (entry instanceof Entry.Scope scope) {
       told = new MemberState.Told(scope.secret(), told);
+    } else if (entry instanceof Entry.Share share) {
+      collectionKeys = collectionKeys.with(share);
     }
   }
 
   private void begin(Entry.Begin begin) {
+    collectionKeys = begin.hasKeyPerCollection() ? CollectionKeys.BEGUN : CollectionKeys.UNUSED;
     addMember(begin.name(), Role.OWNER, ALL_SCOPES, Optional.empty());
     DeviceRow device = DeviceRow.device(begin.card(), begin.name());
     change(
@@ -202,6 +216,9 @@ final class EntryEffect {
 
   private void hand(HandedKey handed, Set<Integer> former) {
     DeviceRow giver = present(devices.get(present(authors.get(place.author()))));
+    if (!handed.isNone() && !keys.knows(handed.id())) {
+      collectionKeys = collectionKeys.withNewKey(place, past);
+    }
     keys = keys.with(handed, AgreementKey.nameOf(giver.point()), former);
   }
 

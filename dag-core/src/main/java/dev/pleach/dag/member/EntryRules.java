@@ -72,6 +72,10 @@ final class EntryRules {
     if (entry instanceof Entry.TakeBack back) {
       return takeBack(back);
     }
+    if (entry instanceof Entry.Label || entry instanceof Entry.Share) {
+      return keyPerCollection()
+          .or(() -> entry instanceof Entry.Share share ? share(share, right.get()) : WELCOME);
+    }
     return entry instanceof Entry.Key key && key.handed().isNone()
         ? no("an entry about a key without one")
         : WELCOME;
@@ -123,7 +127,10 @@ final class EntryRules {
     if (entry instanceof Entry.TakeBack back) {
       return neededFor(before.invites().get(back.invite()), own);
     }
-    return entry instanceof Entry.InviteDevice ? Optional.empty() : Optional.of(Role.WRITE);
+    if (entry instanceof Entry.InviteDevice || entry instanceof Entry.Share) {
+      return Optional.empty();
+    }
+    return Optional.of(entry instanceof Entry.Label ? Role.ADMIN : Role.WRITE);
   }
 
   private Optional<Role> neededFor(@Nullable DeviceRow device, Cid own) {
@@ -132,7 +139,14 @@ final class EntryRules {
         : Optional.of(adminFor(roleOf(device.member())));
   }
 
+  /**
+   * Nobody chooses which collections they read: made apart from an admin's choice, theirs might be
+   * the one that stands.
+   */
   private boolean isNoMore(Entry.Decide decide, Role role) {
+    if (decide.role().equals(Optional.of(Role.READ)) && !decide.only().isEmpty()) {
+      return false;
+    }
     MemberRow member = before.rows().get(decide.member());
     boolean isSame = member != null && member.only().equals(decide.only());
     return decide.role().map(given -> given.compareTo(role) < (isSame ? 1 : 0)).orElse(true);
@@ -151,11 +165,39 @@ final class EntryRules {
     return a.compareTo(b) >= 0 ? a : b;
   }
 
-  private static Optional<String> limits(Optional<Role> role, Set<ScopeId> only) {
-    boolean isLimited = !only.isEmpty();
-    return isLimited && !role.equals(Optional.of(Role.WRITE))
-        ? no("only the role '" + Role.WRITE.word() + "' can be limited to collections")
-        : WELCOME;
+  private Optional<String> limits(Optional<Role> role, Set<ScopeId> only) {
+    if (only.isEmpty() || role.equals(Optional.of(Role.WRITE))) {
+      return WELCOME;
+    }
+    return role.equals(Optional.of(Role.READ))
+        ? keyPerCollection()
+        : no("only the roles 'read' and 'write' can be limited to collections");
+  }
+
+  private Optional<String> keyPerCollection() {
+    return before.hasKeyPerCollection()
+        ? WELCOME
+        : no(
+            "this database seals all collections under one key, so a reader reads all of them;"
+                + " create one with a key per collection (database create --closed"
+                + " --key-per-collection), and move the documents there");
+  }
+
+  private Optional<String> share(Entry.Share share, Right right) {
+    if (share.handed().isNone()
+        || !share.keys().stream().allMatch(key -> before.keys().knows(key.id()))) {
+      return no("shares no key, or one that the log does not know");
+    }
+    if (right.role().mayWrite()) {
+      return WELCOME;
+    }
+    Set<Long> own = before.recipientsOf(right.member());
+    for (long name : share.handed().recipients()) {
+      if (!own.contains(name)) {
+        return no("who may not write shares keys with its own devices alone");
+      }
+    }
+    return WELCOME;
   }
 
   private Optional<String> invite(byte[] point, HandedKey handed) {

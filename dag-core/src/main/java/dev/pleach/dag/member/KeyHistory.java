@@ -77,10 +77,15 @@ final class KeyHistory {
     return names;
   }
 
+  Set<Integer> all() {
+    Set<Integer> all = new HashSet<>();
+    keys.forEach(known -> all.add(known.id));
+    return all;
+  }
+
   /** Returns the keys that who has the current one cannot have. */
   Set<Integer> apart() {
-    Set<Integer> apart = new HashSet<>();
-    keys.forEach(known -> apart.add(known.id));
+    Set<Integer> apart = all();
     Deque<Integer> open = new ArrayDeque<>();
     current.ifPresent(open::push);
     while (!open.isEmpty()) {

@@ -1,24 +1,47 @@
 package dev.pleach.dag.member;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.BlockFields;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
 
 /** The content keys that this device can read, of one database. For one thread. */
 public final class Keyring {
+  /** So many keys of collections are kept that follow from content keys. */
+  private static final int DERIVED_MAX = 1_024;
+
   private final List<AgreementKey> own = new ArrayList<>();
   private final Map<Integer, ContentKey> keys = new HashMap<>();
 
   /** Former keys that stand under one that this device does not have yet. */
   private final Map<Integer, List<Entry.FormerKey>> locked = new HashMap<>();
 
+  private final SharedKeys shared = new SharedKeys();
+
+  private final Map<Derived, ContentKey> derived =
+      new LinkedHashMap<>(64, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Derived, ContentKey> eldest) {
+          return size() > DERIVED_MAX;
+        }
+      };
+
+  private boolean hasKeyPerCollection;
   private Optional<Integer> first = Optional.empty();
   private int read;
+
+  private record Derived(int id, ScopeId scope) {}
 
   /** Makes the keyring of the device with this peer key, without any content key. */
   public Keyring(SigningKey peerKey) {
@@ -48,6 +71,7 @@ public final class Keyring {
 
   private void read(DatabaseId database, Entry entry) {
     if (entry instanceof Entry.Begin begin) {
+      hasKeyPerCollection = begin.hasKeyPerCollection();
       first = Optional.of(begin.handed().id());
       take(Card.NO_DATABASE, begin.handed());
     } else if (entry instanceof Entry.Invite invite) {
@@ -61,6 +85,12 @@ public final class Keyring {
       locked.computeIfAbsent(id, above -> new ArrayList<>()).addAll(key.former());
       take(database, key.handed());
       key(id).ifPresent(this::unlock);
+    } else if (entry instanceof Entry.Label label) {
+      shared.take(label);
+    } else if (entry instanceof Entry.Share share) {
+      for (AgreementKey recipient : own) {
+        share.handed().open(database, recipient).ifPresent(key -> shared.take(share, key));
+      }
     }
   }
 
@@ -87,10 +117,11 @@ public final class Keyring {
   }
 
   private static Optional<ContentKey> open(ContentKey key, Entry.FormerKey former) {
-    return key.formerKeys()
-        .open(idBytes(former.id()), former.sealed(), 0)
-        .map(ContentKey::new)
-        .filter(opened -> opened.id() == former.id());
+    return secretOf(key, former).map(ContentKey::new).filter(opened -> opened.id() == former.id());
+  }
+
+  static Optional<byte[]> secretOf(ContentKey key, Entry.FormerKey former) {
+    return key.formerKeys().open(idBytes(former.id()), former.sealed(), 0);
   }
 
   /** Seals a key under a later one. */
@@ -111,6 +142,60 @@ public final class Keyring {
   /** Returns the key that writers use in this state, if this device has it. */
   public Optional<ContentKey> current(MemberState state) {
     return state.key().isPresent() ? key(state.key().getAsInt()) : Optional.empty();
+  }
+
+  /** Returns the key that writers use in this state for a collection, if this device has it. */
+  public Optional<ContentKey> current(MemberState state, ScopeId scope) {
+    return current(state).map(key -> of(key, scope));
+  }
+
+  private ContentKey of(ContentKey key, ScopeId scope) {
+    if (!hasKeyPerCollection) {
+      return key;
+    }
+    Derived name = new Derived(key.id(), scope);
+    ContentKey found = derived.get(name);
+    if (found == null) {
+      found = key.of(scope);
+      derived.put(name, found);
+    }
+    return found;
+  }
+
+  /** Returns the keys that may be the one with this id in a collection: mostly one, or none. */
+  List<ContentKey> keys(ScopeId scope, int id) {
+    return key(id).map(key -> List.of(of(key, scope))).orElseGet(() -> shared.of(scope, id));
+  }
+
+  /** Returns the clear fields of a sealed block of a collection, if this device can read it. */
+  public Optional<BlockFields> open(ScopeId scope, Block sealed) {
+    OptionalInt id = ContentKey.idOf(sealed);
+    for (ContentKey key : id.isEmpty() ? List.<ContentKey>of() : keys(scope, id.getAsInt())) {
+      Optional<BlockFields> clear = key.open(sealed);
+      if (clear.isPresent()) {
+        return clear;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns true if this device has the key with this id for a collection. */
+  public boolean has(ScopeId scope, int id) {
+    return keys.containsKey(id) || !shared.of(scope, id).isEmpty();
+  }
+
+  /** Returns the ids of the keys of a state that this device lacks for a collection, sorted. */
+  public List<Integer> missing(MemberState state, ScopeId scope) {
+    return state.keys().all().stream().filter(id -> !has(scope, id)).sorted().toList();
+  }
+
+  /**
+   * Returns the collections whose keys were ever shared with this device.
+   *
+   * @param scopeOf gives the id of the scope with a secret; what does not name its scope is false
+   */
+  public List<CollectionSecret> shared(Function<ScopeSecret, ScopeId> scopeOf) {
+    return shared.collections(scopeOf);
   }
 
   /**

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param id the block of the entry by which it came: the first of the log, or its invite
  * @param name its name, sealed; {@link MemberEntries#nameOf} reads it
  * @param role its role; empty if it was taken out
- * @param only the collections it may write, by scope; empty if all
+ * @param only the collections that a writer may write or a reader read, by scope; empty if all
  * @param devices its devices, in the order in which they joined
  * @param expiresMillis until when the invite holds, in milliseconds since 1970; empty if it holds
  *     for ever or was used

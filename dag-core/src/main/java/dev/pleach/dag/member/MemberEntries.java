@@ -31,6 +31,9 @@ public final class MemberEntries {
   /** Leaves room for the rest of a decision in its block. */
   private static final int SEEN_BYTES_MAX = 200_000;
 
+  /** So many keys, and so many recipients, fit into one share together. */
+  private static final int SHARED_MAX = 1_500;
+
   private final DatabaseId database;
   private final SigningKey peerKey;
   private final AuthorId author;
@@ -64,11 +67,26 @@ public final class MemberEntries {
    */
   public static Founding found(
       SigningKey peerKey, AuthorId author, String name, Consumer<byte[]> random) {
+    return found(peerKey, author, name, false, random);
+  }
+
+  /**
+   * As the other.
+   *
+   * @param hasKeyPerCollection whether each collection is sealed under a key of its own, for ever
+   */
+  public static Founding found(
+      SigningKey peerKey,
+      AuthorId author,
+      String name,
+      boolean hasKeyPerCollection,
+      Consumer<byte[]> random) {
     ContentKey key = newContentKey(random);
     Card card = Card.sign(Card.NO_DATABASE, peerKey, author);
     byte[] entry =
         EntryCodec.encode(
             new Entry.Begin(
+                hasKeyPerCollection,
                 card,
                 SealedName.seal(key, card.device(), name),
                 HandedKey.seal(Card.NO_DATABASE, key, List.of(card.point()), random)));
@@ -76,9 +94,10 @@ public final class MemberEntries {
   }
 
   /**
-   * Invites a new member.
+   * Invites a new member. Call {@link #newKey} afterwards.
    *
-   * @param only the collections it may write; none if all
+   * @param only the collections that a writer may write, or a reader read, who needs a {@link
+   *     #label} of each; none if all
    * @param expiresMillis until when the invite holds, in milliseconds since 1970; empty for ever
    * @param inviteSeed 32 random bytes, which stand in the link and nowhere else
    */
@@ -89,6 +108,7 @@ public final class MemberEntries {
       OptionalLong expiresMillis,
       String name,
       byte[] inviteSeed) {
+    boolean readsAll = role.mayWrite() || role.mayRead() && only.isEmpty();
     PublicKey key = SigningKey.ofSeed(inviteSeed).publicKey();
     byte[] point = AgreementKey.ofSeed(inviteSeed).point();
     return checked(
@@ -100,7 +120,7 @@ public final class MemberEntries {
             key,
             point,
             sealedName(now, key, name),
-            role.mayRead() ? handed(now, point) : HandedKey.NONE));
+            readsAll ? handed(now, point) : HandedKey.NONE));
   }
 
   /** Invites a further device of this device's member. */
@@ -169,7 +189,7 @@ public final class MemberEntries {
    * Gives a member another role, or takes it out. Call {@link #newKey} afterwards.
    *
    * @param role empty to take it out
-   * @param only the collections it may write; none if all
+   * @param only as for {@link #invite}
    * @param tips for each collection that is here, the newest blocks of the member's authors; an
    *     empty list if there are none. Whatever else they write there does not count while the
    *     member may not; a collection that is not named is not limited
@@ -233,15 +253,22 @@ public final class MemberEntries {
 
   /**
    * Mends what {@link MemberState#needsKey()} finds: makes a new content key, or hands the one that
-   * there is to those who lack it. Empty if this device can do nothing about it. One entry serves
-   * 2,900 devices: for more, add it and call again.
+   * there is to those who lack it, or shares keys of a collection with limited readers. Empty if
+   * this device can do nothing about it. One entry may not do: add it and call again.
    *
    * @param millis the time, in milliseconds since 1970: invites that have expired get no key
    */
   public Optional<byte[]> newKey(MemberState now, long millis) {
-    if (!now.needsKey() || !now.role(author).map(Role::mayWrite).orElse(false)) {
+    if (!now.needsKey() || now.role(author).isEmpty()) {
       return Optional.empty();
     }
+    boolean mayWrite = now.role(author).get().mayWrite();
+    Optional<byte[]> key =
+        mayWrite && now.needs().isAboutContentKey() ? contentKey(now, millis) : Optional.empty();
+    return key.or(() -> share(now, mayWrite, millis));
+  }
+
+  private Optional<byte[]> contentKey(MemberState now, long millis) {
     KeyNeeds needs = now.needs();
     Optional<ContentKey> current = keys.current(now);
     if (current.isEmpty() || needs.isKnownTooWidely()) {
@@ -260,9 +287,66 @@ public final class MemberEntries {
 
   private static List<DeviceRow> open(List<DeviceRow> readers, long millis) {
     return readers.stream()
-        .filter(reader -> reader.expiresMillis().orElse(Long.MAX_VALUE) >= millis)
+        .filter(reader -> holds(reader, millis))
         .limit(HandedKey.RECIPIENTS_MAX)
         .toList();
+  }
+
+  private static boolean holds(DeviceRow reader, long millis) {
+    return reader.expiresMillis().orElse(Long.MAX_VALUE) >= millis;
+  }
+
+  /** Serves the first who lacks keys that are here, and with it all who lack the same. */
+  private Optional<byte[]> share(MemberState now, boolean isForAll, long millis) {
+    Optional<Cid> own = now.memberId(author);
+    List<CollectionKeys.Lack> lacks =
+        now.needs().unshared().stream()
+            .filter(lack -> holds(lack.reader(), millis))
+            .filter(lack -> isForAll || own.equals(Optional.of(lack.reader().member())))
+            .toList();
+    for (CollectionKeys.Lack lack : lacks) {
+      List<ContentKey> here =
+          lack.keys().stream()
+              .flatMap(id -> keys.keys(lack.scope(), id).stream())
+              .limit(SHARED_MAX)
+              .toList();
+      if (!here.isEmpty()) {
+        List<byte[]> points =
+            lacks.stream()
+                .filter(
+                    other -> other.scope().equals(lack.scope()) && other.keys().equals(lack.keys()))
+                .limit(SHARED_MAX)
+                .map(other -> other.reader().point())
+                .toList();
+        return Optional.of(checked(now, share(lack.scope(), here, points)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Under a key of the collection they would be open to whoever has had that one. */
+  private Entry share(ScopeId scope, List<ContentKey> shared, List<byte[]> points) {
+    ContentKey once = newContentKey(random);
+    return new Entry.Share(
+        scope,
+        HandedKey.seal(database, once, points, random),
+        shared.stream().map(key -> Keyring.under(once, key)).toList());
+  }
+
+  /**
+   * Tells the limited readers of a collection its name and secret, present and coming ones.
+   *
+   * @param scope the id of the scope with the secret {@link CollectionSecret#scope}
+   */
+  public byte[] label(MemberState now, ScopeId scope, CollectionSecret collection) {
+    ContentKey key =
+        keys.current(now, scope)
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "this device has not got the database's key; deciding who reads takes an"
+                            + " admin that has"));
+    return checked(now, new Entry.Label(scope, collection.seal(key, scope)));
   }
 
   private byte[] keyEntry(

@@ -57,7 +57,7 @@ record MemberRow(
     return standing.isEmpty() ? Optional.empty() : stands().role();
   }
 
-  /** Returns the collections it may write; none if all. */
+  /** Returns the collections it is limited to; none if all. */
   Set<ScopeId> only() {
     return standing.isEmpty() ? Set.of() : stands().only();
   }
@@ -67,6 +67,11 @@ record MemberRow(
     return least.ordinal() < since.size()
         ? Optional.of(since.get(least.ordinal()))
         : Optional.empty();
+  }
+
+  /** Returns true if it reads some collections alone, and gets no content key. */
+  boolean isLimitedReader() {
+    return role().equals(Optional.of(Role.READ)) && !only().isEmpty();
   }
 
   boolean mayWrite(ScopeId scope) {

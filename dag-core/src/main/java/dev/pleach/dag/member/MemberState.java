@@ -31,6 +31,7 @@ public final class MemberState {
           SharedMap.empty(),
           SharedMap.empty(),
           KeyHistory.EMPTY,
+          CollectionKeys.UNUSED,
           null);
 
   private final SharedMap<AuthorId, PublicKey> authors;
@@ -38,6 +39,7 @@ public final class MemberState {
   private final SharedMap<Cid, DeviceRow> invites;
   private final SharedMap<Cid, MemberRow> members;
   private final KeyHistory keys;
+  private final CollectionKeys collectionKeys;
   private final @Nullable Told scopes;
 
   /** Found when it is first asked for; another thread may find the same. */
@@ -52,12 +54,14 @@ public final class MemberState {
       SharedMap<Cid, DeviceRow> invites,
       SharedMap<Cid, MemberRow> members,
       KeyHistory keys,
+      CollectionKeys collectionKeys,
       @Nullable Told scopes) {
     this.authors = authors;
     this.devices = devices;
     this.invites = invites;
     this.members = members;
     this.keys = keys;
+    this.collectionKeys = collectionKeys;
     this.scopes = scopes;
   }
 
@@ -74,6 +78,25 @@ public final class MemberState {
   public Optional<Role> role(PublicKey device) {
     DeviceRow row = devices.get(device);
     return row == null || !row.isIn() ? Optional.empty() : row(row.member()).role();
+  }
+
+  /** Returns true if each collection is sealed under a key of its own; the first entry says so. */
+  public boolean hasKeyPerCollection() {
+    return collectionKeys.isUsed();
+  }
+
+  /**
+   * Returns the collections that a device reads alone; none unless it is one of a limited reader.
+   */
+  public Set<ScopeId> readsOnly(PublicKey device) {
+    DeviceRow row = devices.get(device);
+    return row != null && isLimited(row)
+        ? Collections.unmodifiableSet(row(row.member()).only())
+        : Set.of();
+  }
+
+  private boolean isLimited(DeviceRow row) {
+    return row.isIn() && row(row.member()).isLimitedReader();
   }
 
   /** Returns true if the author may write documents of this collection. */
@@ -231,8 +254,8 @@ public final class MemberState {
 
   /**
    * Returns true if somebody holds the content key who may not read, or lacks it who may, or if
-   * there are two that were made apart. Whoever writes next and sees this calls {@link
-   * MemberEntries#newKey} first.
+   * there are two that were made apart; or if a limited reader lacks keys. Whoever writes next and
+   * sees this calls {@link MemberEntries#newKey} first.
    */
   public boolean needsKey() {
     return needs().isAny();
@@ -252,9 +275,13 @@ public final class MemberState {
     Set<Long> others = new HashSet<>(holders);
     List<DeviceRow> lacking = new ArrayList<>();
     List<DeviceRow> lackingInvites = new ArrayList<>();
+    List<DeviceRow> limited = new ArrayList<>();
     forEachDeviceAndInvite(
         row -> {
           long name = AgreementKey.nameOf(row.point());
+          if (isLimited(row) && !row.isSpent()) {
+            limited.add(row);
+          }
           if (!mayRead(row)) {
             return;
           }
@@ -263,17 +290,25 @@ public final class MemberState {
             (row.isInvite() ? lackingInvites : lacking).add(row);
           }
         });
-    return new KeyNeeds(!others.isEmpty(), lacking, lackingInvites, keys.apart());
+    limited.sort(Comparator.comparing(row -> row.stands().place()));
+    return new KeyNeeds(
+        !others.isEmpty() || collectionKeys.isKeyOutdated(),
+        lacking,
+        lackingInvites,
+        keys.apart(),
+        limited.isEmpty() ? List.of() : collectionKeys.lacks(limited, members, keys.all()));
   }
 
-  /** An invite that was used is as good as the devices that used it. */
+  /** Whether it reads all. An invite that was used is as good as the devices that used it. */
   private boolean mayRead(DeviceRow row) {
     if (row.isSpent()) {
       return row.used().stream()
           .map(devices::get)
           .anyMatch(device -> device != null && mayRead(device));
     }
-    return row.isIn() && row(row.member()).role().map(Role::mayRead).orElse(false);
+    return row.isIn()
+        && !isLimited(row)
+        && row(row.member()).role().map(Role::mayRead).orElse(false);
   }
 
   /** Returns all that a new key is sealed to: devices of readers, and invites not used yet. */
@@ -300,6 +335,18 @@ public final class MemberState {
         .map(invite -> Objects.requireNonNull(invites().get(invite)).expiresMillis())
         .flatMapToLong(OptionalLong::stream)
         .max();
+  }
+
+  /** Returns the names by which keys are sealed to a member's devices and invites. */
+  Set<Long> recipientsOf(Cid member) {
+    Set<Long> names = new HashSet<>();
+    forEachDeviceAndInvite(
+        row -> {
+          if (row.member().equals(member)) {
+            names.add(AgreementKey.nameOf(row.point()));
+          }
+        });
+    return names;
   }
 
   /** Returns the invites with this key, as they came. */
@@ -358,6 +405,10 @@ public final class MemberState {
 
   KeyHistory keys() {
     return keys;
+  }
+
+  CollectionKeys collectionKeys() {
+    return collectionKeys;
   }
 
   @Nullable Told told() {

@@ -20,7 +20,7 @@ public enum Role {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns true for those who hold the content keys. */
+  /** Returns true for those who read documents. */
   public boolean mayRead() {
     return compareTo(READ) >= 0;
   }

@@ -29,18 +29,22 @@ public final class SealedName {
   }
 
   static SealedName seal(ContentKey key, PublicKey subject, String name) {
-    byte[] text = name.getBytes(StandardCharsets.UTF_8);
-    if (text.length > NAME_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "a name of " + text.length + " bytes; at most " + NAME_BYTES_MAX + " are allowed");
-    }
-    byte[] sealed = key.names().seal(subject.bytes(), text);
+    byte[] sealed = key.names().seal(subject.bytes(), utf8(name));
     return new SealedName(
         subject,
         ByteBuffer.allocate(ContentKey.ID_BYTES + sealed.length)
             .putInt(key.id())
             .put(sealed)
             .array());
+  }
+
+  static byte[] utf8(String name) {
+    byte[] text = name.getBytes(StandardCharsets.UTF_8);
+    if (text.length > NAME_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "a name of " + text.length + " bytes; at most " + NAME_BYTES_MAX + " are allowed");
+    }
+    return text;
   }
 
   Optional<String> open(Keyring keys) {

@@ -52,10 +52,15 @@ final class TestDevice {
 
   /** Founds a database. */
   static TestDevice founder(String name) {
+    return founder(name, false);
+  }
+
+  static TestDevice founder(String name, boolean hasKeyPerCollection) {
     SigningKey peerKey = key("peer " + name);
     AuthorId author = AuthorId.of(key("author " + name).publicKey());
     Founding founding =
-        MemberEntries.found(peerKey, author, name, new Random(name.hashCode())::nextBytes);
+        MemberEntries.found(
+            peerKey, author, name, hasKeyPerCollection, new Random(name.hashCode())::nextBytes);
     TestDevice device = new TestDevice(name, name, founding.database());
     device.write(founding.entry());
     return device;

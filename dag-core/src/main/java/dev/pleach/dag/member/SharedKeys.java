@@ -1,0 +1,70 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The keys of collections that were shared with this device. Nothing proves that one is what its id
+ * says, so all are kept and tried: a false one hides no true one. None ever seals. For one thread.
+ */
+final class SharedKeys {
+  private final Map<ScopeId, Map<Integer, List<ContentKey>>> keys = new TreeMap<>();
+  private final Map<ScopeId, Set<Entry.Label>> labels = new HashMap<>();
+
+  /** Takes the keys of a share, given the key that it hands over. */
+  void take(Entry.Share share, ContentKey handed) {
+    for (Entry.FormerKey sealed : share.keys()) {
+      Keyring.secretOf(handed, sealed).ifPresent(secret -> add(share.scope(), sealed.id(), secret));
+    }
+  }
+
+  private void add(ScopeId scope, int id, byte[] secret) {
+    List<ContentKey> known =
+        keys.computeIfAbsent(scope, any -> new HashMap<>())
+            .computeIfAbsent(id, any -> new ArrayList<>());
+    if (known.stream().noneMatch(key -> Arrays.equals(key.secret(), secret))) {
+      known.add(new ContentKey(secret, id));
+    }
+  }
+
+  void take(Entry.Label label) {
+    if (label.sealed().length >= ContentKey.ID_BYTES) {
+      labels.computeIfAbsent(label.scope(), any -> new LinkedHashSet<>()).add(label);
+    }
+  }
+
+  List<ContentKey> of(ScopeId scope, int id) {
+    return keys.getOrDefault(scope, Map.of()).getOrDefault(id, List.of());
+  }
+
+  /** Returns what the labels say that these keys open, as far as it names their scopes. */
+  List<CollectionSecret> collections(Function<ScopeSecret, ScopeId> scopeOf) {
+    List<CollectionSecret> found = new ArrayList<>();
+    keys.keySet().forEach(scope -> collection(scope, scopeOf).ifPresent(found::add));
+    return found;
+  }
+
+  private Optional<CollectionSecret> collection(
+      ScopeId scope, Function<ScopeSecret, ScopeId> scopeOf) {
+    for (Entry.Label label : labels.getOrDefault(scope, Set.of())) {
+      for (ContentKey key : of(scope, ByteBuffer.wrap(label.sealed()).getInt())) {
+        Optional<CollectionSecret> said = CollectionSecret.open(key, label);
+        if (said.isPresent() && scopeOf.apply(said.get().scope()).equals(scope)) {
+          return said;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}
