@@ -1,11 +1,13 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.Device;
+import dev.pleach.dag.member.Founding;
 import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
@@ -48,15 +50,21 @@ public final class MembersHandle {
 
   /**
    * Returns the secret below which collections and documents are named ({@link
-   * DatabaseId#scopeSecret}); empty until this device is a member that may read.
+   * DatabaseId#scopeSecret}); empty until this device is a member that may read all.
    */
   public CompletionStage<Optional<DatabaseId>> names() {
     return lane.call(() -> engine.memberLog(database).names());
   }
 
+  /** Returns by what this device finds collections; it changes with the log ({@link #watch}). */
+  public CompletionStage<ReadAccess> readAccess() {
+    return lane.call(
+        () -> engine.memberLog(database).readAccess(engine.committer().erased()::isWhole));
+  }
+
   /**
-   * Returns the secret of messages among those who may read now, 32 bytes; empty if this device is
-   * none of them. It changes when somebody is taken out.
+   * Returns the secret of messages among those who may read all now, 32 bytes; empty if this device
+   * is none of them. It changes when somebody is taken out.
    */
   public CompletionStage<Optional<byte[]>> messages() {
     return lane.call(() -> engine.memberLog(database).messages());
@@ -135,7 +143,8 @@ public final class MembersHandle {
    * what else it signs does not, while it may not write.
    *
    * @param role what it may do from now on; empty to take it out
-   * @param only the scopes in which it may write; none for all
+   * @param only the scopes that a writer may write, or a reader read, who needs a {@link
+   *     MemberEntries#label} of each; none for all
    */
   public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> only) {
     return engine
@@ -159,8 +168,18 @@ public final class MembersHandle {
         .thenAccept(done -> {});
   }
 
+  /** Makes the first entry of a database that this device founds. */
+  static Founding founding(
+      ReplicaPorts ports, AuthorId author, String name, boolean hasKeyPerCollection) {
+    return MemberEntries.found(
+        ports.keys().peerKey(), author, name, hasKeyPerCollection, ports.entropy()::fill);
+  }
+
   /** Writes the first entry. */
-  CompletionStage<MembersHandle> begin(byte[] entry) {
-    return write((entries, none) -> List.of(entry)).thenApply(done -> this);
+  static CompletionStage<MembersHandle> begin(Replica replica, Founding first) {
+    return replica
+        .members(DatabaseId.closed(first.database().bytes()))
+        .thenCompose(
+            log -> log.write((entries, none) -> List.of(first.entry())).thenApply(done -> log));
   }
 }

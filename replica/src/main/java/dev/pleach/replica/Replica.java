@@ -13,7 +13,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -188,14 +187,13 @@ public final class Replica implements AutoCloseable {
    * @param name what the owner is called
    */
   public CompletionStage<MembersHandle> foundDatabase(String name) {
-    return lane.call(
-            () ->
-                MemberEntries.found(
-                    ports.keys().peerKey(), authorId(), name, ports.entropy()::fill))
-        .thenCompose(
-            first ->
-                members(DatabaseId.closed(first.database().bytes()))
-                    .thenCompose(log -> log.begin(first.entry())));
+    return foundDatabase(name, false);
+  }
+
+  /** As above; with a key per collection, readers can be limited to some ({@link ReadAccess}). */
+  public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
+    return lane.call(() -> MembersHandle.founding(ports, authorId(), name, hasKeyPerCollection))
+        .thenCompose(first -> MembersHandle.begin(this, first));
   }
 
   /**

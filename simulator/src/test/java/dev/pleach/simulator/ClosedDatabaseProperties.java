@@ -16,7 +16,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class ClosedDatabaseProperties {
   @Provide
   Arbitrary<List<Integer>> stories() {
-    return ClosedStory.anyMove()
+    return stories(false);
+  }
+
+  @Provide
+  Arbitrary<List<Integer>> storiesWithLimitedReaders() {
+    return stories(true);
+  }
+
+  private static Arbitrary<List<Integer>> stories(boolean limitsReaders) {
+    return ClosedStory.anyMove(limitsReaders)
         .list()
         .ofMinSize(5)
         .ofMaxSize(80)
@@ -31,6 +40,19 @@ class ClosedDatabaseProperties {
   @Tag("long")
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void manyMoreStories_endSoAsWell(@ForAll("stories") List<Integer> moves) {
+    ClosedStory.tell(moves);
+  }
+
+  @Property(tries = 30, edgeCases = EdgeCasesMode.NONE)
+  void limitedReaders_seeAllOfTheirCollections_andGetNoOtherKey(
+      @ForAll("storiesWithLimitedReaders") List<Integer> moves) {
+    ClosedStory.tell(moves);
+  }
+
+  @Tag("long")
+  @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+  void manyMoreWithLimitedReaders_endSoAsWell(
+      @ForAll("storiesWithLimitedReaders") List<Integer> moves) {
     ClosedStory.tell(moves);
   }
 

@@ -1,9 +1,18 @@
 package dev.pleach.simulator;
 
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.block.StateRoot;
+import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.dag.member.Keyring;
+import dev.pleach.dag.member.MemberEntries;
+import dev.pleach.dag.member.MemberLog;
+import dev.pleach.dag.member.MemberState;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
@@ -11,6 +20,7 @@ import dev.pleach.replica.ScopeMembership;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +31,8 @@ final class ClosedPeer implements SimulatedPeer {
   static final List<String> COLLECTIONS = List.of("a", "b");
 
   private final Replica replica;
+  private final SigningKey peerKey;
+  private final Map<String, CollectionSecret> secrets = new TreeMap<>();
   private final Map<String, ScopeMembership> collections = new TreeMap<>();
   private CompletionStage<MembersHandle> members = new CompletableFuture<>();
 
@@ -38,6 +50,7 @@ final class ClosedPeer implements SimulatedPeer {
   }
 
   private ClosedPeer(PeerPorts ports, Home home) {
+    peerKey = ports.keys().peerKey();
     replica =
         Replica.open(
             new ReplicaPorts(
@@ -54,7 +67,11 @@ final class ClosedPeer implements SimulatedPeer {
 
   /** Founds the database of a story. */
   CompletionStage<?> found(Home home) {
-    CompletionStage<MembersHandle> founded = replica.foundDatabase("first");
+    return found(home, false);
+  }
+
+  CompletionStage<?> found(Home home, boolean hasKeyPerCollection) {
+    CompletionStage<MembersHandle> founded = replica.foundDatabase("first", hasKeyPerCollection);
     use(founded);
     return founded.thenAccept(handle -> home.database = Optional.of(handle.database()));
   }
@@ -65,20 +82,44 @@ final class ClosedPeer implements SimulatedPeer {
   }
 
   private void joinCollections(MembersHandle handle) {
-    var unused =
-        handle
-            .names()
-            .thenAccept(
-                names -> {
-                  if (names.isPresent() && collections.isEmpty()) {
-                    for (String name : COLLECTIONS) {
-                      ScopeMembership collection =
-                          ScopeMembership.closed(names.get().scopeSecret(name), handle.database());
-                      collections.put(name, collection);
-                      replica.join(collection);
-                    }
-                  }
-                });
+    var unused = handle.readAccess().thenAccept(access -> join(handle.database(), access));
+  }
+
+  private void join(DatabaseId database, ReadAccess access) {
+    access.shared().forEach(shared -> join(shared.name(), shared.scope(), database));
+    if (access.names().isEmpty()) {
+      return;
+    }
+    for (String name : COLLECTIONS) {
+      CollectionSecret secret = new CollectionSecret(name, access.names().get().scopeSecret(name));
+      secrets.put(name, secret);
+      join(name, access.hasKeyPerCollection() ? secret.scope() : secret.documents(), database);
+    }
+    if (access.hasKeyPerCollection()) {
+      join("", CollectionSecret.catalogue(database), database);
+    }
+  }
+
+  private void join(String name, ScopeSecret secret, DatabaseId database) {
+    ScopeMembership collection = ScopeMembership.closed(secret, database);
+    if (collections.putIfAbsent(name, collection) == null) {
+      replica.join(collection);
+    }
+  }
+
+  /** Returns the entries that name some collections to limited readers. */
+  List<byte[]> labels(MemberEntries entries, MemberState state, Set<ScopeId> scopes) {
+    return secrets.values().stream()
+        .filter(secret -> scopes.contains(collections.get(secret.name()).scopeId()))
+        .map(secret -> entries.label(state, collections.get(secret.name()).scopeId(), secret))
+        .toList();
+  }
+
+  /** Returns the keys that this device can get out of a log, whatever program it runs. */
+  Keyring keysIn(MemberLog log) {
+    Keyring keys = new Keyring(peerKey);
+    keys.read(log);
+    return keys;
   }
 
   Replica replica() {

@@ -8,7 +8,9 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.Member;
+import dev.pleach.dag.member.MemberLog;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.MembersHandle;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -40,7 +43,8 @@ import net.jqwik.api.Tuple;
  * A story of five devices and a closed database: the first founds it and invites the others; then
  * whatever the moves say; in the end all are up and reach each other.
  *
- * <p>A move is four digits or five: its kind in front, then who does it, to whom, and one more.
+ * <p>A move is four digits or five: its kind in front, then who does it, to whom, and one more. The
+ * database has a key per collection if a move limits a reader.
  */
 final class ClosedStory {
   static final int DEVICES = 5;
@@ -48,6 +52,9 @@ final class ClosedStory {
   private static final Duration SETTLE_MAX = Duration.ofMinutes(5);
   private static final Duration AFTERWARDS = Duration.ofSeconds(20);
   private static final int DOCUMENTS = 2;
+
+  /** The last digit of an invite or grant that is for reading one collection. */
+  private static final int READ_ONE = 3;
 
   /** What may happen, and how often beside the others. */
   private enum Kind {
@@ -64,7 +71,8 @@ final class ClosedStory {
     RESTART(1),
     CRASH(1),
     PASS_LONG(1),
-    LEAVE(2);
+    LEAVE(2),
+    LIMIT(4);
 
     private final int weight;
 
@@ -75,6 +83,7 @@ final class ClosedStory {
 
   private final ClosedPeer.Home home = new ClosedPeer.Home();
   private final List<Integer> moves;
+  private final boolean hasKeyPerCollection;
   private final SimulatedWorld world;
   private final List<SimulatedHost> hosts = new ArrayList<>();
 
@@ -88,9 +97,12 @@ final class ClosedStory {
   private int marks;
 
   /** Returns moves as often as their kinds are due. */
-  static Arbitrary<Integer> anyMove() {
+  static Arbitrary<Integer> anyMove(boolean limitsReaders) {
     List<Tuple.Tuple2<Integer, Integer>> kinds =
-        Stream.of(Kind.values()).map(kind -> Tuple.of(kind.weight, kind.ordinal())).toList();
+        Stream.of(Kind.values())
+            .filter(kind -> limitsReaders || kind != Kind.LIMIT)
+            .map(kind -> Tuple.of(kind.weight, kind.ordinal()))
+            .toList();
     Arbitrary<Integer> rest =
         Arbitraries.integers().between(0, 999).withDistribution(RandomDistribution.uniform());
     return Combinators.combine(Arbitraries.frequency(kinds), rest)
@@ -99,6 +111,7 @@ final class ClosedStory {
 
   private ClosedStory(List<Integer> moves) {
     this.moves = moves;
+    this.hasKeyPerCollection = moves.stream().anyMatch(move -> kind(move) == Kind.LIMIT);
     this.world = new SimulatedWorld(1, NetworkConditions.ideal(Duration.ofMillis(40)));
   }
 
@@ -163,7 +176,7 @@ final class ClosedStory {
       written.put(host, new TreeMap<>());
     }
     hosts.get(0).start();
-    world.await(peer(hosts.get(0)).found(home));
+    world.await(peer(hosts.get(0)).found(home, hasKeyPerCollection));
     hosts.subList(1, DEVICES).forEach(SimulatedHost::start);
     world.runFor(Duration.ofSeconds(1));
     inviteAll();
@@ -180,6 +193,7 @@ final class ClosedStory {
     world.runFor(AFTERWARDS);
     awaitAgreement();
     checkNothingIsLost();
+    checkKeys();
     hosts.forEach(SimulatedHost::checkDisk);
   }
 
@@ -188,11 +202,12 @@ final class ClosedStory {
     world.runFor(Duration.ofSeconds(2));
   }
 
-  /** An admin, two writers and a relay are there before the moves begin. */
+  /** An admin, two writers and a relay are there at first; or a limited reader for one writer. */
   private void inviteAll() {
     List<Role> roles = List.of(Role.ADMIN, Role.WRITE, Role.WRITE, Role.RELAY);
     for (int i = 1; i < DEVICES; i++) {
-      invite(hosts.get(0), hosts.get(i), 2 * roles.get(i - 1).ordinal());
+      boolean isLimited = hasKeyPerCollection && i == 3;
+      invite(hosts.get(0), hosts.get(i), isLimited ? READ_ONE : 2 * roles.get(i - 1).ordinal());
     }
     world.runFor(Duration.ofSeconds(2));
   }
@@ -238,7 +253,9 @@ final class ClosedStory {
                               List.of(
                                   entries.inviteOwnDevice(state, OptionalLong.empty(), secret))));
       case OUT -> takeOut(who, whom);
-      default -> decide(who, whom, kind == Kind.REVOKE ? Optional.empty() : role(what), what);
+      case LIMIT -> decide(who, whom, Optional.of(Role.READ), some(who, 1 + what % 3));
+      case REVOKE -> decide(who, whom, Optional.empty(), Set.of());
+      default -> decide(who, whom, role(what), only(who, what));
     }
   }
 
@@ -294,11 +311,34 @@ final class ClosedStory {
     return Optional.of(Role.values()[what / 2 % Role.values().length]);
   }
 
-  /** Some writers may write one of the collections alone. */
-  private static Set<ScopeId> only(SimulatedHost host, int what) {
-    return role(what).equals(Optional.of(Role.WRITE)) && what % 2 == 1
-        ? scope(host, "a").map(ScopeMembership::scopeId).map(Set::of).orElse(Set.of())
-        : Set.of();
+  /** Some writers may write one of the collections alone, and some readers read it. */
+  private Set<ScopeId> only(SimulatedHost host, int what) {
+    boolean isWriter = role(what).equals(Optional.of(Role.WRITE)) && what % 2 == 1;
+    return some(host, isWriter || hasKeyPerCollection && what == READ_ONE ? 1 : 0);
+  }
+
+  /** Returns collections by one bit for each. */
+  private static Set<ScopeId> some(SimulatedHost host, int bits) {
+    return IntStream.range(0, 2)
+        .filter(i -> (bits >> i & 1) == 1)
+        .mapToObj(i -> scope(host, collection(i)))
+        .flatMap(scope -> scope.map(ScopeMembership::scopeId).stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns false if labels that a reader would need are not written. */
+  private boolean label(SimulatedHost who, Optional<Role> role, Set<ScopeId> only) {
+    return only.isEmpty()
+        || !role.equals(Optional.of(Role.READ))
+        || ask(
+                who,
+                peer ->
+                    peer.members(
+                            members ->
+                                members.write(
+                                    (entries, state) -> peer.labels(entries, state, only)))
+                        .thenApply(done -> true))
+            .isPresent();
   }
 
   /** Returns an answer, unless the power or the disk goes, or the members do not allow it. */
@@ -389,6 +429,9 @@ final class ClosedStory {
 
   private void invite(SimulatedHost who, SimulatedHost whom, int what) {
     Set<ScopeId> only = only(who, what);
+    if (!label(who, role(what), only)) {
+      return;
+    }
     invite(
         who,
         whom,
@@ -406,13 +449,13 @@ final class ClosedStory {
                                 secret))));
   }
 
-  private void decide(SimulatedHost who, SimulatedHost whom, Optional<Role> role, int what) {
+  private void decide(
+      SimulatedHost who, SimulatedHost whom, Optional<Role> role, Set<ScopeId> only) {
     Optional<Member> member =
         ask(who, peer -> peer.members(MembersHandle::state))
             .flatMap(state -> state.member(key(whom)));
-    if (member.isPresent()) {
+    if (member.isPresent() && label(who, role, only)) {
       Cid id = member.get().id();
-      Set<ScopeId> only = role.isPresent() ? only(who, what) : Set.of();
       Map<String, Set<String>> shown = shown(who, member.get());
       ask(
               who,
@@ -528,20 +571,62 @@ final class ClosedStory {
     return text.toString();
   }
 
-  /** Everybody has the same log; members have the same blocks, and readers see the same. */
+  /**
+   * Everybody has the same log; members have the same blocks, and readers see the same; limited
+   * ones in their collections.
+   */
   private boolean agree(Map<SimulatedHost, Sight> sights) {
     MemberState state = sights.get(hosts.get(0)).state();
     List<PeerRoots> ofMembers = new ArrayList<>();
     List<PeerRoots> ofReaders = new ArrayList<>();
     for (SimulatedHost host : hosts) {
       Optional<Role> role = state.role(key(host));
+      if (!state.readsOnly(key(host)).isEmpty()) {
+        continue;
+      }
       role.ifPresent(any -> ofMembers.add(sights.get(host).roots()));
       role.filter(one -> one.mayRead() && !sights.get(host).hasMore())
           .ifPresent(any -> ofReaders.add(sights.get(host).roots()));
     }
     return sights.values().stream().map(Sight::log).distinct().count() == 1
         && ofMembers.stream().map(PeerRoots::stateRoot).distinct().count() == 1
-        && ofReaders.stream().distinct().count() <= 1;
+        && ofReaders.stream().distinct().count() <= 1
+        && ClosedPeer.COLLECTIONS.stream().allMatch(name -> looksAlike(sights, state, name));
+  }
+
+  private boolean looksAlike(Map<SimulatedHost, Sight> sights, MemberState state, String name) {
+    Optional<ScopeId> scope = scope(hosts.get(0), name).map(ScopeMembership::scopeId);
+    return scope.isPresent()
+        && hosts.stream()
+                .filter(host -> mayRead(state, host, scope.get()) && !sights.get(host).hasMore())
+                .map(host -> documents(host, name).stream().map(DocumentSnapshot::toValue).toList())
+                .distinct()
+                .count()
+            <= 1;
+  }
+
+  private static boolean mayRead(MemberState state, SimulatedHost host, ScopeId scope) {
+    Set<ScopeId> only = state.readsOnly(key(host));
+    return state.role(key(host)).filter(Role::mayRead).isPresent()
+        && (only.isEmpty() || only.contains(scope));
+  }
+
+  /** The key for what is written from now on in a scope is sealed to its readers alone. */
+  private void checkKeys() {
+    ClosedPeer first = peer(hosts.get(0));
+    MemberLog log = new MemberLog(home.database());
+    DocumentId id = ScopeMembership.memberLog(home.database()).memberLogName().documentId();
+    world.await(first.replica().history(id)).forEach(log::add);
+    for (SimulatedHost host : hosts) {
+      Keyring keys = peer(host).keysIn(log);
+      for (String name : hasKeyPerCollection ? List.of("", "a", "b") : List.<String>of()) {
+        ScopeId scope = first.collection(name).orElseThrow().scopeId();
+        if (keys.has(scope, log.now().key().orElseThrow()) != mayRead(log.now(), host, scope)) {
+          throw new SimulationFailedException(
+              host + " has the key of '" + name + "' without the right, or the right without it");
+        }
+      }
+    }
   }
 
   private void checkNothingIsLost() {
@@ -550,6 +635,7 @@ final class ClosedStory {
     SimulatedHost reader =
         hosts.stream()
             .filter(host -> state.role(key(host)).filter(Role::mayRead).isPresent())
+            .filter(host -> state.readsOnly(key(host)).isEmpty())
             .findFirst()
             .orElseThrow();
     for (String name : ClosedPeer.COLLECTIONS) {

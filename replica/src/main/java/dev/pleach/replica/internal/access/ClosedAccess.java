@@ -101,7 +101,7 @@ final class ClosedAccess implements Access {
               + log.role().map(Role::word).orElse("none")
               + "'");
     }
-    return log.current().seal(clear, log.heads());
+    return log.current(scope).seal(clear, log.heads());
   }
 
   @Override
@@ -151,7 +151,7 @@ final class ClosedAccess implements Access {
 
   @Override
   public Block opened(Block block) {
-    return log.opened(block);
+    return log.opened(scope, block);
   }
 
   private Seen counting(AuthorId author) {
@@ -253,8 +253,12 @@ final class ClosedAccess implements Access {
     return !own.isAll() && own.names(block.cid()) && block.back().isPresent();
   }
 
+  /** A limited reader keeps the catalogue without reading it: erasures stand there. */
   @Override
   public boolean isOffered(PublicKey peer) {
-    return log.state().role(peer).isPresent();
+    MemberState now = log.state();
+    Set<ScopeId> only = now.readsOnly(peer);
+    return now.role(peer).isPresent()
+        && (only.isEmpty() || only.contains(scope) || scope.equals(log.catalogue()));
   }
 }

@@ -7,7 +7,10 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.dag.member.ContentKey;
 import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.MemberEntries;
@@ -18,6 +21,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.BlockReader;
@@ -25,12 +29,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +58,7 @@ public final class LiveLog {
 
   private final DatabaseId database;
   private final DocumentName name;
+  private final ScopeId catalogue;
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
@@ -66,6 +72,7 @@ public final class LiveLog {
   private Optional<String> trouble = Optional.empty();
   private boolean isTaken;
   private boolean isJoined;
+  private boolean wasMember;
 
   /** Entries have come that were not read: many come at a time. */
   private boolean isBehind;
@@ -80,6 +87,7 @@ public final class LiveLog {
   LiveLog(DatabaseId database, ReplicaPorts ports, Supplier<AuthorId> author, BlockReader blocks) {
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
+    this.catalogue = scope(CollectionSecret.catalogue(database));
     this.ports = ports;
     this.author = author;
     this.blocks = blocks;
@@ -149,7 +157,7 @@ public final class LiveLog {
     keys.read(log);
     Optional<Role> role = now.role(self());
     // An invite that somebody else has used opens the keys as well.
-    boolean wasMember = role.isPresent() || now.memberId(author.get()).isPresent();
+    wasMember = role.isPresent() || now.memberId(author.get()).isPresent();
     names = wasMember ? keys.names() : Optional.empty();
     messages = keys.current(now).map(ContentKey::messages);
     isJoined = role.isPresent() && (isTaken || !now.mayHaveComeTooLate(self()));
@@ -191,6 +199,22 @@ public final class LiveLog {
     return state().role(self());
   }
 
+  /** Returns true if this device reads some collections alone. */
+  public boolean isLimited() {
+    return !state().readsOnly(self()).isEmpty();
+  }
+
+  /** Returns the keys that this device has now. */
+  public Keyring keys() {
+    catchUp();
+    return keys;
+  }
+
+  /** Returns the scope that the catalogue has in a database with a key per collection. */
+  ScopeId catalogue() {
+    return catalogue;
+  }
+
   long millis() {
     return ports.wallClock().millis();
   }
@@ -206,6 +230,23 @@ public final class LiveLog {
   public Optional<DatabaseId> names() {
     catchUp();
     return names;
+  }
+
+  /** Returns by what this device finds collections, but for erased ones. */
+  public ReadAccess readAccess(Predicate<ScopeId> isErased) {
+    boolean readsAll = role().filter(Role::mayRead).isPresent() && !isLimited();
+    List<CollectionSecret> shared = new ArrayList<>();
+    if (wasMember && !(readsAll && names.isPresent())) {
+      Set<ScopeId> only = now.readsOnly(self());
+      shared.addAll(keys.shared(this::scope));
+      shared.removeIf(one -> isErased.test(scope(one.scope())));
+      shared.sort(Comparator.comparing(one -> only.contains(scope(one.scope()))));
+    }
+    return new ReadAccess(now.hasKeyPerCollection(), names, shared);
+  }
+
+  private ScopeId scope(ScopeSecret secret) {
+    return ScopeMembership.closed(secret, database).scopeId();
   }
 
   /** Returns the secret of messages among readers, if this device is one. */
@@ -355,16 +396,21 @@ public final class LiveLog {
    * Returns the entry of a new key of the contents, if one is needed and this device can make it.
    */
   public Optional<byte[]> keyDue() {
-    return state().needsKey() ? entries().newKey(now, millis()) : Optional.empty();
+    Optional<byte[]> due = state().needsKey() ? entries().newKey(now, millis()) : Optional.empty();
+    // A share is judged by its links, so heads are joined until it can name all of them.
+    return due.isPresent() && now.hasKeyPerCollection() && heads().size() == Block.LINKS_MAX
+        ? Optional.of(entries().author())
+        : due;
   }
 
   /**
-   * Returns the key for what is written now.
+   * Returns the key for what is written now in a scope.
    *
    * @throws NotAllowedException if this device does not have it
    */
-  ContentKey current() {
-    return keys.current(state())
+  ContentKey current(ScopeId scope) {
+    MemberState state = state(); // may make another keyring
+    return keys.current(state, scope)
         .orElseThrow(
             () ->
                 new NotAllowedException(
@@ -373,14 +419,12 @@ public final class LiveLog {
   }
 
   /** Returns a block as its readers see it; its document is remembered if this device is none. */
-  Block opened(Block block) {
-    OptionalInt key = ContentKey.idOf(block);
-    if (block.isOpened() || key.isEmpty()) {
+  Block opened(ScopeId scope, Block block) {
+    if (block.isOpened() || ContentKey.idOf(block).isEmpty()) {
       return block;
     }
     catchUp();
-    Optional<Block> read =
-        keys.key(key.getAsInt()).flatMap(found -> found.open(block)).map(block::opened);
+    Optional<Block> read = keys.open(scope, block).map(block::opened);
     if (read.isEmpty() && unread.size() < UNREAD_MAX) {
       unread.add(block.document());
     }

@@ -342,6 +342,7 @@ public final class Engine {
   }
 
   private void leaveAndDrop(ScopeId scope) {
+    members.scopeErased();
     leave(scope);
     var unused = views.dropAll(scope); // it goes on after the next start, whatever happens
   }

@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.member.CollectionSecret;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Entropy;
@@ -123,6 +124,11 @@ public final class MemberChanges implements ReplicaEvents.Listener {
             });
   }
 
+  /** Who cannot read the catalogue learns by this alone that a collection is gone. */
+  void scopeErased() {
+    scopes.logs().all().stream().filter(LiveLog::isLimited).forEach(log -> moved(log.database()));
+  }
+
   /** Follows a log anew: something about it has changed. Once for all that comes at one time. */
   public void moved(DatabaseId database) {
     if (moved.isEmpty()) {
@@ -143,6 +149,8 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       writeLater(log);
       if (log.role().equals(Optional.of(Role.RELAY))) {
         joinAll(log);
+      } else if (log.isLimited()) {
+        join.accept(ScopeMembership.closed(CollectionSecret.catalogue(database), database));
       }
       recount.begin(log);
       tell(database, log.state());

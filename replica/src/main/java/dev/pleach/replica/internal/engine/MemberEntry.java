@@ -24,15 +24,20 @@ final class MemberEntry {
         document -> {
           List<Block> made = new ArrayList<>();
           log.authorDue().ifPresent(payload -> made.add(write(log, document, payload)));
-          allowed(log, payloads).forEach(payload -> made.add(write(log, document, payload)));
-          Optional<byte[]> key = log.keyDue();
-          while (key.isPresent()) {
-            made.add(write(log, document, key.get()));
-            key = log.keyDue();
+          if (log.state().hasKeyPerCollection()) { // a label is sealed like any contents
+            writeKeys(log, document, made);
           }
+          allowed(log, payloads).forEach(payload -> made.add(write(log, document, payload)));
+          writeKeys(log, document, made);
           return made;
         },
         (document, made) -> true);
+  }
+
+  private static void writeKeys(LiveLog log, HotDocument document, List<Block> made) {
+    for (Optional<byte[]> key = log.keyDue(); key.isPresent(); key = log.keyDue()) {
+      made.add(write(log, document, key.get()));
+    }
   }
 
   /** What makes entries refuses those that the log would refuse. */

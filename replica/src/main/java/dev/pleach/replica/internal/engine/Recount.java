@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has documents merged anew whose blocks count otherwise since a member log moved: somebody's right
- * to write was taken or given back. State records named {@code counted/} and the id of the log's
- * scope in hexadecimal hold the heads of the log (32 bytes each) for which that is done. For the
- * engine's lane alone.
+ * to write was taken or given back, or keys have come. State records named {@code counted/} and the
+ * id of the log's scope in hexadecimal hold the heads of the log (32 bytes each) for which that is
+ * done. For the engine's lane alone.
  */
 final class Recount {
   private static final Logger LOG = LoggerFactory.getLogger(Recount.class);
@@ -67,6 +67,7 @@ final class Recount {
       MemberState before,
       MemberState now,
       List<Cid> heads,
+      MissedKeys missed,
       List<ScopeId> scopes) {
 
     /** Whoever was not known before had a right when the first block came. */
@@ -81,7 +82,8 @@ final class Recount {
     boolean isOtherwise(ScopeId scope, Tip tip) {
       Seen was = before(tip.author(), scope);
       Seen is = now.counting(tip.author(), scope);
-      return !was.equals(is) && !(isWhole(was, tip) && isWhole(is, tip));
+      return missed.mended().contains(scope)
+          || !was.equals(is) && !(isWhole(was, tip) && isWhole(is, tip));
     }
 
     private static boolean isWhole(Seen seen, Tip tip) {
@@ -96,17 +98,22 @@ final class Recount {
     }
     List<Cid> heads = log.log().heads();
     List<Cid> counted = counted(log);
-    if (heads.equals(counted)) {
+    MissedKeys missed =
+        MissedKeys.of(log, log.isLimited() ? scopes(log) : List.of(), committer.store());
+    if (heads.equals(counted) && missed.record().isEmpty()) {
       return;
     }
     MemberState before = log.log().knows(counted) ? log.log().at(counted) : log.log().at(List.of());
     MemberState now = log.state();
-    Run all = new Run(log, authors(before), before, now, heads, List.of());
+    Run all = new Run(log, authors(before), before, now, heads, missed, List.of());
     List<ScopeId> scopes =
         scopes(log).stream()
-            .filter(scope -> authors(now).stream().anyMatch(author -> all.differs(author, scope)))
+            .filter(
+                scope ->
+                    missed.mended().contains(scope)
+                        || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    step(new Run(log, all.known(), before, now, heads, scopes), 0, new byte[0]);
+    step(new Run(log, all.known(), before, now, heads, missed, scopes), 0, new byte[0]);
   }
 
   private static Set<AuthorId> authors(MemberState state) {
@@ -193,8 +200,10 @@ final class Recount {
   private void done(Run run) {
     ByteArrayOutputStream heads = new ByteArrayOutputStream();
     run.heads().forEach(head -> heads.writeBytes(head.digest().bytes()));
-    StateRecord record = StateRecord.put(record(run.log()), heads.toByteArray());
-    committer.store().commit(Batch.ofStates(List.of(record)));
+    List<StateRecord> records = new ArrayList<>();
+    records.add(StateRecord.put(record(run.log()), heads.toByteArray()));
+    run.missed().record().ifPresent(records::add);
+    committer.store().commit(Batch.ofStates(records));
   }
 
   /** What is left is done after the next start. */
