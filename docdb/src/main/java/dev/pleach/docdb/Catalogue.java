@@ -9,7 +9,8 @@ import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.DocumentChange;
-import dev.pleach.replica.Erasures;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>A collection is listed by a document of the scope with the empty name, whose {@code _id} is
  * the collection's name. It is <em>here</em> while its scope is joined, and stays until it is
  * dropped or struck out. It comes when it is asked for; or by itself if it is kept, unless it was
- * dropped or there is no room. Of all others there is nothing but their documents in the list.
+ * dropped or there is no room. Of all others there is nothing but their documents in the list. A
+ * limited reader cannot read the list: for it those collections are listed that were shared with
+ * it.
  *
  * <p>The list is anybody's to write, so a name is checked and their number is bounded before a
  * scope is joined. The limit holds for new collections alone: what this node has joined it joins
@@ -52,8 +56,16 @@ final class Catalogue {
   private final Secrets secrets;
   private final Choices choices;
   private final int collectionsMax;
-  private final CollectionScope listing;
+  private final KnownSecrets known;
   private final JoinedCollections joined;
+
+  /** Of the list; made when it is first needed. */
+  private volatile Optional<Naming> naming = Optional.empty();
+
+  /** There once it is open, on a device that can read it. */
+  private volatile Optional<CollectionScope> listing = Optional.empty();
+
+  private volatile boolean isLeft;
 
   /** Listed and kept, and not joined for want of room. */
   private final NavigableSet<String> leftOut = new ConcurrentSkipListSet<>();
@@ -70,10 +82,26 @@ final class Catalogue {
     this.engine = engine;
     this.choices = choices;
     this.collectionsMax = collectionsMax;
-    listing = new CollectionScope(engine, given, LISTING);
-    Erasures all = engine.replica().erasures();
-    secrets = given.with(name -> all.timesErased(listing.naming().first(Value.of(name))));
+    known = given.known();
+    secrets = given.with(this::timesErased);
     joined = new JoinedCollections(engine, secrets, choices);
+  }
+
+  private int timesErased(String name) {
+    return known.hasAll() ? engine.replica().erasures().timesErased(entry(name)) : 0;
+  }
+
+  /** Returns the first name of the document that lists a collection. */
+  private DocumentName entry(String name) {
+    if (naming.isEmpty()) {
+      naming =
+          Optional.of(new Naming(secrets.documents(LISTING), scope(), engine.replica().erasures()));
+    }
+    return naming.orElseThrow().first(Value.of(name));
+  }
+
+  private CollectionScope listing() {
+    return listing.orElseThrow(KnownSecrets::limited);
   }
 
   DatabaseId database() {
@@ -86,7 +114,7 @@ final class Catalogue {
 
   /** Returns the scope of the catalogue itself, which all members share. */
   ScopeId scope() {
-    return listing.id();
+    return secrets.membership(LISTING).scopeId();
   }
 
   private <T> CompletionStage<T> onLane(Supplier<CompletionStage<T>> work) {
@@ -103,18 +131,45 @@ final class Catalogue {
    */
   CompletionStage<Catalogue> open(Set<ScopeId> scopes) {
     return onLane(() -> begin(scopes))
-        .thenCompose(scope -> engine.replica().subscribe(listing.id(), this::erased))
-        .thenAccept(subscription -> erasures = Optional.of(subscription))
-        .thenCompose(subscribed -> listing.observe(List.of(), this::changed))
         .thenCompose(following -> walk(placesOfJoined(), name -> false))
         .thenCompose(walked -> Sequentially.run(choices.asked(), this::forgetIfStale))
         .thenCompose(resumed -> onLane(this::joinOthers))
         .thenApply(all -> this);
   }
 
-  private CompletionStage<CollectionScope> begin(Set<ScopeId> scopes) {
+  private CompletionStage<Void> begin(Set<ScopeId> scopes) {
     earlier = Optional.of(scopes);
-    return listing.open();
+    return known.hasAll() ? openListing() : CompletableFuture.completedFuture(null);
+  }
+
+  private CompletionStage<Void> openListing() {
+    return new CollectionScope(engine, secrets, LISTING)
+        .open()
+        .thenAccept(list -> listing = Optional.of(list))
+        .thenCompose(open -> engine.replica().subscribe(scope(), this::erased))
+        .thenAccept(subscription -> erasures = Optional.of(subscription))
+        .thenCompose(subscribed -> listing().observe(List.of(), this::changed))
+        .thenAccept(following -> {});
+  }
+
+  /** Takes up what this device may read, which changes where readers can be limited. */
+  void follow(MembersHandle members) {
+    if (known.hasKeyPerCollection()) {
+      Supplier<CompletionStage<Void>> work =
+          () -> members.readAccess().thenCompose(access -> onLane(() -> take(access)));
+      JoinedCollections.report("find", onLane(() -> joined.inTurn(LISTING, work)));
+    }
+  }
+
+  private CompletionStage<Void> take(ReadAccess access) {
+    if (isLeft) {
+      return CompletableFuture.completedFuture(null);
+    }
+    secrets.take(access).forEach(this::renew);
+    known.shared().keySet().forEach(name -> consider(name, false));
+    return listing.isEmpty() && known.hasAll()
+        ? openListing().thenCompose(open -> walk(placesOfJoined(), name -> false))
+        : CompletableFuture.completedFuture(null);
   }
 
   private List<KeyRange> placesOfJoined() {
@@ -129,14 +184,18 @@ final class Catalogue {
    * @param isArriving which of those that come were known by name so far
    */
   private CompletionStage<Void> walk(List<KeyRange> ranges, Predicate<String> isArriving) {
-    return listing
+    known.shared().keySet().forEach(name -> consider(name, isArriving.test(name)));
+    if (listing.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return listing()
         .observe(
             ranges,
             (id, before, after, isLocal) ->
                 CollectionName.of(id)
                     .filter(name -> before.isEmpty())
                     .ifPresent(name -> consider(name, isArriving.test(name))))
-        .thenAccept(listing::end);
+        .thenAccept(listing()::end);
   }
 
   /** A crash may have left the record of one that was asked for without its scope. */
@@ -145,7 +204,8 @@ final class Catalogue {
   }
 
   private boolean wasJoined(String name) {
-    return earlier.filter(all -> all.contains(secrets.membership(name).scopeId())).isPresent();
+    return known.has(name)
+        && earlier.filter(all -> all.contains(secrets.membership(name).scopeId())).isPresent();
   }
 
   /** Joins what came into the catalogue since, as far as there is room. */
@@ -161,8 +221,13 @@ final class Catalogue {
 
   /** Returns those that can be asked for; reads the whole list. */
   List<String> names() {
-    return Query.stream(Query.all(listing))
-        .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream())
+    Stream<String> listed =
+        listing
+            .map(list -> Query.stream(Query.all(list)))
+            .orElseGet(Stream::empty)
+            .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream());
+    Set<String> shared = known.shared().keySet();
+    return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream())
         .filter(name -> isHere(name) || !choices.isKept(name))
         .sorted()
         .toList();
@@ -181,7 +246,9 @@ final class Catalogue {
   }
 
   private boolean isInList(String name) {
-    return CollectionName.of(Value.of(name)).isPresent() && listing.get(Value.of(name)).isPresent();
+    return known.shared().containsKey(name)
+        || CollectionName.of(Value.of(name)).isPresent()
+            && listing.flatMap(list -> list.get(Value.of(name))).isPresent();
   }
 
   /** Returns true if a name is among {@link #names}. */
@@ -219,19 +286,19 @@ final class Catalogue {
             });
   }
 
-  /** On the lane. If the name is listed again by now, that is another collection. */
+  /** On the lane. */
   private void erased(DocumentChange change) {
     if (change.heads().isEmpty()) {
-      Naming.ofErased(change.before())
-          .flatMap(CollectionName::of)
-          .ifPresent(
-              name -> {
-                part(name);
-                JoinedCollections.report("forget", choices.undrop(name));
-                if (isInList(name)) {
-                  consider(name, false);
-                }
-              });
+      Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::renew);
+    }
+  }
+
+  /** Lets an erased collection go. If the name is listed again by now, that is another one. */
+  private void renew(String name) {
+    part(name);
+    JoinedCollections.report("forget", choices.undrop(name));
+    if (isInList(name)) {
+      consider(name, false);
     }
   }
 
@@ -354,6 +421,9 @@ final class Catalogue {
    * leaves nothing behind.
    */
   private CompletionStage<Void> createNew(String name) {
+    if (!known.has(name)) {
+      throw KnownSecrets.limited();
+    }
     return bring(name, !choices.isKept(name) && isInList(name))
         .thenCompose(here -> list(name))
         .whenComplete(
@@ -375,7 +445,7 @@ final class Catalogue {
     if (isInList(name)) { // also for who may not write
       return CompletableFuture.completedFuture(null);
     }
-    return new Writer(listing)
+    return new Writer(listing())
         .insertIfAbsent(Document.of(Document.ID, Value.of(name)))
         .thenAccept(done -> {});
   }
@@ -404,7 +474,7 @@ final class Catalogue {
       scopes.add(secrets.membership(name).scopeId());
     }
     if (!scopes.isEmpty()) {
-      scopes.add(listing.id());
+      scopes.add(scope());
     }
     return Sequentially.run(
             names.stream().filter(name -> !isHere(name)).toList(),
@@ -422,18 +492,18 @@ final class Catalogue {
 
   CompletionStage<Void> dropEverywhere(String name) {
     require(name);
-    Find entry = Find.in(listing, Filter.eq(Document.ID, name));
-    return new Writer(listing)
+    Find entry = Find.in(listing(), Filter.eq(Document.ID, name));
+    return new Writer(listing())
         .changeOne(entry, Writer.DELETION)
         .thenCompose(done -> onLane(joined::settled));
   }
 
   /** One that was struck out of the list is still in the stores, and can be erased. */
   CompletionStage<Void> erase(String name) {
-    DocumentName entry = listing.naming().first(Value.of(name));
+    DocumentName entry = entry(name);
     return engine
         .replica()
-        .heads(listing.naming().current(entry).documentId())
+        .heads(listing().naming().current(entry).documentId())
         .thenCompose(
             heads -> {
               if (heads.isEmpty()) {
@@ -442,18 +512,23 @@ final class Catalogue {
               return engine
                   .replica()
                   .erasures()
-                  .eraseScope(listing.id(), secrets.membership(name), List.of(entry));
+                  .eraseScope(scope(), secrets.membership(name), List.of(entry));
             })
         .thenCompose(done -> onLane(joined::settled));
   }
 
   /** Leaves every scope of the database; the list first, or it might bring more. */
   CompletionStage<Void> leave() {
-    erasures.ifPresent(Subscription::close);
-    return listing
-        .leave()
-        .thenCompose(left -> listing.forget())
+    isLeft = true;
+    return onLane(() -> joined.inTurn(LISTING, this::leaveListing))
         .thenCompose(gone -> onLane(() -> Sequentially.run(here(), joined::leave)))
         .thenCompose(left -> choices.forget());
+  }
+
+  private CompletionStage<Void> leaveListing() {
+    erasures.ifPresent(Subscription::close);
+    return listing
+        .map(list -> list.leave().thenCompose(left -> list.forget()))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 }

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param role what the member who joins by it may do
  * @param name what they are called, until they say so themselves; may be empty
  * @param expires how long it holds; empty for ever
- * @param collections those in which alone they may write; none for all
+ * @param collections those in which alone a writer may write; or those that alone a reader reads,
+ *     which takes a {@linkplain Members#hasKeyPerCollection key per collection}; none for all
  */
 public record InviteTerms(
     Role role, String name, Optional<Duration> expires, List<String> collections) {
@@ -42,7 +43,9 @@ public record InviteTerms(
     return new InviteTerms(role, name, other, collections);
   }
 
-  /** Returns these terms with the right to write in some collections alone. */
+  /**
+   * Returns these terms with the right to write, or of a reader to read, some collections alone.
+   */
   public InviteTerms withCollections(List<String> other) {
     return new InviteTerms(role, name, expires, other);
   }

@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Transport;
 import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.ScopeMembership;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,8 @@ final class JoinedDatabase {
   /** Completes once the collections of an open database are there. */
   static CompletionStage<JoinedDatabase> open(
       DatabaseId id, Function<Secrets, CompletionStage<Catalogue>> opener) {
-    return new JoinedDatabase(id, Optional.empty()).open(opener, id);
+    return new JoinedDatabase(id, Optional.empty())
+        .open(opener, new ReadAccess(false, Optional.of(id), List.of()));
   }
 
   /** Completes once the member log is there, and the collections if this device can read them. */
@@ -43,30 +45,32 @@ final class JoinedDatabase {
     JoinedDatabase joined = new JoinedDatabase(members.database(), Optional.of(members));
     return members
         .watch(state -> joined.openLater(opener))
-        .thenCompose(subscription -> members.names())
-        .thenCompose(names -> joined.openIfReadable(opener, names));
+        .thenCompose(subscription -> members.readAccess())
+        .thenCompose(access -> joined.openIfReadable(opener, access));
   }
 
   private void openLater(Function<Secrets, CompletionStage<Catalogue>> opener) {
-    if (!isOpening) {
-      var unused =
-          members.orElseThrow().names().thenCompose(names -> openIfReadable(opener, names));
-    }
+    MembersHandle handle = members.orElseThrow();
+    var unused =
+        handle
+            .readAccess()
+            .thenCompose(access -> openIfReadable(opener, access))
+            .thenAccept(joined -> readable().ifPresent(known -> known.follow(handle)));
   }
 
   private CompletionStage<JoinedDatabase> openIfReadable(
-      Function<Secrets, CompletionStage<Catalogue>> opener, Optional<DatabaseId> names) {
+      Function<Secrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
     if (isOpening) {
       return catalogue.thenApply(known -> this);
     }
-    return names.isPresent() ? open(opener, names.get()) : CompletableFuture.completedFuture(this);
+    return access.isNone() ? CompletableFuture.completedFuture(this) : open(opener, access);
   }
 
   private CompletionStage<JoinedDatabase> open(
-      Function<Secrets, CompletionStage<Catalogue>> opener, DatabaseId names) {
+      Function<Secrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
     isOpening = true;
     return opener
-        .apply(new Secrets(id, names))
+        .apply(new Secrets(id, access))
         .whenComplete(
             (known, failure) -> {
               if (failure == null) {

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param name what it is called: by who invited it, or else by its first device; empty if this
  *     device cannot read it
  * @param role what it may do; empty if it was taken out
- * @param collections those in which alone it may write; none if in all
+ * @param collections those that a writer may write or a reader read; none if all; {@code ?} for one
+ *     whose name this device cannot read
  * @param devices its devices; none if its invite was not used yet
  * @param expires until when that invite holds, if it was not used yet and ends
  * @param isSelf whether this device is one of its devices

@@ -7,6 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Device;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.PeerAddress;
@@ -121,6 +122,11 @@ public final class Members {
     return known;
   }
 
+  /** Returns true if readers can be limited to collections; false until a member was met. */
+  public boolean hasKeyPerCollection() {
+    return await(members::state).hasKeyPerCollection();
+  }
+
   /** Returns this device's member, if it is one. */
   public Optional<Member> self() {
     return list().stream().filter(Member::isSelf).findFirst();
@@ -184,11 +190,26 @@ public final class Members {
     await(
         () ->
             members.write(
-                (entries, state) ->
-                    List.of(
-                        entries.invite(
-                            state, terms.role(), only, expires, terms.name(), secret.bytes()))));
+                (entries, state) -> {
+                  byte[] invite =
+                      entries.invite(
+                          state, terms.role(), only, expires, terms.name(), secret.bytes());
+                  List<byte[]> all = labels(entries, state, terms.role(), terms.collections());
+                  all.add(invite);
+                  return all;
+                }));
     return link(secret, false);
+  }
+
+  /** Returns the entries that tell a limited reader what its collections are called. */
+  private List<byte[]> labels(
+      MemberEntries entries, MemberState state, Role role, List<String> collections) {
+    Secrets secrets = database.require().secrets();
+    List<byte[]> labels = new ArrayList<>();
+    for (String name : role == Role.READ ? collections : List.<String>of()) {
+      labels.add(entries.label(state, secrets.membership(name).scopeId(), secrets.of(name)));
+    }
+    return labels;
   }
 
   /** Invites a further device of this device's own member, for so long; empty for ever. */
@@ -263,7 +284,7 @@ public final class Members {
    * Gives a member another role, also one that was taken out: all it has ever written counts then.
    *
    * @param member its id, the first letters of it, or its name
-   * @param collections those in which alone it may write; none for all
+   * @param collections as {@link InviteTerms#collections}
    */
   public void grant(String member, Role role, List<String> collections) {
     Cid id = find(member);
@@ -276,6 +297,9 @@ public final class Members {
               + " by that, all it has written counts again");
     }
     Set<ScopeId> only = scopes(collections);
+    if (role == Role.READ && !only.isEmpty()) {
+      await(() -> members.write((entries, state) -> labels(entries, state, role, collections)));
+    }
     await(() -> members.decide(id, Optional.of(role), only));
   }
 

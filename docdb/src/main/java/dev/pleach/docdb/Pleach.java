@@ -145,6 +145,16 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
+   * As {@link #createClosedDatabase}, with each collection sealed under a key of its own: a member
+   * with the role {@code READ} can be limited to collections. A database cannot be changed to this
+   * or from it, and releases that do not know of it cannot join.
+   */
+  public Database createClosedDatabaseWithKeyPerCollection(String owner) {
+    return joinDatabase(
+        engine.lane().await(() -> engine.replica().foundDatabase(owner, true)).database());
+  }
+
+  /**
    * Joins a database, durably: its catalogue and collections are synced with every peer that is in
    * it, now and after each restart. Joining again returns the database.
    *

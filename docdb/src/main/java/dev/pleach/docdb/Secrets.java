@@ -2,7 +2,11 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.member.CollectionSecret;
+import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.ScopeMembership;
+import java.util.List;
+import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
@@ -11,16 +15,16 @@ import java.util.function.ToIntFunction;
  * the scopes of collections, and must not be able to try names.
  *
  * @param database the database
- * @param names the secret below which names are: of an open database itself
+ * @param known the secrets that all others follow from
  * @param timesErased of a collection's name, which has other secrets each time
  */
-record Secrets(DatabaseId database, DatabaseId names, ToIntFunction<String> timesErased) {
-  Secrets(DatabaseId database, DatabaseId names) {
-    this(database, names, collection -> 0);
+record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<String> timesErased) {
+  Secrets(DatabaseId database, ReadAccess access) {
+    this(database, new KnownSecrets(access), collection -> 0);
   }
 
   Secrets with(ToIntFunction<String> times) {
-    return new Secrets(database, names, times);
+    return new Secrets(database, known, times);
   }
 
   /** No name has a control character. The catalogue's own is never erased. */
@@ -30,14 +34,40 @@ record Secrets(DatabaseId database, DatabaseId names, ToIntFunction<String> time
   }
 
   ScopeMembership membership(String collection) {
-    ScopeSecret secret = names.scopeSecret(life(collection));
+    ScopeSecret secret = scope(collection);
     return database.isClosed()
         ? ScopeMembership.closed(secret, database)
         : ScopeMembership.open(secret);
   }
 
+  private ScopeSecret scope(String collection) {
+    if (!known.hasKeyPerCollection()) {
+      return known.names().scopeSecret(life(collection));
+    }
+    return collection.isEmpty() ? CollectionSecret.catalogue(database) : of(collection).scope();
+  }
+
   /** Returns the secret of the ids of a collection's documents. */
   ScopeSecret documents(String collection) {
-    return names.scopeSecret((database.isClosed() ? "\0" : "") + life(collection));
+    return known
+        .given(collection)
+        .map(CollectionSecret::documents)
+        .orElseGet(
+            () -> known.names().scopeSecret((database.isClosed() ? "\0" : "") + life(collection)));
+  }
+
+  /** Returns what a limited reader is told of a collection. */
+  CollectionSecret of(String collection) {
+    return new CollectionSecret(collection, documents(collection));
+  }
+
+  /** Takes up what this device has now; returns the names that have lost what they stood for. */
+  List<String> take(ReadAccess access) {
+    Map<String, CollectionSecret> before = known.shared();
+    known.take(access);
+    return before.values().stream()
+        .filter(was -> !known.has(was.name()) || !of(was.name()).equals(was))
+        .map(CollectionSecret::name)
+        .toList();
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -18,7 +19,7 @@ final class Node implements AutoCloseable {
   private final CountedStore store = new CountedStore(InMemStore.create());
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private final InMemNetwork network;
-  private final WriteRule rule;
+  private Optional<WriteRule> rule;
   private int collectionsMax = 4_096;
   private Predicate<String> keeps = name -> true;
   private boolean keepsAttachments;
@@ -32,7 +33,7 @@ final class Node implements AutoCloseable {
 
   Node(InMemNetwork network, WriteRule rule) {
     this.network = network;
-    this.rule = rule;
+    this.rule = Optional.of(rule);
     this.pleach = open();
   }
 
@@ -42,16 +43,23 @@ final class Node implements AutoCloseable {
   }
 
   private Pleach open() {
+    PleachOptions.Builder options = PleachOptions.builder(store, keys);
+    rule.ifPresent(options::rule);
     return Pleach.open(
-        PleachOptions.builder(store, keys)
+        options
             .transport(network.transport(peerId()))
             .collectionsMax(collectionsMax)
             .keeps(keeps)
-            .rule(rule)
             .clocks(Ticker.system(), () -> SystemPorts.wallClock().millis() + clockAhead.toMillis())
             .keepsAttachments(keepsAttachments)
             .roomForAttachments(roomForAttachments)
             .build());
+  }
+
+  /** Restarts as a program without a rule, which makes no view anew at its start. */
+  Node restartWithoutRule() {
+    rule = Optional.empty();
+    return restart();
   }
 
   /** Restarts with room for so many collections. */

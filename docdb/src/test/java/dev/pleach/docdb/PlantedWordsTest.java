@@ -6,10 +6,14 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -216,6 +220,49 @@ class PlantedWordsTest {
     devices.forEach(device -> device.pleach.close());
     assertThat(bob.tap.stored(planted)).isEmpty();
     assertThat(bob.tap.heard(planted)).isEmpty();
+  }
+
+  /** It asks for every scope that relays are told of, as a program of its own could. */
+  @Test
+  void readerOfOneCollection_learnsNothingOfTheRest() {
+    Database closed = alice.pleach.createClosedDatabaseWithKeyPerCollection(planted.word("owner"));
+    Collection jobs = closed.createCollection("jobs");
+    final Device relay = relay(closed, planted.word("relay"), planted.word(RELAY));
+    plant(closed, "before");
+    final String other = planted.word("collection before");
+    closed
+        .members()
+        .invite(
+            InviteTerms.of(Role.READ)
+                .withName(planted.word("member"))
+                .withCollections(List.of(other)));
+    Device eve = new Device();
+    Database hers =
+        eve.pleach.join(
+            closed.members().invite(InviteTerms.of(Role.READ).withCollections(List.of("jobs"))));
+    final Collection there = hers.awaitCollection("jobs", PATIENCE);
+    eve.follow(relay);
+    plant(closed, "after");
+    jobs.insertOne(Document.of("_id", "last"));
+    Eventually.shows(there, Document.of("_id", "last"));
+    Replica replica = eve.pleach.replica();
+    MembersHandle members = replica.members(closed.id()).toCompletableFuture().join();
+    for (ScopeSecret told : members.state().toCompletableFuture().join().scopes()) {
+      replica.join(ScopeMembership.closed(told, closed.id())).toCompletableFuture().join();
+    }
+    relay.awaitInSync();
+    eve.awaitInSync();
+
+    assertThat(replica.scopes().toCompletableFuture().join())
+        .contains(closed.scope(other).scopeId());
+    assertThat(replica.documentCount(closed.scope(other).scopeId()).toCompletableFuture().join())
+        .isZero();
+    assertThat(hers.collectionNames()).containsExactly("jobs");
+    assertThat(hers.members().list()).hasSize(4).allMatch(member -> member.name().isEmpty());
+    assertThat(members.messages().toCompletableFuture().join()).isEmpty();
+    devices.forEach(device -> device.pleach.close());
+    assertThat(eve.tap.stored(planted)).isEmpty();
+    assertThat(eve.tap.heard(planted)).isEmpty();
   }
 
   private boolean isPlanted(String text) {
