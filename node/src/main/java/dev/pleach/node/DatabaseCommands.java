@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "database", description = "Databases.")
 final class DatabaseCommands extends CommandGroup {
   private static final String ROLES = "relay, read, write, admin or owner.";
-  private static final String ONLY = "Collections in which they may write (all).";
+  private static final String ONLY = "Collections that a writer may write, or a reader read (all).";
   private static final String MEMBER_HELP = "A name, an id, or the first letters of one.";
 
   @Command(name = "create", description = "Creates a database and prints its address.")
@@ -33,6 +33,11 @@ final class DatabaseCommands extends CommandGroup {
               description = "Only invited members can read or write, each according to a role.")
           boolean isClosed,
       @Option(
+              names = "--key-per-collection",
+              description =
+                  "With --closed: readers can be limited to collections. Cannot be changed later.")
+          boolean hasKeyPerCollection,
+      @Option(
               names = "--name",
               paramLabel = "NAME",
               description = "With --closed: your own name as its owner.")
@@ -40,7 +45,13 @@ final class DatabaseCommands extends CommandGroup {
     if (name != null && !isClosed) {
       throw new Failures.BadInputException("--name needs --closed; add it");
     }
+    if (hasKeyPerCollection && !isClosed) {
+      throw new Failures.BadInputException("--key-per-collection needs --closed; add it");
+    }
     ObjectNode arguments = isClosed ? Json.node("closed", true) : Json.node();
+    if (hasKeyPerCollection) {
+      arguments.put("keyPerCollection", true);
+    }
     client().stream(
         "database/create",
         name == null ? arguments : arguments.put("name", name),

@@ -147,6 +147,34 @@ class ClosedDatabaseCommandsTest {
   }
 
   @Test
+  void readerOfOneCollection_takesAKeyPerCollection_andSeesNoOther() {
+    assertThat(refusal(alice, "database", "invite", "--role", "read", "--collections", "todos"))
+        .contains("--key-per-collection");
+    assertThat(refusal(alice, "database", "create", "--key-per-collection")).contains("--closed");
+    List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
+    try (NodeProcess firm =
+        NodeProcess.start(folder.resolve("firm"), folder.resolve("firm.log"), listen)) {
+      JsonNode made = one(firm, "database", "create", "--closed", "--key-per-collection");
+      assertThat(made.path("keyPerCollection").asBoolean()).isTrue();
+      one(firm, "collection", "create", "jobs");
+      one(firm, "collection", "create", "salaries");
+      one(firm, "doc", "insert", "jobs", "{\"_id\": \"roof\"}");
+      String link =
+          one(firm, "database", "invite", "--role", "read", "--collections", "jobs")
+              .path("link")
+              .asText();
+      try (NodeProcess eve =
+          NodeProcess.join(folder.resolve("eve"), folder.resolve("eve.log"), link)) {
+        await("eve reads", () -> run(eve, "doc", "find", "jobs").output().contains("roof"));
+        assertThat(run(eve, "collection", "list").output())
+            .contains("jobs")
+            .doesNotContain("salaries");
+        assertThat(one(eve, "status").toString()).contains("\"readsOnly\":[\"jobs\"]");
+      }
+    }
+  }
+
+  @Test
   void whatIsWrittenApart_andCountsForNobody_isNamedAndCanBeSaved() throws IOException {
     String link = invite("--role", "write", "--name", "Dora");
     try (NodeProcess dora =

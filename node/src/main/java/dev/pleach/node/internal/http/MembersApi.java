@@ -57,8 +57,15 @@ final class MembersApi {
   /** Creates the database that a call asks for: open, unless it says {@code "closed": true}. */
   static Database create(Pleach pleach, JsonNode in) {
     String name = in.path("name").asText("");
+    boolean hasKeyPerCollection = flag(in, "keyPerCollection");
     if (flag(in, "closed")) {
-      return pleach.createClosedDatabase(name.strip());
+      return hasKeyPerCollection
+          ? pleach.createClosedDatabaseWithKeyPerCollection(name.strip())
+          : pleach.createClosedDatabase(name.strip());
+    }
+    if (hasKeyPerCollection) {
+      throw new Failures.BadInputException(
+          "'keyPerCollection' says how a closed database is sealed: say that it is closed, too");
     }
     if (!name.isEmpty()) {
       throw new Failures.BadInputException(
@@ -89,6 +96,10 @@ final class MembersApi {
     PublicKey self = replica.peerId().key();
     Optional<Role> role = state.role(self);
     ObjectNode json = Json.node("closed", true, "role", role.map(MemberWords::name));
+    if (state.hasKeyPerCollection()) {
+      json.put("keyPerCollection", true);
+    }
+    String limit = state.readsOnly(self).isEmpty() ? "writesOnly" : "readsOnly";
     if (role.isEmpty()) {
       json.put(
           "waiting",
@@ -111,7 +122,7 @@ final class MembersApi {
         .self()
         .map(Member::collections)
         .filter(only -> !only.isEmpty())
-        .ifPresent(only -> only.forEach(json.putArray("writesOnly")::add));
+        .ifPresent(only -> only.forEach(json.putArray(limit)::add));
     return json;
   }
 

@@ -120,11 +120,13 @@ public final class StatusText {
       lines.add("  " + database.path("address").asText());
       String role = database.path("role").asText("");
       JsonNode only = database.path("writesOnly");
+      JsonNode reads = database.path("readsOnly");
       if (role.isEmpty() || !database.hasNonNull("waiting")) {
         lines.add(
             "    this device may "
                 + MemberWords.rights(role)
-                + (only.isEmpty() ? "" : ", but write only in " + names(only)));
+                + (only.isEmpty() ? "" : ", but write only in " + names(only))
+                + (reads.isEmpty() ? "" : " only " + names(reads)));
       }
       if (database.hasNonNull("waiting")) {
         lines.add("    " + plain(database.path("waiting")));
