@@ -8,9 +8,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.member.Keyring;
 import dev.pleach.dag.member.Member;
-import dev.pleach.dag.member.MemberLog;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.MembersHandle;
@@ -49,7 +47,6 @@ import net.jqwik.api.Tuple;
 final class ClosedStory {
   static final int DEVICES = 5;
 
-  private static final Duration SETTLE_MAX = Duration.ofMinutes(5);
   private static final Duration AFTERWARDS = Duration.ofSeconds(20);
   private static final int DOCUMENTS = 2;
 
@@ -189,11 +186,14 @@ final class ClosedStory {
       world.runFor(AFTERWARDS);
       hosts.forEach(this::writeAndWait);
     }
-    awaitAgreement();
+    ClosedEnding ending = new ClosedEnding(world, hosts, home, this::documents);
+    ending.awaitAgreement();
     world.runFor(AFTERWARDS);
-    awaitAgreement();
+    ending.awaitAgreement();
     checkNothingIsLost();
-    checkKeys();
+    if (hasKeyPerCollection) {
+      ending.checkKeys();
+    }
     hosts.forEach(SimulatedHost::checkDisk);
   }
 
@@ -295,11 +295,11 @@ final class ClosedStory {
     host.start();
   }
 
-  private static ClosedPeer peer(SimulatedHost host) {
+  static ClosedPeer peer(SimulatedHost host) {
     return (ClosedPeer) host.peer();
   }
 
-  private static Optional<ScopeMembership> scope(SimulatedHost host, String collection) {
+  static Optional<ScopeMembership> scope(SimulatedHost host, String collection) {
     return host.isUp() ? peer(host).collection(collection) : Optional.empty();
   }
 
@@ -503,7 +503,7 @@ final class ClosedStory {
     return shown;
   }
 
-  private static PublicKey key(SimulatedHost host) {
+  static PublicKey key(SimulatedHost host) {
     return host.peerId().key();
   }
 
@@ -523,115 +523,8 @@ final class ClosedStory {
     return found;
   }
 
-  /**
-   * What the member log says on each device, how it hashes what it has, and whether it shows work
-   * of its own that counts for nobody else.
-   */
-  private record Sight(MemberState state, Object log, PeerRoots roots, boolean hasMore) {}
-
-  private Map<SimulatedHost, Sight> sights() {
-    DocumentId log = ScopeMembership.memberLog(home.database()).memberLogName().documentId();
-    Map<SimulatedHost, Sight> sights = new HashMap<>();
-    for (SimulatedHost host : hosts) {
-      ClosedPeer peer = peer(host);
-      sights.put(
-          host,
-          new Sight(
-              world.await(peer.members(MembersHandle::state)),
-              world.await(peer.replica().heads(log)),
-              world.await(peer.roots()),
-              !world.await(peer.members(MembersHandle::ownUncounted)).isEmpty()));
-    }
-    return sights;
-  }
-
-  private void awaitAgreement() {
-    Duration end = world.timeline().elapsed().plus(SETTLE_MAX);
-    Map<SimulatedHost, Sight> sights = sights();
-    while (!agree(sights)) {
-      if (world.timeline().elapsed().compareTo(end) > 0) {
-        throw new SimulationFailedException("no agreement within " + SETTLE_MAX + text(sights));
-      }
-      world.runFor(Duration.ofSeconds(1));
-      sights = sights();
-    }
-  }
-
-  private String text(Map<SimulatedHost, Sight> sights) {
-    StringBuilder text = new StringBuilder();
-    for (SimulatedHost host : hosts) {
-      Sight sight = sights.get(host);
-      text.append("\n  ").append(host).append(' ').append(sight.state().role(key(host)));
-      text.append(' ').append(sight.log()).append(' ').append(sight.roots());
-      for (String collection : ClosedPeer.COLLECTIONS) {
-        documents(host, collection)
-            .forEach(document -> text.append("\n    ").append(document.toValue()));
-      }
-    }
-    return text.toString();
-  }
-
-  /**
-   * Everybody has the same log; members have the same blocks, and readers see the same; limited
-   * ones in their collections.
-   */
-  private boolean agree(Map<SimulatedHost, Sight> sights) {
-    MemberState state = sights.get(hosts.get(0)).state();
-    List<PeerRoots> ofMembers = new ArrayList<>();
-    List<PeerRoots> ofReaders = new ArrayList<>();
-    for (SimulatedHost host : hosts) {
-      Optional<Role> role = state.role(key(host));
-      if (!state.readsOnly(key(host)).isEmpty()) {
-        continue;
-      }
-      role.ifPresent(any -> ofMembers.add(sights.get(host).roots()));
-      role.filter(one -> one.mayRead() && !sights.get(host).hasMore())
-          .ifPresent(any -> ofReaders.add(sights.get(host).roots()));
-    }
-    return sights.values().stream().map(Sight::log).distinct().count() == 1
-        && ofMembers.stream().map(PeerRoots::stateRoot).distinct().count() == 1
-        && ofReaders.stream().distinct().count() <= 1
-        && ClosedPeer.COLLECTIONS.stream().allMatch(name -> looksAlike(sights, state, name));
-  }
-
-  private boolean looksAlike(Map<SimulatedHost, Sight> sights, MemberState state, String name) {
-    Optional<ScopeId> scope = scope(hosts.get(0), name).map(ScopeMembership::scopeId);
-    return scope.isPresent()
-        && hosts.stream()
-                .filter(host -> mayRead(state, host, scope.get()) && !sights.get(host).hasMore())
-                .map(host -> documents(host, name).stream().map(DocumentSnapshot::toValue).toList())
-                .distinct()
-                .count()
-            <= 1;
-  }
-
-  private static boolean mayRead(MemberState state, SimulatedHost host, ScopeId scope) {
-    Set<ScopeId> only = state.readsOnly(key(host));
-    return state.role(key(host)).filter(Role::mayRead).isPresent()
-        && (only.isEmpty() || only.contains(scope));
-  }
-
-  /** The key for what is written from now on in a scope is sealed to its readers alone. */
-  private void checkKeys() {
-    ClosedPeer first = peer(hosts.get(0));
-    MemberLog log = new MemberLog(home.database());
-    DocumentId id = ScopeMembership.memberLog(home.database()).memberLogName().documentId();
-    world.await(first.replica().history(id)).forEach(log::add);
-    for (SimulatedHost host : hosts) {
-      Keyring keys = peer(host).keysIn(log);
-      for (String name : hasKeyPerCollection ? List.of("", "a", "b") : List.<String>of()) {
-        ScopeId scope = first.collection(name).orElseThrow().scopeId();
-        if (keys.has(scope, log.now().key().orElseThrow()) != mayRead(log.now(), host, scope)) {
-          throw new SimulationFailedException(
-              host + " has the key of '" + name + "' without the right, or the right without it");
-        }
-      }
-    }
-  }
-
   private void checkNothingIsLost() {
-    Map<SimulatedHost, Sight> sights = sights();
-    MemberState state = sights.get(hosts.get(0)).state();
+    MemberState state = world.await(peer(hosts.get(0)).members(MembersHandle::state));
     SimulatedHost reader =
         hosts.stream()
             .filter(host -> state.role(key(host)).filter(Role::mayRead).isPresent())
