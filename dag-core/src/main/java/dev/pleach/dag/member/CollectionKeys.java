@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log of a database with a key per collection says of these keys: who was given which, and
- * whether the current content key is older than a decision. Immutable.
+ * What a log says of the keys of collections, if there are any: who was given which. And, in every
+ * database, whether the current content key is older than a decision. Immutable.
  *
  * @param isUsed false if the database seals everything under the content key itself
  * @param shares the latest share; those before follow
@@ -38,13 +38,16 @@ record CollectionKeys(
   }
 
   CollectionKeys withDecision(PlacedEntry decision, PriorEntries past) {
-    if (!isUsed) {
+    boolean readsOn =
+        decision.entry() instanceof Entry.Decide decide
+            && decide.role().filter(Role::mayRead).isPresent();
+    if (readsOn && !isUsed) { // where all read the same, it takes nothing from anybody
       return this;
     }
     List<PlacedEntry> latest = new ArrayList<>(decisions);
     latest.removeIf(earlier -> past.isBefore(earlier, decision));
     latest.add(decision);
-    return new CollectionKeys(true, shares, List.copyOf(latest), true);
+    return new CollectionKeys(isUsed, shares, List.copyOf(latest), true);
   }
 
   CollectionKeys withNewKey(PlacedEntry key, PriorEntries past) {

@@ -70,6 +70,32 @@ class KeyringTest {
   }
 
   @Test
+  void keyMadeApartFromARemoval_isReplaced_sinceItMayStillBeHandedOver() {
+    TestDevice ben = ann.invite("ben", Role.ADMIN);
+    TestDevice cat = ann.invite("cat", Role.WRITE);
+    TestDevice dan = ann.invite("dan", Role.READ);
+    ben.take(ann);
+    final TestDevice eve = ann.invite("eve", Role.READ);
+    cat.take(ann);
+    ann.takeOut(eve);
+    newKey(ann);
+    for (int i = 0; i < 5; i++) { // his key comes last, and he has never heard of her
+      ben.write(ben.entries.author());
+    }
+    ben.takeOut(dan);
+    newKey(ben);
+    cat.take(ben);
+    newKey(cat); // he has heard of her, and not of her removal
+    ann.take(ben);
+    newKey(ann);
+    int closed = current(ann).id();
+    eve.agreeWith(ann, cat);
+
+    assertThat(eve.keys.key(current(ben).id())).isPresent();
+    assertThat(eve.keys.key(closed)).isEmpty();
+  }
+
+  @Test
   void whoComesLater_readsWhatWasSealedUnderAllFormerKeys() {
     int first = current(ann).id();
     for (String guest : List.of("ben", "dan", "eve")) {
