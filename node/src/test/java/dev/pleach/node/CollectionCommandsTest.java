@@ -87,6 +87,12 @@ class CollectionCommandsTest {
           .contains("no peer or storage");
       assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
       assertThat(tried(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode()).isEqualTo(2);
+      Run unasked = tried(phone, "collection", "erase", "h5/a");
+      assertThat(unasked.exitCode()).isEqualTo(2);
+      assertThat(unasked.messages()).contains("h5/a", "--yes");
+      assertThat(states(phone)).contains("h5/a here");
+      run(phone, "collection", "erase", "h5/a", "--yes");
+      assertThat(states(phone)).noneMatch(state -> state.startsWith("h5/a"));
     }
   }
 
