@@ -6,6 +6,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -15,13 +16,16 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>The JVM promises to clear all soft references before it throws that error. So one that nobody
  * needs tells of it, whatever thread it hits. (ZGC clears them already when threads must wait for
- * memory.)
+ * memory.) HotSpot also clears one after a long time without a collection, a second for each free
+ * MiB, if two collections follow each other before it is used again. That is no want of memory.
  */
 final class HeapWatch {
   private static final long MIB = 1 << 20;
 
-  /** A reference that is used now and then is cleared for no other reason than want of memory. */
   private static final long USED_EACH_MILLIS = 1_000;
+
+  /** Uses without a collection between them, after which the reference may go for its age. */
+  private static final long QUIET_USES = 5;
 
   /** Made beforehand, when there is memory. */
   private static final byte[] LAST_WORDS = lastWords(Runtime.getRuntime().maxMemory() / MIB);
@@ -56,16 +60,38 @@ final class HeapWatch {
   }
 
   private static void watch() {
-    ReferenceQueue<Object> cleared = new ReferenceQueue<>();
-    SoftReference<Object> canary = new SoftReference<>(new Object(), cleared);
+    Runtime runtime = Runtime.getRuntime();
     try {
-      while (cleared.remove(USED_EACH_MILLIS) == null) {
-        canary.get();
-      }
+      long quiet;
+      do {
+        quiet = awaitClearing();
+      } while (!isWant(quiet, runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory()));
     } catch (InterruptedException | OutOfMemoryError e) {
       // Nobody interrupts this thread; so it is the same.
     }
     end();
+  }
+
+  /** Returns how often a soft reference was used since the last collection, when it is cleared. */
+  private static long awaitClearing() throws InterruptedException {
+    ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+    SoftReference<Object> canary = new SoftReference<>(new Object(), cleared);
+    WeakReference<Object> uncollected = new WeakReference<>(new Object());
+    long quiet = 0;
+    while (cleared.remove(USED_EACH_MILLIS) == null) {
+      boolean isCollected = uncollected.get() == null;
+      if (canary.get() == null) {
+        break;
+      }
+      quiet = isCollected ? 0 : quiet + 1;
+      uncollected = isCollected ? new WeakReference<>(new Object()) : uncollected;
+    }
+    return quiet;
+  }
+
+  /** Returns true if a soft reference was cleared for want of memory. */
+  static boolean isWant(long quietUses, long usedBytes, long maxBytes) {
+    return quietUses < QUIET_USES || usedBytes > maxBytes / 4 * 3;
   }
 
   /** Ends the process without a chance to tidy up, for which there may be no memory. */

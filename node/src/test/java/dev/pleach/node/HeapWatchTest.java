@@ -28,6 +28,14 @@ class HeapWatchTest {
 
   @TempDir private Path folder;
 
+  @Test
+  void clearingAfterALongQuiet_endsNothing_unlessTheHeapIsFull() {
+    long max = 6L << 30;
+    assertThat(HeapWatch.isWant(200, 40 << 20, max)).isFalse();
+    assertThat(HeapWatch.isWant(200, max - (1 << 20), max)).isTrue();
+    assertThat(HeapWatch.isWant(0, 40 << 20, max)).isTrue();
+  }
+
   @Tag("long")
   @Test
   void sortOfMoreThanMemoryHolds_endsWithOneLineAndLosesNothing() throws IOException {
