@@ -10,7 +10,7 @@ public final class UnknownCollectionException extends RuntimeException {
     super(
         "no collection '"
             + collection
-            + "' is known here; create it, or wait until the catalogue has been synced");
+            + "' is known here; check its name, create it, or wait until the catalogue has been synced");
     this.collection = collection;
   }
 

@@ -28,6 +28,12 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     JsonNode found = answers.get(answers.size() - 1);
     long count = found.path("count").asLong();
     String collection = arguments.path("collection").asText();
+    long deleted = found.path("deleted").asLong();
+    if (deleted > 0 && !arguments.has("deleted")) {
+      System.err.println(
+          "pleach: deleted documents keep their history, and %d matched: 'doc erase --deleted' takes them"
+              .formatted(deleted));
+    }
     if (count > 0) {
       consent.require(warning.apply(found, documents(found, collection)));
     } else {
@@ -135,9 +141,16 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
       List<JsonNode> found = new ArrayList<>();
       client().stream(
           "collection/erase", Json.node("collection", collection, "dryRun", true), found::add);
+      JsonNode count = found.get(0).path("count");
       consent.require(
-          "This erases the collection '%s' on all devices, with all that they have written. Documents on this node: %s."
-              .formatted(collection, found.get(0).path("count")));
+          "This erases the collection '%s' on all devices, with all that they have written. %s"
+              .formatted(
+                  collection,
+                  switch (found.get(0).path("state").asText()) {
+                    case "here" -> "Documents on this node: " + count + ".";
+                    case "unlisted" -> "None of this name is listed; it may have been dropped.";
+                    default -> "It is not whole on this node, so its size is not known.";
+                  }));
       client().call("collection/erase", Json.node("collection", collection));
     }
   }

@@ -89,6 +89,7 @@ class DocCommandsTest {
     assertThat(unasked.exitCode()).isEqualTo(2);
     assertThat(unasked.messages())
         .contains("2 documents", "\"hedge\", \"lawn\"", "1 of them deleted", "--yes");
+    assertThat(doc("forget-history", "lawn", "--yes").messages()).contains("erase --deleted");
     assertThat(values("history", "lawn")).hasSize(2);
     assertThat(values("erase", "{}", "--deleted", "--yes"))
         .containsExactly(Json.node("erasedCount", 1));
@@ -119,7 +120,9 @@ class DocCommandsTest {
         List.of(
             Json.node("collection", plants),
             Json.node("collection", plants, "filter", Json.node(), "expect", 2),
-            Json.node("collection", plants, "filter", Json.node(), "dryRun", "yes"));
+            Json.node("collection", plants, "filter", Json.node(), "dryRun", "yes"),
+            Json.node("collection", plants, "filter", Json.node(), "dryrun", true),
+            Json.node("collection", plants, "filter", Json.node(), "deleted", "yes"));
 
     for (ObjectNode call : calls) {
       assertThatThrownBy(() -> node.client().stream("doc/erase", call, answer -> {}))

@@ -5,19 +5,24 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.replica.Erasures;
 import dev.pleach.replica.LostEdits;
+import dev.pleach.replica.NotAllowedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +39,10 @@ final class ErasureApi {
 
   /** Documents after which is said how far it has come. */
   private static final int PART = 2_048;
+
+  /** What each of these calls may be told. */
+  private static final List<String> FIELDS =
+      List.of("database", "collection", "wait", "partial", "dryRun", "expect");
 
   private final Pleach pleach;
   private final DocApi documents;
@@ -68,15 +77,16 @@ final class ErasureApi {
   }
 
   private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
+    check(in, "filter", "deleted");
     Filter filter = filter(in);
     Collection collection = documents.collection(in);
     List<Value> deleted = collection.deletedIds(filter);
     List<Value> ids = new ArrayList<>();
-    if (!in.path("deleted").asBoolean()) {
+    if (!isSet(in, "deleted")) {
       ids.addAll(shown(collection, filter));
     }
     ids.addAll(deleted);
-    if (isDryRun(in)) {
+    if (isSet(in, "dryRun")) {
       out.send(named(ids).put("deleted", deleted.size()));
     } else {
       inParts(in, out, ids, "erasedCount", collection::eraseByIds);
@@ -84,11 +94,12 @@ final class ErasureApi {
   }
 
   private void forgetHistory(JsonNode in, AdminServer.Lines out) throws IOException {
+    check(in, "filter");
     Filter filter = filter(in);
     Collection collection = documents.collection(in);
     List<Value> ids = shown(collection, filter);
-    if (isDryRun(in)) {
-      out.send(named(ids));
+    if (isSet(in, "dryRun")) {
+      out.send(named(ids).put("deleted", collection.deletedIds(filter).size()));
     } else {
       inParts(
           in,
@@ -100,24 +111,55 @@ final class ErasureApi {
   }
 
   private void eraseCollection(JsonNode in, AdminServer.Lines out) throws IOException {
+    check(in);
     Database database = documents.database(in);
     String name = AdminApi.text(in, "collection");
-    if (isDryRun(in)) {
-      ScopeId scope = database.scope(name).scopeId();
-      out.send(Json.node("count", AdminApi.await(pleach.replica().documentCount(scope))));
+    long count = AdminApi.await(pleach.replica().documentCount(database.scope(name).scopeId()));
+    if (isSet(in, "dryRun")) {
+      out.send(Json.node("count", count, "state", state(database, name)));
     } else {
+      requireExpected(in, count);
       database.eraseCollection(name);
       out.send(Json.node("erased", name));
     }
   }
 
-  /** Whatever is meant to be one must not erase. */
-  private static boolean isDryRun(JsonNode in) {
-    if (in.has("dryRun") && !in.path("dryRun").isBoolean()) {
-      throw new Failures.BadInputException(
-          "'dryRun' must be true or false, got " + in.path("dryRun"));
+  /** One that was dropped everywhere is not listed, and can be erased all the same. */
+  private static String state(Database database, String name) {
+    try {
+      return database.collectionState(name).name().toLowerCase(Locale.ROOT);
+    } catch (UnknownCollectionException e) {
+      return "unlisted";
     }
-    return in.path("dryRun").asBoolean();
+  }
+
+  /** Refuses a misspelt field, which may be meant to hold back, and who may not erase. */
+  private void check(JsonNode in, String... more) {
+    List<String> known = Stream.concat(FIELDS.stream(), Stream.of(more)).toList();
+    for (Map.Entry<String, JsonNode> field : in.properties()) {
+      if (!known.contains(field.getKey())) {
+        throw new Failures.BadInputException(
+            "nothing was done: '%s' is no field of this call; it has %s"
+                .formatted(field.getKey(), String.join(", ", known)));
+      }
+    }
+    Database database = documents.database(in);
+    Optional<Role> role =
+        database.isClosed() ? database.members().self().flatMap(Member::role) : Optional.empty();
+    if (role.isPresent() && !role.get().mayInvite()) {
+      throw new NotAllowedException(
+          "erasing takes an admin, and this device's role is '%s'; ask an admin"
+              .formatted(role.get().word()));
+    }
+  }
+
+  /** Whatever is meant to hold back must not erase. */
+  private static boolean isSet(JsonNode in, String field) {
+    if (in.has(field) && !in.path(field).isBoolean()) {
+      throw new Failures.BadInputException(
+          "'%s' must be true or false, got %s".formatted(field, in.path(field)));
+    }
+    return in.path(field).asBoolean();
   }
 
   private static ObjectNode named(List<Value> ids) {
@@ -130,7 +172,7 @@ final class ErasureApi {
   private static void requireExpected(JsonNode in, long count) {
     if (in.has("expect") && in.path("expect").asLong(-1) != count) {
       throw new Failures.BadInputException(
-          "it would be %d documents now, not %s, so nothing was done; try again"
+          "the count is %d now, not %s, so nothing was done; try again"
               .formatted(count, in.path("expect")));
     }
   }

@@ -142,6 +142,7 @@ public final class OwnEdits {
       StateRecord done = StateRecord.put(record, SeenChains.of(own, List.of()).bytes());
       commits.commitNow(List.of(again(name, history, unseen)), List.of(done));
       removal.put(StateRecord.delete(record));
+      LOG.info("{} has lost its history; own edits that were not seen are written again", id);
     } catch (NotAllowedException e) {
       lose(name, unseen.size());
     }
@@ -187,7 +188,7 @@ public final class OwnEdits {
   void tell() {
     if (!upcoming.isEmpty()) {
       LOG.warn(
-          "{} documents were erased that had edits of this device which the eraser had not seen",
+          "edits of this device that the eraser had not seen went with erased documents: {}",
           upcoming.size());
     }
     for (LostEdits one : upcoming) {

@@ -161,10 +161,16 @@ final class ScopeLog {
       return Found.NEW;
     }
     if (!isAsLeft(names.get(name()))) {
-      LOG.warn(
-          "{}: the log of this device is not as it was left, or another device has deleted it for"
-              + " an erasure; a new one is begun, and whatever the storage lacks is written again",
-          storage.address());
+      if (names.containsKey(name())) {
+        LOG.warn(
+            "{}: the log of this device is not as it was left; a new one is begun, and whatever"
+                + " the storage lacks is written again",
+            storage.address());
+      } else {
+        LOG.info(
+            "{}: a log of this device was deleted, as after an erasure; a new one is begun",
+            storage.address());
+      }
       begin(newName(), 0);
       return Found.CHANGED;
     }
