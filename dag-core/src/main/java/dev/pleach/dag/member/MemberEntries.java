@@ -262,7 +262,7 @@ public final class MemberEntries {
     if (!now.needsKey() || now.role(author).isEmpty()) {
       return Optional.empty();
     }
-    boolean mayWrite = now.role(author).get().mayWrite();
+    boolean mayWrite = now.role(author).orElseThrow().mayWrite();
     Optional<byte[]> key =
         mayWrite && now.needs().isAboutContentKey() ? contentKey(now, millis) : Optional.empty();
     return key.or(() -> share(now, mayWrite, millis));
