@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The members of one closed database; {@link Replica#members} gives it out. For any number of
@@ -176,9 +177,9 @@ public final class MembersHandle {
   }
 
   /** Writes the first entry. */
-  static CompletionStage<MembersHandle> begin(Replica replica, Founding first) {
-    return replica
-        .members(DatabaseId.closed(first.database().bytes()))
+  static CompletionStage<MembersHandle> begin(
+      Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding first) {
+    return logs.apply(DatabaseId.closed(first.database().bytes()))
         .thenCompose(
             log -> log.write((entries, none) -> List.of(first.entry())).thenApply(done -> log));
   }

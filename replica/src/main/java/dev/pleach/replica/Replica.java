@@ -193,7 +193,7 @@ public final class Replica implements AutoCloseable {
   /** As above; with a key per collection, readers can be limited to some ({@link ReadAccess}). */
   public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
     return lane.call(() -> MembersHandle.founding(ports, authorId(), name, hasKeyPerCollection))
-        .thenCompose(first -> MembersHandle.begin(this, first));
+        .thenCompose(first -> MembersHandle.begin(this::members, first));
   }
 
   /**
