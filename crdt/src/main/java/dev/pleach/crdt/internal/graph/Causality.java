@@ -45,7 +45,9 @@ public final class Causality {
 
   /** A copy that reads the same events. */
   public Causality copy() {
-    return new Causality(events, deletes.copy(), skips.copy(), times.copy());
+    Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
+    copy.firstNumbers.putAll(firstNumbers);
+    return copy;
   }
 
   public Events<?> events() {
