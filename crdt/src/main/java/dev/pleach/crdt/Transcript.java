@@ -12,31 +12,22 @@ public final class Transcript {
   private Transcript() {}
 
   /**
-   * Writes a state into an empty document, which then shows the same values, marks and types of
-   * containers. What is not shown stays behind: deleted letters, former values, removed nodes, the
-   * losers of conflicts.
+   * Writes a state into an empty document, which then shows the same values and marks. What is not
+   * shown stays behind: deleted letters, former values, removed nodes, the losers of conflicts.
    *
-   * <p>Where two write into one document apart from each other, maps, sets and trees join, and of
-   * two values or lists one shows, with the other as a conflict. But texts show twice and counters
-   * add up, unless they are in a list: see {@link #writeOnce}. So do the elements of a list beyond
-   * its first 60,000.
+   * <p>Others may write the same at the same time: maps, sets and trees join, and of two values or
+   * lists one shows, with the other as a conflict; the elements of a list beyond its first 60,000
+   * show twice. Texts become strings, which are typed into and marked as texts are, and counters
+   * become numbers, so that one of two shows. The root keeps its type, and so does an empty text.
    *
    * @throws IllegalArgumentException if the roots are of different types
-   */
-  public static void write(DocumentSnapshot state, DocumentEditor editor) {
-    write(state, editor, false);
-  }
-
-  /**
-   * As {@link #write}, for a document that others may write at the same time. Texts become strings,
-   * which are typed into and marked as texts are, and counters become numbers: of two of those one
-   * shows. The root keeps its type, and so does an empty text.
    */
   public static void writeOnce(DocumentSnapshot state, DocumentEditor editor) {
     write(state, editor, true);
   }
 
-  private static void write(DocumentSnapshot state, DocumentEditor editor, boolean isOnce) {
+  /** Unless it is once, texts and counters keep their types, as where {@link #redo} copies them. */
+  static void write(DocumentSnapshot state, DocumentEditor editor, boolean isOnce) {
     ContainerType root = editor.block().root.type;
     if (state.rootType() != root) {
       throw new IllegalArgumentException(

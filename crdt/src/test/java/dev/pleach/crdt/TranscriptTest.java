@@ -23,7 +23,7 @@ class TranscriptTest {
   static Replica transcript(int name, DocumentSnapshot state) {
     Replica next = new Replica(name, state.rootType());
     next.clock = 2;
-    next.editInBlocks(editor -> Transcript.write(state, editor));
+    next.editInBlocks(editor -> Transcript.write(state, editor, false));
     return next;
   }
 
@@ -164,7 +164,7 @@ class TranscriptTest {
   @Example
   void anotherRootIsRefused() {
     DocumentSnapshot text = new Replica(1, ContainerType.TEXT).snapshot();
-    assertThatThrownBy(() -> Replica.map(2).edit(editor -> Transcript.write(text, editor)))
+    assertThatThrownBy(() -> Replica.map(2).edit(editor -> Transcript.writeOnce(text, editor)))
         .hasMessageContaining("a TEXT is not written into a MAP");
   }
 }

@@ -70,41 +70,7 @@ public record PleachOptions(
     }
   }
 
-  /** As the other; all collections are kept. */
-  public PleachOptions(
-      Store store,
-      KeyStore keys,
-      List<Transport> transports,
-      Optional<Scheduler> scheduler,
-      Ticker ticker,
-      WallClock wallClock,
-      Entropy entropy,
-      ReplicaOptions replica,
-      int collectionsMax,
-      boolean findsPeers,
-      Optional<WriteRule> rule,
-      boolean keepsAttachments,
-      BooleanSupplier roomForAttachments,
-      OptionalLong roomBytesMax) {
-    this(
-        store,
-        keys,
-        transports,
-        scheduler,
-        ticker,
-        wallClock,
-        entropy,
-        replica,
-        collectionsMax,
-        findsPeers,
-        rule,
-        keepsAttachments,
-        roomForAttachments,
-        roomBytesMax,
-        name -> true);
-  }
-
-  /** As the other; the store takes what room it needs. */
+  /** As the other; the store takes what room it needs, and all collections are kept. */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -133,7 +99,8 @@ public record PleachOptions(
         rule,
         keepsAttachments,
         roomForAttachments,
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        name -> true);
   }
 
   /** As the other; there is always room for attachments. */
