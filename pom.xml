@@ -6,10 +6,10 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.pleach</groupId>
-  <artifactId>pleach</artifactId>
+  <artifactId>pleach-parent</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <name>Pleach</name>
+  <name>Pleach parent</name>
   <description>Documents that grow together: a Merkle-DAG of signed updates, merged by CRDTs, synced between peers.</description>
   <url>${pleach.repository}</url>
 
@@ -46,11 +46,13 @@
     <module>adapters-webrtc</module>
     <module>adapters-libp2p</module>
     <module>adapters-rocksdb</module>
+    <module>adapters-sqlite</module>
     <module>adapters-jdbc</module>
     <module>adapters-file</module>
     <module>adapters-s3</module>
     <module>adapters-ipfs</module>
     <module>docdb</module>
+    <module>starter</module>
     <module>browser</module>
     <module>node</module>
     <module>verification</module>
@@ -207,6 +209,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-adapters-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-adapters-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -233,6 +240,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-docdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

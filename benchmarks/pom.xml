@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
@@ -58,6 +58,10 @@
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-sqlite</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>

@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
@@ -64,6 +64,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-adapters-sqlite</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-adapters-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -90,6 +95,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-docdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

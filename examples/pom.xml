@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
@@ -37,6 +37,10 @@
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach</artifactId>
     </dependency>
   </dependencies>
 

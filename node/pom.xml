@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
@@ -62,6 +62,10 @@
       <artifactId>pleach-adapters-rocksdb</artifactId>
     </dependency>
     <!-- found by its name, as an adapter of anybody's own -->
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-sqlite</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-jdbc</artifactId>

@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 

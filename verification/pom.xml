@@ -6,7 +6,7 @@
 
   <parent>
     <groupId>dev.pleach</groupId>
-    <artifactId>pleach</artifactId>
+    <artifactId>pleach-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
 
@@ -74,6 +74,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-sqlite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
@@ -101,6 +105,10 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-docdb</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>

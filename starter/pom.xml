@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.pleach</groupId>
+    <artifactId>pleach-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>pleach</artifactId>
+  <name>Pleach</name>
+  <description>All that Pleach.open(folder) needs: documents in SQLite, keys in files, peers over libp2p.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-docdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-sqlite</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-file</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-libp2p</artifactId>
+    </dependency>
+  </dependencies>
+</project>
