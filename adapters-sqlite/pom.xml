@@ -14,10 +14,77 @@
   <name>Pleach adapters-sqlite</name>
   <description>A store in one SQLite file.</description>
 
+  <properties>
+    <pleach.coverage.includes>dev.pleach.adapter.sqlite.*</pleach.coverage.includes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-ports</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-dag-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite-jdbc.version}</version>
+      <classifier>without-natives</classifier>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The libraries of seven usual systems go into this jar: 4 MB, where all twenty take 12. -->
+            <id>natives</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.xerial</groupId>
+                  <artifactId>sqlite-jdbc</artifactId>
+                  <version>${sqlite-jdbc.version}</version>
+                  <classifier>natives-all</classifier>
+                  <includes>org/sqlite/native/Linux*/x86_64/*,org/sqlite/native/Linux*/aarch64/*,org/sqlite/native/Mac/*/*,org/sqlite/native/Windows/x86_64/*</includes>
+                  <excludes>**/Linux-Android/**</excludes>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.xerial</groupId>
+                  <artifactId>sqlite-jdbc</artifactId>
+                  <version>${sqlite-jdbc.version}</version>
+                  <classifier>without-natives</classifier>
+                  <includes>META-INF/maven/org.xerial/sqlite-jdbc/LICENSE*</includes>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF/sqlite-jdbc</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,0 +1,61 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.StoreException;
+import java.nio.file.Path;
+
+/** The format of the file, as docs/spec/store-format.md describes it. */
+final class Layout {
+  /** The {@code application_id}: "Plch". */
+  static final int APPLICATION = 0x506C6368;
+
+  /** The {@code user_version}. */
+  static final int FORMAT = 1;
+
+  static final int PAGE_BYTES = 4096;
+
+  /**
+   * The table {@code store} comes first, so that it lies on page 2, where {@link Log} reads it.
+   * Blocks and states have row ids since their values are long: to compare a key of a table
+   * without, SQLite reads the whole row.
+   */
+  static final String CREATE =
+      "PRAGMA page_size = "
+          + PAGE_BYTES
+          + "; PRAGMA journal_mode = OFF; BEGIN; PRAGMA application_id = "
+          + APPLICATION
+          + "; PRAGMA user_version = "
+          + FORMAT
+          + "; CREATE TABLE store (dropped_at INTEGER, former_mark BLOB NOT NULL, mark BLOB NOT NULL);"
+          + "CREATE TABLE blocks (key BLOB NOT NULL PRIMARY KEY, signature BLOB, value BLOB NOT NULL);"
+          + "CREATE TABLE heads (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;"
+          + "CREATE TABLE indexes (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;"
+          + "CREATE TABLE states (key BLOB NOT NULL PRIMARY KEY, value BLOB NOT NULL);"
+          + "INSERT INTO store VALUES (NULL, randomblob(8), randomblob(8));"
+          + "COMMIT; PRAGMA journal_mode = WAL";
+
+  /** Part of every transaction: see {@link Log}. */
+  static final String MARK = "UPDATE store SET former_mark = mark, mark = randomblob(8)";
+
+  static final String LIVE_BYTES =
+      "SELECT (page_count - freelist_count) * page_size"
+          + " FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+
+  private Layout() {}
+
+  /** Throws unless this version reads a file of these numbers. */
+  static void require(Path file, long application, long format) {
+    if (application != APPLICATION) {
+      throw new StoreException(file + " is no store of Pleach: name another file");
+    }
+    if (format != FORMAT) {
+      throw new StoreException(
+          "the store "
+              + file
+              + " has format "
+              + format
+              + ", and this version of Pleach reads "
+              + FORMAT
+              + ": open it with a newer version");
+    }
+  }
+}

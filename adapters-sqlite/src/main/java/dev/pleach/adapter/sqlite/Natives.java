@@ -1,0 +1,73 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.StoreException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import org.sqlite.SQLiteJDBCLoader;
+import org.sqlite.util.LibraryLoaderUtil;
+
+/** Loads SQLite itself, once. */
+final class Natives {
+  /** The driver asks the same, and there loads the library that the app was built with. */
+  static final boolean IS_ANDROID =
+      "The Android Project".equals(System.getProperty("java.vm.vendor"));
+
+  private static final String FOLDER = "org.sqlite.lib.path";
+
+  private static boolean isLoaded;
+
+  private Natives() {}
+
+  static synchronized void load() {
+    if (isLoaded) {
+      return;
+    }
+    try {
+      if (IS_ANDROID) {
+        System.loadLibrary(LibraryLoaderUtil.NATIVE_LIB_BASE_NAME);
+      } else {
+        loadFromJar();
+      }
+      isLoaded = true;
+    } catch (Exception | UnsatisfiedLinkError e) {
+      String remedy =
+          IS_ANDROID
+              ? "put the libraries of org.xerial:sqlite-jdbc, classifier natives-android, into the app's jniLibs"
+              : "on other systems than Linux and macOS (x86_64, aarch64) and Windows (x86_64) add the dependency"
+                  + " org.xerial:sqlite-jdbc with the classifier natives-all; if programs may not run from the"
+                  + " temporary folder, name another with -Dorg.sqlite.tmpdir";
+      throw new StoreException("SQLite cannot be loaded (" + e + "): " + remedy, e);
+    }
+  }
+
+  /** On the module path the driver finds no library outside its own jar, so it is handed one. */
+  private static void loadFromJar() throws Exception {
+    String place = LibraryLoaderUtil.getNativeLibResourcePath();
+    String name = LibraryLoaderUtil.getNativeLibName();
+    boolean isFound =
+        System.getProperty(FOLDER) != null || LibraryLoaderUtil.hasNativeLib(place, name);
+    try (InputStream library =
+        isFound
+            ? null
+            : Natives.class.getClassLoader().getResourceAsStream(place.substring(1) + "/" + name)) {
+      if (library == null) {
+        SQLiteJDBCLoader.initialize();
+        return;
+      }
+      String temporary =
+          System.getProperty("org.sqlite.tmpdir", System.getProperty("java.io.tmpdir"));
+      Path folder = Files.createTempDirectory(Paths.get(temporary), "pleach-sqlite-");
+      try {
+        Files.copy(library, folder.resolve(name));
+        System.setProperty(FOLDER, folder.toString());
+        SQLiteJDBCLoader.initialize();
+      } finally {
+        System.clearProperty(FOLDER);
+        // Windows keeps a library that is loaded.
+        boolean unused = folder.resolve(name).toFile().delete() && folder.toFile().delete();
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.support.StoreTables;
+import java.sql.ResultSet;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+
+/** Reads heads, index rows and states. A scan is one statement, and so sees one moment. */
+final class Rows implements StoreTables.Records<Table> {
+  /** Greater than every key: ids have 32 bytes, and no name begins with FF. */
+  private static final byte[] END = new byte[33];
+
+  static {
+    Arrays.fill(END, (byte) 0xFF);
+  }
+
+  private final Sessions sessions;
+
+  Rows(Sessions sessions) {
+    this.sessions = sessions;
+  }
+
+  @Override
+  public Optional<byte[]> get(Table table, byte[] key, Supplier<String> what) {
+    return sessions.use(unreadable(what), session -> session.get(table, key));
+  }
+
+  @Override
+  public void scan(
+      Table table,
+      byte[] prefix,
+      byte[] from,
+      Supplier<String> what,
+      BiPredicate<byte[], byte[]> visitor) {
+    visit(table.scan, isLess(from, prefix) ? prefix : from, after(prefix), what, visitor);
+  }
+
+  @Override
+  public void scanDown(
+      Table table,
+      byte[] prefix,
+      byte[] before,
+      Supplier<String> what,
+      BiPredicate<byte[], byte[]> visitor) {
+    byte[] end = after(prefix);
+    visit(table.scanDown, prefix, isLess(before, end) ? before : end, what, visitor);
+  }
+
+  private void visit(
+      String sql,
+      byte[] from,
+      byte[] before,
+      Supplier<String> what,
+      BiPredicate<byte[], byte[]> visitor) {
+    sessions.use(
+        unreadable(what),
+        session -> {
+          try (ResultSet rows = session.query(sql, from, before)) {
+            boolean goesOn = true;
+            while (goesOn && rows.next()) {
+              goesOn = visitor.test(Session.bytes(rows, 1), Session.bytes(rows, 2));
+            }
+            return goesOn;
+          }
+        });
+  }
+
+  private static Supplier<String> unreadable(Supplier<String> what) {
+    return () -> what.get() + " cannot be read";
+  }
+
+  /** Returns the least key that is greater than all with a prefix. */
+  private static byte[] after(byte[] prefix) {
+    for (int last = prefix.length - 1; last >= 0; last--) {
+      if (prefix[last] != (byte) 0xFF) {
+        byte[] end = Arrays.copyOf(prefix, last + 1);
+        end[last]++;
+        return end;
+      }
+    }
+    return END;
+  }
+
+  /** Android has {@code Arrays.compareUnsigned} only from level 33. */
+  private static boolean isLess(byte[] one, byte[] other) {
+    for (int i = 0; i < one.length && i < other.length; i++) {
+      if (one[i] != other[i]) {
+        return (one[i] & 0xFF) < (other[i] & 0xFF);
+      }
+    }
+    return one.length < other.length;
+  }
+}

@@ -1,0 +1,161 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.StoreException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * Lends sessions. Nobody waits for one, so a visitor may call the store. The one given back last is
+ * lent first, to write or to read: a commit empties the page caches of all others.
+ */
+final class Sessions {
+  private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+
+  private static final int IDLE_MAX = 4;
+  private static final int USERS_MAX = Integer.MAX_VALUE;
+
+  /**
+   * On macOS only {@code fullfsync} reaches the disk. The cache is in KiB, and for each session.
+   */
+  private static final String SETTINGS =
+      "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON;"
+          + " PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; PRAGMA temp_store = MEMORY;"
+          + " PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 8388608";
+
+  private final Path file;
+  private final Deque<Session> idle = new ArrayDeque<>();
+  private final Semaphore users = new Semaphore(USERS_MAX);
+  private volatile boolean isClosed;
+
+  /** Work in a session. */
+  interface Work<T> {
+    T in(Session session) throws SQLException;
+  }
+
+  private Sessions(Path file) {
+    this.file = file;
+  }
+
+  /** Opens the first session, in which SQLite reads what the log holds. */
+  static Sessions open(Path file) throws SQLException {
+    Sessions sessions = new Sessions(file);
+    try {
+      sessions.attempt(
+          session -> {
+            Layout.require(
+                file,
+                session.number("PRAGMA application_id"),
+                session.number("PRAGMA user_version"));
+            session.run("PRAGMA journal_mode = WAL"); // another program may have changed it
+            return session.number("SELECT count(*) FROM store");
+          });
+      return sessions;
+    } catch (SQLException | RuntimeException e) {
+      sessions.close();
+      if (e instanceof SQLException failure && Failures.is(failure, SQLiteErrorCode.SQLITE_BUSY)) {
+        throw Failures.inUse(file);
+      }
+      throw e;
+    }
+  }
+
+  /** Does work; if SQLite fails, {@code what} says what could not be done. */
+  <T> T use(Supplier<String> what, Work<T> work) {
+    try {
+      return attempt(work);
+    } catch (SQLException e) {
+      throw Failures.of(file, what.get(), e);
+    }
+  }
+
+  /** Does work; a transaction that it leaves by throwing is rolled back. */
+  <T> T attempt(Work<T> work) throws SQLException {
+    if (isClosed || !users.tryAcquire()) {
+      throw closed();
+    }
+    try {
+      Session session = take();
+      try {
+        return work.in(session);
+      } catch (SQLException | RuntimeException | Error e) {
+        session.recover();
+        throw e;
+      } finally {
+        giveBack(session);
+      }
+    } finally {
+      users.release();
+    }
+  }
+
+  void requireOpen() {
+    if (isClosed) {
+      throw closed();
+    }
+  }
+
+  private StoreException closed() {
+    return new StoreException("the store " + file + " is closed");
+  }
+
+  private Session take() throws SQLException {
+    synchronized (idle) {
+      if (!idle.isEmpty()) {
+        return idle.pop();
+      }
+    }
+    Session session = Session.open(file);
+    try {
+      session.run(SETTINGS);
+      return session;
+    } catch (SQLException e) {
+      end(session);
+      throw e;
+    }
+  }
+
+  private void giveBack(Session session) {
+    Session spare;
+    synchronized (idle) {
+      idle.push(session);
+      if (idle.size() <= IDLE_MAX) {
+        return;
+      }
+      spare = idle.removeLast();
+    }
+    end(spare);
+  }
+
+  private void end(Session session) {
+    try {
+      session.close();
+    } catch (SQLException e) {
+      LOG.warn("a connection to {} cannot be closed: {}", file, e.getMessage());
+    }
+  }
+
+  /**
+   * Waits for the work that runs and closes all sessions, the last of which moves the log into the
+   * file. Returns true the first time; for one thread at a time.
+   */
+  boolean close() {
+    if (isClosed) {
+      return false;
+    }
+    isClosed = true;
+    users.acquireUninterruptibly(USERS_MAX);
+    synchronized (idle) {
+      while (!idle.isEmpty()) {
+        end(idle.pop());
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,83 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.Signature;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.BlockStore;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StoredBlock;
+import dev.pleach.port.support.StoreTables;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The blocks; a name that no block can have is simply not here. */
+final class SqliteBlocks implements BlockStore {
+  private final Sessions sessions;
+
+  SqliteBlocks(Sessions sessions) {
+    this.sessions = sessions;
+  }
+
+  @Override
+  public Optional<SignedBlock> get(Cid cid) {
+    return find(cid, "SELECT value, signature FROM blocks WHERE key = ?", row -> stored(cid, row))
+        .map(stored -> new SignedBlock(StoreTables.block(cid, stored.bytes()), stored.signature()));
+  }
+
+  @Override
+  public boolean contains(Cid cid) {
+    return find(cid, "SELECT 1 FROM blocks WHERE key = ?", row -> true).isPresent();
+  }
+
+  private interface Reading<T> {
+    T of(ResultSet row) throws SQLException;
+  }
+
+  private <T> Optional<T> find(Cid cid, String sql, Reading<T> reading) {
+    if (!cid.isBlock()) {
+      return Optional.empty();
+    }
+    return sessions.use(
+        () -> "block " + cid + " cannot be read",
+        session -> {
+          try (ResultSet row = session.query(sql, cid.digest().bytes())) {
+            return row.next() ? Optional.of(reading.of(row)) : Optional.empty();
+          }
+        });
+  }
+
+  @Override
+  public void forEach(Consumer<? super StoredBlock> visitor) {
+    sessions.use(
+        () -> "a block cannot be read",
+        session -> {
+          try (ResultSet rows = session.query("SELECT value, signature, key FROM blocks")) {
+            while (rows.next()) {
+              visitor.accept(stored(name(Session.bytes(rows, 3)), rows));
+            }
+            return true;
+          }
+        });
+  }
+
+  private static Cid name(byte[] key) {
+    try {
+      return Cid.ofBlock(Digest.of(key));
+    } catch (IllegalArgumentException e) {
+      throw new CorruptDataException(
+          "a block is stored under a key of " + key.length + " bytes", e);
+    }
+  }
+
+  private static StoredBlock stored(Cid cid, ResultSet row) throws SQLException {
+    try {
+      return new StoredBlock(
+          cid, Session.bytes(row, 1), Optional.ofNullable(row.getBytes(2)).map(Signature::of));
+    } catch (IllegalArgumentException e) {
+      throw new CorruptDataException("the signature of block " + cid + " is damaged", e);
+    }
+  }
+}

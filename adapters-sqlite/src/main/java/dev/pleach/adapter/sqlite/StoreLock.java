@@ -1,0 +1,77 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.StoreInUseException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds a file for one store, by a lock on {@code FILE-lock}. That file stays; the lock ends with
+ * the process at the latest.
+ */
+final class StoreLock {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreLock.class);
+
+  /**
+   * What this process holds. Systems know locks by process: who opened the file a second time and
+   * closed it would free the first one's.
+   */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  private final Path file;
+  private final FileChannel channel;
+
+  private StoreLock(Path file, FileChannel channel) {
+    this.file = file;
+    this.channel = channel;
+  }
+
+  /** Takes the lock of a file, named without links, or throws {@link StoreInUseException}. */
+  static StoreLock take(Path file) throws IOException {
+    if (!HELD.add(file)) {
+      throw Failures.inUse(file);
+    }
+    try {
+      return new StoreLock(file, lock(file));
+    } catch (IOException | RuntimeException e) {
+      HELD.remove(file);
+      throw e;
+    }
+  }
+
+  private static FileChannel lock(Path file) throws IOException {
+    FileChannel channel =
+        FileChannel.open(
+            Disk.beside(file, "-lock"),
+            EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            Disk.ownerOnly("rw-------"));
+    try {
+      if (channel.tryLock() != null) {
+        return channel;
+      }
+    } catch (OverlappingFileLockException e) {
+      // Held by another copy of this class in the same process.
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+    channel.close();
+    throw Failures.inUse(file);
+  }
+
+  void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      LOG.warn("the lock of {} cannot be closed: {}", file, e.toString());
+    }
+    HELD.remove(file);
+  }
+}

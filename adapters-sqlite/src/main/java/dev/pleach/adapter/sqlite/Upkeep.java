@@ -1,0 +1,117 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.port.StoreException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a store does while nobody writes. Apps are killed rather than closed, so it soon moves the
+ * log into the file; later it compacts, if that is due.
+ *
+ * <p>SQLite overwrites what is deleted, but not the copies that a row left when it moved from one
+ * page to another: those go only by compaction.
+ */
+final class Upkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+
+  /** A tenth is free, or blocks were dropped six hours ago, or by a clock as far ahead. */
+  private static final String IS_COMPACTION_DUE =
+      "SELECT freelist_count * 10 > page_count OR abs(unixepoch() - dropped_at) > 6 * 3600"
+          + " FROM store, pragma_page_count, pragma_freelist_count";
+
+  /** How long after the last write the log is emptied, and compaction is looked into. */
+  record Pace(long checkpointMillis, long compactionMillis) {
+    static final Pace USUAL = new Pace(1_000, 60_000);
+  }
+
+  private final Sessions sessions;
+  private final Writer writer;
+  private final Pace pace;
+
+  private long quietSinceNanos = System.nanoTime();
+  private boolean hasLog = true;
+  private boolean isStopped;
+
+  private Upkeep(Sessions sessions, Writer writer, Pace pace) {
+    this.sessions = sessions;
+    this.writer = writer;
+    this.pace = pace;
+  }
+
+  static Upkeep start(Sessions sessions, Writer writer, Pace pace) {
+    Upkeep upkeep = new Upkeep(sessions, writer, pace);
+    Thread thread = new Thread(upkeep::run, "pleach-sqlite-upkeep");
+    thread.setDaemon(true);
+    thread.start();
+    return upkeep;
+  }
+
+  synchronized void noteWrite() {
+    quietSinceNanos = System.nanoTime();
+    if (!hasLog) {
+      hasLog = true;
+      notifyAll();
+    }
+  }
+
+  synchronized void stop() {
+    isStopped = true;
+    notifyAll();
+  }
+
+  private void run() {
+    boolean mayCompact = true;
+    try {
+      for (Chore chore = next(); chore != Chore.STOP; chore = next()) {
+        if (chore == Chore.CHECKPOINT) {
+          if (!writer.checkpoint()) {
+            noteWrite();
+          }
+        } else if (mayCompact) {
+          mayCompact = compactIfDue();
+        }
+      }
+    } catch (InterruptedException | StoreException e) {
+      LOG.debug("upkeep ends: {}", e.toString()); // closed, or read-only, which the writer has said
+    }
+  }
+
+  /** Returns false after a failure: to try again and again would fill a disk that is short. */
+  private boolean compactIfDue() {
+    try {
+      if (sessions.use(
+              () -> "its size cannot be read", session -> session.number(IS_COMPACTION_DUE))
+          != 0) {
+        noteWrite();
+        writer.vacuum();
+      }
+      return true;
+    } catch (StoreException e) {
+      sessions.requireOpen();
+      LOG.warn("{}", e.getMessage());
+      return false;
+    }
+  }
+
+  private enum Chore {
+    CHECKPOINT,
+    COMPACT,
+    STOP
+  }
+
+  private synchronized Chore next() throws InterruptedException {
+    while (!isStopped) {
+      long quietMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - quietSinceNanos);
+      long leftMillis = (hasLog ? pace.checkpointMillis() : pace.compactionMillis()) - quietMillis;
+      if (leftMillis <= 0) {
+        Chore chore = hasLog ? Chore.CHECKPOINT : Chore.COMPACT;
+        hasLog = false;
+        quietSinceNanos = System.nanoTime();
+        return chore;
+      }
+      wait(leftMillis);
+    }
+    return Chore.STOP;
+  }
+}

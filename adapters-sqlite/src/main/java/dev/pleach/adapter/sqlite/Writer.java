@@ -1,0 +1,175 @@
+package dev.pleach.adapter.sqlite;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Signature;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CommitResult;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.HeadMove;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.support.StoreTables;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteErrorCode;
+
+/**
+ * Writes, one transaction at a time.
+ *
+ * <p>After a failed write nothing is known of what reached the disk, and the system may have
+ * dropped the pages that it could not write; so the store stays read-only until it is opened again.
+ */
+final class Writer {
+  private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
+
+  /** A signature that is there stays; bytes that were damaged are mended. */
+  private static final String PUT_BLOCK =
+      "INSERT INTO blocks (key, signature, value) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE"
+          + " SET value = excluded.value, signature = coalesce(excluded.signature, signature)";
+
+  private final Path file;
+  private final Sessions sessions;
+
+  /** Fair, since whoever commits on and on would keep the others out. */
+  private final Lock turn = new ReentrantLock(true);
+
+  private @Nullable StoreException failure;
+
+  Writer(Path file, Sessions sessions) {
+    this.file = file;
+    this.sessions = sessions;
+  }
+
+  CommitResult commit(Batch batch) {
+    return write(
+        session -> {
+          for (HeadMove move : batch.headMoves()) {
+            Frontier actual =
+                session
+                    .get(Table.HEADS, move.document().bytes())
+                    .map(value -> StoreTables.heads(move.document(), value))
+                    .orElse(Frontier.EMPTY);
+            if (!actual.equals(move.expected())) {
+              return new CommitResult.HeadsMoved(move.document(), actual);
+            }
+          }
+          session.update("BEGIN IMMEDIATE");
+          add(session, batch);
+          session.update(Layout.MARK);
+          session.update("COMMIT");
+          return new CommitResult.Committed();
+        });
+  }
+
+  private static void add(Session session, Batch batch) throws SQLException {
+    for (SignedBlock block : batch.blocks()) {
+      byte[] signature = block.signature().map(Signature::bytes).orElse(null);
+      session.update(
+          PUT_BLOCK, block.block().cid().digest().bytes(), signature, block.block().bytes());
+    }
+    for (HeadMove move : batch.headMoves()) {
+      Optional<byte[]> value =
+          Optional.of(move.next().digests()).filter(digests -> digests.length > 0);
+      put(session, Table.HEADS, move.document().bytes(), value);
+    }
+    for (IndexRow row : batch.indexRows()) {
+      put(session, Table.INDEXES, StoreTables.indexKey(row.index(), row.key()), row.value());
+    }
+    for (StateRecord state : batch.states()) {
+      put(session, Table.STATES, StoreTables.stateKey(state.name()), state.value());
+    }
+    for (Cid cid : batch.dropped()) {
+      session.update("DELETE FROM blocks WHERE key = ?", cid.digest().bytes());
+    }
+    if (!batch.dropped().isEmpty()) {
+      session.update("UPDATE store SET dropped_at = coalesce(dropped_at, unixepoch())");
+    }
+  }
+
+  private static void put(Session session, Table table, byte[] key, Optional<byte[]> value)
+      throws SQLException {
+    if (value.isPresent()) {
+      session.update(table.put, key, value.get());
+    } else {
+      session.update(table.delete, key);
+    }
+  }
+
+  /** Moves the log into the file and empties it; returns false if a scan still needs it. */
+  boolean checkpoint() {
+    return write(
+        session -> {
+          session.run("PRAGMA busy_timeout = 0"); // the scan's visitor may wait for its turn
+          try {
+            return session.number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+          } finally {
+            session.run("PRAGMA busy_timeout = 3000");
+          }
+        });
+  }
+
+  /** Writes all pages anew, into the log. To lack room for that is no failure of the medium. */
+  void vacuum() {
+    Optional<SQLException> lack =
+        write(
+            session -> {
+              session.update(Layout.MARK); // no copy of the old pages has the mark of the new
+              if (Natives.IS_ANDROID) { // which has none of the folders that SQLite tries
+                String folder = System.getProperty("java.io.tmpdir", "").replace("'", "''");
+                session.run("PRAGMA temp_store_directory = '" + folder + "'");
+              }
+              try {
+                session.run("PRAGMA temp_store = FILE; VACUUM");
+              } catch (SQLException e) {
+                if (Failures.is(e, SQLiteErrorCode.SQLITE_FULL)
+                    || Failures.is(e, SQLiteErrorCode.SQLITE_CANTOPEN)) {
+                  return Optional.of(e);
+                }
+                throw e;
+              } finally {
+                session.run("PRAGMA temp_store = MEMORY");
+              }
+              session.update(Layout.MARK + ", dropped_at = NULL");
+              return Optional.empty();
+            });
+    if (lack.isPresent()) {
+      throw Failures.of(file, "it cannot be compacted", lack.get());
+    }
+  }
+
+  private <T> T write(Sessions.Work<T> work) {
+    turn.lock();
+    try {
+      if (failure != null) {
+        throw new StoreException(String.valueOf(failure.getMessage()), failure);
+      }
+      return sessions.attempt(work);
+    } catch (SQLException e) {
+      StoreException failed = Failures.of(file, "a write failed", e);
+      if (!(failed instanceof CorruptDataException)) {
+        failed =
+            new StoreException(
+                "the store "
+                    + file
+                    + " is read-only since a write failed ("
+                    + e.getMessage()
+                    + "): free space or mend the disk, then open it again",
+                e);
+      }
+      failure = failed;
+      LOG.error("{}", failed.getMessage());
+      throw failed;
+    } finally {
+      turn.unlock();
+    }
+  }
+}

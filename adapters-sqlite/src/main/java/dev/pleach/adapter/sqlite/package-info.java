@@ -1,0 +1,5 @@
+/** A store in one SQLite file. */
+@NullMarked
+package dev.pleach.adapter.sqlite;
+
+import org.jspecify.annotations.NullMarked;

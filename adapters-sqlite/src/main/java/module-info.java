@@ -1,0 +1,17 @@
+import org.jspecify.annotations.NullMarked;
+
+/** A store in one SQLite file. */
+@NullMarked
+module dev.pleach.adapter.sqlite {
+  requires static transitive org.jspecify;
+  requires transitive dev.pleach.dag;
+  requires transitive dev.pleach.port;
+  requires java.sql;
+  requires org.slf4j;
+  requires org.xerial.sqlitejdbc;
+
+  exports dev.pleach.adapter.sqlite;
+
+  provides dev.pleach.port.StoreProvider with
+      dev.pleach.adapter.sqlite.SqliteStoreProvider;
+}
