@@ -117,7 +117,7 @@
     <maven.test.skip>false</maven.test.skip>
     <invoker.skip>${maven.test.skip}</invoker.skip>
     <!-- Which of the examples run: all do with the long tests. -->
-    <pleach.examples>embed</pleach.examples>
+    <pleach.examples>first</pleach.examples>
     <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
     <!-- Tests: empty where JaCoCo's agent does not fill it in. -->
     <argLine/>
@@ -579,6 +579,8 @@
             <excludedGroups>${pleach.test.excludedGroups}</excludedGroups>
             <systemPropertyVariables>
               <pleach.root>${maven.multiModuleProjectDirectory}</pleach.root>
+              <!-- Tests stay off the local network. -->
+              <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
             </systemPropertyVariables>
             <properties>
               <configurationParameters>

@@ -87,6 +87,7 @@
               <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
               <properties>
                 <maven.repo.local.tail>${settings.localRepository}</maven.repo.local.tail>
+                <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
               </properties>
               <!-- An example that wants others has a file invoker.properties. -->
               <goals>

@@ -31,5 +31,10 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-libp2p</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-adapters-inmem</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

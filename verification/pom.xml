@@ -75,6 +75,7 @@
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-sqlite</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
@@ -109,6 +110,7 @@
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>

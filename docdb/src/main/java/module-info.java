@@ -13,4 +13,6 @@ module dev.pleach.docdb {
   requires re2j;
 
   exports dev.pleach.docdb;
+
+  uses dev.pleach.docdb.Starter;
 }

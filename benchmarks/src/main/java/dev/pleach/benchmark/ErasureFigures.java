@@ -79,7 +79,7 @@ public final class ErasureFigures {
 
   private static long size(Device device, String when) {
     device.pleach().compact();
-    long bytes = device.pleach().room().store().orElseThrow();
+    long bytes = device.pleach().usage().store().orElseThrow();
     System.out.printf(Locale.ROOT, "store %s: %.1f MB%n", when, bytes / 1e6);
     return bytes;
   }

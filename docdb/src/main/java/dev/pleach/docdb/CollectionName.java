@@ -14,9 +14,15 @@ final class CollectionName {
   private CollectionName() {}
 
   static String require(String name) {
+    return require("collection", name);
+  }
+
+  static String require(String kind, String name) {
     if (!isValid(name)) {
       throw new IllegalArgumentException(
-          "a collection name has 1 to "
+          "a "
+              + kind
+              + " name has 1 to "
               + CHARS_MAX
               + " characters and no control characters, got "
               + name.length()

@@ -6,6 +6,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,24 @@ public final class Database {
   /** Returns the id; of an open database it is a secret among those who may read and write. */
   public DatabaseId id() {
     return joined.id();
+  }
+
+  /** Returns what this device calls the database; empty if it has no name here. */
+  public Optional<String> name() {
+    return engine.names().of(id());
+  }
+
+  /**
+   * Sets, durably, the name by which {@link Pleach#database(String)} opens this database, in place
+   * of its former one. The name stays on this device.
+   *
+   * @param name 1 to 255 characters without control characters; names that differ in case differ
+   * @return this database
+   * @throws IllegalArgumentException if another database has the name here
+   */
+  public Database setName(String name) {
+    engine.names().set(id(), name);
+    return this;
   }
 
   /** Returns true if the database has members; false if its address gives every right. */

@@ -13,6 +13,7 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -35,6 +37,7 @@ import java.util.function.Function;
  */
 public final class Pleach implements AutoCloseable {
   private final PleachOptions options;
+  private final Runnable afterClose;
   private final Optional<EngineThread> thread;
   private final ExecutorService events;
   private final PleachParts engine;
@@ -46,7 +49,8 @@ public final class Pleach implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
 
-  private Pleach(PleachOptions options) {
+  private Pleach(PleachOptions options, Runnable afterClose) {
+    this.afterClose = afterClose;
     this.options = options;
     keeper =
         options.keepsAttachments()
@@ -67,7 +71,8 @@ public final class Pleach implements AutoCloseable {
               options.wallClock(),
               options.rule(),
               keeper,
-              openSets(replica, lane));
+              openSets(replica, lane),
+              new DatabaseNames(replica, lane, options.store().states()));
       neighbours = new Neighbours(engine.replica());
     } catch (RuntimeException e) {
       end(lane);
@@ -105,13 +110,52 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
+   * Opens the node that lives in a folder, or makes it there, and begins to sync its databases.
+   * Documents are in the SQLite file {@code pleach.db}, keys in {@code keys}; peers are reached
+   * over libp2p, and those on the local network are found. Needs the artifact {@code
+   * dev.pleach:pleach}.
+   *
+   * <p>It listens on all IPv4 interfaces, at the same port each time while that is free, or at the
+   * addresses in the system property {@code pleach.listen}. Only those who know a database get
+   * anything of it.
+   *
+   * @param folder this device's own: not one that some tool keeps alike on several
+   * @throws dev.pleach.port.StoreInUseException if it is open already, in whichever process
+   * @throws dev.pleach.port.StoreException if store or keys cannot be read
+   */
+  public static Pleach open(Path folder) {
+    return open(folder, options -> {});
+  }
+
+  /**
+   * As {@link #open(Path)}, with choices, such as {@code options -> options.offline()}. A store,
+   * keys or transports that are given take the place of the usual ones; a store that is given stays
+   * its maker's to close.
+   */
+  public static Pleach open(Path folder, Consumer<PleachOptions.Builder> choices) {
+    Defaults defaults = new Defaults(folder);
+    try {
+      PleachOptions.Builder options = defaults.builder();
+      choices.accept(options);
+      return open(options.build(), defaults::close);
+    } catch (RuntimeException e) {
+      defaults.close();
+      throw e;
+    }
+  }
+
+  /**
    * Opens a node with the databases that its store remembers, and begins to sync them.
    *
    * @throws dev.pleach.port.StoreException if store or keys cannot be read
    * @throws dev.pleach.port.TransportException if a listen address cannot be had
    */
   public static Pleach open(PleachOptions options) {
-    Pleach pleach = new Pleach(options);
+    return open(options, () -> {});
+  }
+
+  private static Pleach open(PleachOptions options, Runnable afterClose) {
+    Pleach pleach = new Pleach(options, afterClose);
     try {
       Replica replica = pleach.engine.replica();
       Set<ScopeId> earlier = pleach.engine.lane().await(replica::scopes); // may be many: read once
@@ -127,9 +171,43 @@ public final class Pleach implements AutoCloseable {
 
   /** Creates an open database with a random id, durably. */
   public Database createDatabase() {
+    return joinDatabase(randomId());
+  }
+
+  private DatabaseId randomId() {
     byte[] id = new byte[32];
     options.entropy().fill(id);
-    return joinDatabase(DatabaseId.of(id));
+    return DatabaseId.of(id);
+  }
+
+  /**
+   * Returns the database that has a name on this device; if none has, an open one is created,
+   * durably. The name stays here: the same name on another device is another database, until that
+   * device {@linkplain #join(String) joins} this one and {@linkplain Database#setName names} it so.
+   * A database that was left is joined again.
+   *
+   * @param name 1 to 255 characters without control characters; names that differ in case differ
+   */
+  public Database database(String name) {
+    return joined(engine.names().findOrGive(name, this::randomId));
+  }
+
+  /**
+   * Joins, durably, the open database of all who have the same secret; nobody has to create it.
+   * They find each other on a local network, and elsewhere through a peer that both are connected
+   * to. <b>Whoever guesses the secret may read and write</b>, and guesses cost next to nothing:
+   * take a random one.
+   *
+   * @param secret at least 20 characters; white space around it does not count
+   * @throws IllegalArgumentException if it is shorter
+   */
+  public Database room(String secret) {
+    return joined(RoomSecret.database(secret));
+  }
+
+  /** Writes nothing for a database that is known, so that it opens on a full disk too. */
+  private Database joined(DatabaseId database) {
+    return databases.containsKey(database) ? database(database) : joinDatabase(database);
   }
 
   /**
@@ -175,6 +253,15 @@ public final class Pleach implements AutoCloseable {
    */
   public Database join(Invite invite) {
     return join(invite, "");
+  }
+
+  /**
+   * As {@link #join(Invite)}, by the {@linkplain Invite#link link} of an invite.
+   *
+   * @throws IllegalArgumentException if it is none, or a letter is changed or missing
+   */
+  public Database join(String link) {
+    return join(Invite.parse(link));
   }
 
   /**
@@ -366,8 +453,18 @@ public final class Pleach implements AutoCloseable {
   }
 
   /** Returns what takes the room of this device, without reading documents or attachments. */
-  public RoomUsage room() {
+  public RoomUsage usage() {
     return engine.lane().await(engine.sets()::usage);
+  }
+
+  /**
+   * As {@link #usage}.
+   *
+   * @deprecated It has nothing to do with {@link #room(String)}; call {@link #usage}.
+   */
+  @Deprecated
+  public RoomUsage room() {
+    return usage();
   }
 
   /** Returns the replica, for peers, replicators and status. */
@@ -389,6 +486,7 @@ public final class Pleach implements AutoCloseable {
       engine.replica().close();
       end(engine.lane());
       storages.forEach(storage -> EngineThread.runSafely(storage::close));
+      afterClose.run();
     }
   }
 

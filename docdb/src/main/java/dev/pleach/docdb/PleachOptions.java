@@ -1,7 +1,9 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
@@ -14,6 +16,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * What a {@link Pleach} is opened with. Store and keys stay their maker's and may be used for the
@@ -213,13 +217,16 @@ public record PleachOptions(
 
   /** Begins with a store and keys; all else has a default. */
   public static Builder builder(Store store, KeyStore keys) {
-    return new Builder(store, keys);
+    return new Builder(() -> store, () -> keys, Optional.empty());
   }
 
   /** Collects options. For one thread. */
   public static final class Builder {
-    private final Store store;
-    private final KeyStore keys;
+    private final Optional<Starter> starter;
+    private Supplier<Store> store;
+    private Supplier<KeyStore> keys;
+    private Optional<List<PeerAddress>> listen = Optional.empty();
+    private boolean isOffline;
     private final List<Transport> transports = new ArrayList<>();
     private Optional<Scheduler> scheduler = Optional.empty();
     private Ticker ticker = Ticker.system();
@@ -234,9 +241,41 @@ public record PleachOptions(
     private OptionalLong roomBytesMax = OptionalLong.empty();
     private Predicate<String> keeps = name -> true;
 
-    private Builder(Store store, KeyStore keys) {
+    /** With a starter there is a transport though none is given. */
+    Builder(Supplier<Store> store, Supplier<KeyStore> keys, Optional<Starter> starter) {
       this.store = store;
       this.keys = keys;
+      this.starter = starter;
+    }
+
+    /** Sets where everything is kept; it stays its maker's to close. */
+    public Builder store(Store given) {
+      store = () -> given;
+      return this;
+    }
+
+    /** Sets the keys of this device. */
+    public Builder keys(KeyStore given) {
+      keys = () -> given;
+      return this;
+    }
+
+    /**
+     * Reaches peers over libp2p, beside the transports that are given, and listens at these
+     * addresses. Needs the artifact {@code dev.pleach:pleach}.
+     *
+     * @param addresses such as {@code /ip4/0.0.0.0/tcp/4001}, or a relay's with {@code
+     *     /p2p-circuit}; with none this device dials only, and is not found on the local network
+     */
+    public Builder listen(String... addresses) {
+      listen = Optional.of(Stream.of(addresses).map(PeerAddress::new).toList());
+      return this;
+    }
+
+    /** Leaves out libp2p, which {@link Pleach#open(java.nio.file.Path)} has otherwise. */
+    public Builder offline() {
+      isOffline = true;
+      return this;
     }
 
     /** Adds a way to reach peers. */
@@ -331,7 +370,7 @@ public record PleachOptions(
     /**
      * Sets what the store is to take at most. Above it attachments go that came from others, the
      * least recently read first; documents and attachments that were put here never do, and are
-     * never refused. {@link Pleach#room} says if the limit cannot be kept.
+     * never refused. {@link Pleach#usage} says if the limit cannot be kept.
      */
     public Builder roomBytesMax(long bytes) {
       roomBytesMax = OptionalLong.of(bytes);
@@ -340,10 +379,12 @@ public record PleachOptions(
 
     /** Returns the options. */
     public PleachOptions build() {
+      Store opened = store.get(); // first: it refuses a second process before keys are touched
+      KeyStore own = keys.get();
       return new PleachOptions(
-          store,
-          keys,
-          transports,
+          opened,
+          own,
+          transports(own),
           scheduler,
           ticker,
           wallClock,
@@ -356,6 +397,16 @@ public record PleachOptions(
           roomForAttachments,
           roomBytesMax,
           keeps);
+    }
+
+    private List<Transport> transports(KeyStore own) {
+      List<Transport> all = new ArrayList<>(transports);
+      if (!isOffline && (listen.isPresent() || (starter.isPresent() && all.isEmpty()))) {
+        Starter maker = starter.orElseGet(Defaults::starter);
+        SigningKey key = own.peerKey();
+        all.add(maker.transport(key, listen.orElseGet(() -> maker.listen(key))));
+      }
+      return all;
     }
   }
 }

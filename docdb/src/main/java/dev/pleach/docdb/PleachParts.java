@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
  * @param rule which writes count in closed databases
  * @param keeper fetches all attachments, if that is wanted
  * @param sets the chunks of attachments
+ * @param names what databases are called here
  */
 record PleachParts(
     Replica replica,
@@ -34,7 +35,8 @@ record PleachParts(
     WallClock clock,
     Optional<WriteRule> rule,
     Optional<AttachmentKeeper> keeper,
-    ChunkSets sets) {
+    ChunkSets sets,
+    DatabaseNames names) {
 
   /** Returns a document's merged state; on the lane at once, else it waits for it. */
   Optional<DocumentSnapshot> read(DocumentId document) {

@@ -26,8 +26,10 @@ import java.util.function.Function;
  * <ul>
  *   <li>{@code docdb/database/} and SHA-256 of the database id in hex → list of the id (32 bytes);
  *   <li>{@code docdb/closed/}, the same, for closed databases;
- *   <li>{@code docdb/archived/}, the same, for the secret by which devices join from an archive of
- *       it (32 bytes, no list);
+ *   <li>{@code docdb/named/} and SHA-256 of a name in hex → list of the name and the address of the
+ *       database that it stands for here (both text);
+ *   <li>{@code docdb/archived/} and SHA-256 of the database id in hex → the secret by which devices
+ *       join from an archive of it (32 bytes, no list);
  *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → list of the indexes of
  *       the collection, each a list of its paths (text);
  *   <li>{@code docdb/schema/}, the same → the schema that this node asks of the collection (a map);
@@ -42,6 +44,7 @@ import java.util.function.Function;
 final class Records {
   private static final String DATABASE = "docdb/database/";
   private static final String CLOSED = "docdb/closed/";
+  private static final String NAMED = "docdb/named/";
   private static final String ARCHIVED = "docdb/archived/";
   private static final String INDEXES = "docdb/indexes/";
   private static final String SCHEMA = "docdb/schema/";
@@ -65,6 +68,42 @@ final class Records {
 
   private static String kind(DatabaseId database) {
     return database.isClosed() ? CLOSED : DATABASE;
+  }
+
+  static boolean isJoined(StateStore states, DatabaseId database) {
+    return states.get(kind(database) + hash(database)).isPresent();
+  }
+
+  static StateRecord named(String name, DatabaseId database) {
+    Value value = Value.of(List.of(Value.of(name), Value.of(database.address())));
+    return StateRecord.put(NAMED + hash(name), DagCbor.encode(value));
+  }
+
+  static StateRecord notNamed(String name) {
+    return StateRecord.delete(NAMED + hash(name));
+  }
+
+  static Optional<DatabaseId> named(StateStore states, String name) {
+    String record = NAMED + hash(name);
+    return states.get(record).map(value -> DatabaseId.parse(text(record, value, 1)));
+  }
+
+  /** Returns the names of a database: one at most, unless a crash came while it was renamed. */
+  static List<String> names(StateStore states, DatabaseId database) {
+    List<String> found = new ArrayList<>();
+    String address = database.address();
+    states.forEach(
+        NAMED,
+        (record, value) -> {
+          if (text(record, value, 1).equals(address)) {
+            found.add(text(record, value, 0));
+          }
+        });
+    return found;
+  }
+
+  private static String text(String record, byte[] value, int item) {
+    return ((Value.Text) items(record, value).get(item)).value();
   }
 
   /** Returns the name of the record that keeps the secret of a closed database's archives. */
@@ -215,8 +254,11 @@ final class Records {
   }
 
   private static String about(String kind, DatabaseId database, String collection) {
-    byte[] name = collection.getBytes(StandardCharsets.UTF_8);
-    return kind + hash(database) + "/" + Digest.sha256(name).hex();
+    return kind + hash(database) + "/" + hash(collection);
+  }
+
+  private static String hash(String name) {
+    return Digest.sha256(name.getBytes(StandardCharsets.UTF_8)).hex();
   }
 
   private static String hash(DatabaseId database) {

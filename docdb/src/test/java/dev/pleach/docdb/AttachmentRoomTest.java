@@ -128,8 +128,8 @@ class AttachmentRoomTest {
     Attachment second = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
     run(Duration.ofHours(23));
-    assertThat(pleach.room().unnamed()).isGreaterThan(LENGTH);
-    assertThat(pleach.room().attachments()).isEqualTo(2 * pleach.room().unnamed());
+    assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
+    assertThat(pleach.usage().attachments()).isEqualTo(2 * pleach.usage().unnamed());
     aheadMillis.set(Duration.ofDays(4_000).toMillis());
     restart();
     run(Duration.ZERO);
@@ -138,7 +138,7 @@ class AttachmentRoomTest {
     assertThat(isHere(first)).isFalse();
     assertThat(isHere(second)).isTrue();
     assertThat(keysOf("chunk")).hasSize(4);
-    assertThat(pleach.room().unnamed()).isZero();
+    assertThat(pleach.usage().unnamed()).isZero();
   }
 
   @Test
@@ -159,7 +159,7 @@ class AttachmentRoomTest {
     Attachment photo = put(pleach);
     run(DAY);
     assertThat(isHere(photo)).isTrue();
-    assertThat(pleach.room().unnamed()).isGreaterThan(LENGTH);
+    assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
   }
 
   @Test
@@ -220,7 +220,7 @@ class AttachmentRoomTest {
     for (String index : List.of("chunk", "chunk-set", "chunk-of", "chunk-named")) {
       assertThat(keysOf(index)).as(index).isEmpty();
     }
-    assertThat(pleach.room().attachments()).isZero();
+    assertThat(pleach.usage().attachments()).isZero();
     store
         .indexes()
         .scan(
@@ -314,7 +314,7 @@ class AttachmentRoomTest {
       }
       pleach.compact();
       assertThat(his.stream().map(this::isHere)).containsExactly(true, false, true);
-      assertThat(pleach.room().isOverLimit()).isFalse();
+      assertThat(pleach.usage().isOverLimit()).isFalse();
       assertThatThrownBy(() -> pleach.attachments().fetchAhead(his.get(1), () -> true))
           .hasMessageContaining("no room");
 
@@ -322,7 +322,7 @@ class AttachmentRoomTest {
       pleach.compact();
       assertThat(his).noneMatch(this::isHere);
       assertThat(isHere(own)).isTrue();
-      assertThat(pleach.room().isOverLimit()).isTrue();
+      assertThat(pleach.usage().isOverLimit()).isTrue();
     }
   }
 

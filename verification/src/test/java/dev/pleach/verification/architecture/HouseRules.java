@@ -62,6 +62,7 @@ final class HouseRules {
     mayUse.put("mvds", new String[] {"dag", "port"});
     mayUse.put("replica", new String[] {"dag", "crdt", "port"});
     mayUse.put("docdb", new String[] {"dag", "crdt", "port", "replica"});
+    mayUse.put("starter", new String[] {"dag", "port", "adapter", "docdb"});
     mayUse.put("simulator", new String[] {"dag", "crdt", "port", "replica"});
     mayUse.put(
         "node", new String[] {"dag", "crdt", "port", "adapter", "replica", "docdb", "simulator"});

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,6 +25,7 @@ class CodeOnPagesTest {
         "ERASING.md",
         "MEMBERS.md",
         "MESSAGES.md",
+        "OPENING.md",
         "STORES.md",
         "SYNC-FOLDERS.md",
         "TEXTS.md",
@@ -39,6 +41,15 @@ class CodeOnPagesTest {
       String source = Files.readString(Repository.root().resolve(block.group(1)));
       assertThat(squeezed(source)).contains(squeezed(block.group(2)));
     }
+  }
+
+  @Test
+  void theFirstProgramOfTheReadme_isTheFirstExample() throws IOException {
+    MatchResult first =
+        CODE.matcher(new Page("README.md").text()).results().findFirst().orElseThrow();
+
+    assertThat(squeezed(Files.readString(Repository.root().resolve(first.group(1)))))
+        .contains(squeezed(first.group(2)));
   }
 
   /** Formatters break lines elsewhere. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 /** The README says how many jars a module brings and how large they are, within a twentieth. */
 class JarsTest {
   private static final Pattern ROW =
-      Pattern.compile("(?m)^(\\| `(pleach-[a-z0-9-]+)` \\|.*\\| )(\\d+), ([0-9.]+) MB \\|$");
+      Pattern.compile("(?m)^(\\| `(pleach[a-z0-9-]*)` \\|.*\\| )(\\d+), ([0-9.]+) MB \\|$");
 
   private record Jars(int count, double megabytes) {
     static Jars of(List<Path> files) {
@@ -55,7 +55,7 @@ class JarsTest {
   void theTableOfModulesSaysWhatEachBrings() throws IOException {
     TreeMap<String, Jars> measured = new TreeMap<>();
     for (Path module : Repository.publishedModules()) {
-      measured.put("pleach-" + module.getFileName(), Jars.of(files(module.resolve("target"))));
+      measured.put(artifact(module), Jars.of(files(module.resolve("target"))));
     }
 
     Page readme = new Page("README.md");
@@ -64,6 +64,16 @@ class JarsTest {
     readme.mustRead(
         ROW.matcher(readme.text())
             .replaceAll(row -> Matcher.quoteReplacement(row(row, measured.get(row.group(2))))));
+  }
+
+  @Test
+  void theOneDependencyBringsAtMost25Megabytes() throws IOException {
+    assertThat(Jars.of(files(Repository.root().resolve("starter/target"))).megabytes())
+        .isLessThan(25);
+  }
+
+  private static String artifact(Path module) {
+    return module.endsWith("starter") ? "pleach" : "pleach-" + module.getFileName();
   }
 
   private static String row(MatchResult row, Jars measured) {
@@ -77,14 +87,12 @@ class JarsTest {
     String bom = Files.readString(Repository.root().resolve("bom/pom.xml"));
 
     assertThat(
-            Pattern.compile("<artifactId>(pleach-(?!bom)[a-z0-9-]+)</artifactId>")
+            Pattern.compile("<artifactId>(pleach(?!-bom|-parent)[a-z0-9-]*)</artifactId>")
                 .matcher(bom)
                 .results()
                 .map(artifact -> artifact.group(1)))
         .containsExactlyInAnyOrderElementsOf(
-            Repository.publishedModules().stream()
-                .map(module -> "pleach-" + module.getFileName())
-                .toList());
+            Repository.publishedModules().stream().map(JarsTest::artifact).toList());
   }
 
   @Test
@@ -101,7 +109,7 @@ class JarsTest {
           .as("module in " + packed)
           .singleElement()
           .extracting(found -> found.descriptor().name(), as(InstanceOfAssertFactories.STRING))
-          .startsWith("dev.pleach.");
+          .matches("dev\\.pleach(\\..+)?");
     }
   }
 

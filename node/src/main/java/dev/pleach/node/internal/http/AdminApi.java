@@ -189,7 +189,7 @@ public final class AdminApi {
   /** The rest of the status is of use all the more where this cannot be read. */
   private Optional<ObjectNode> room() {
     try {
-      RoomUsage room = node.pleach().room();
+      RoomUsage room = node.pleach().usage();
       return Optional.of(
           Json.node(
               "store", room.store().stream().boxed().findAny(),

@@ -5,6 +5,7 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
@@ -158,6 +159,12 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * @throws dev.pleach.port.WrongPasswordException if it is another one; nothing is changed
    */
   public DataDirectory withPassword(byte[] password) {
+    if (isInSqlite()) {
+      throw new Failures.BadInputException(
+          "the documents in '"
+              + path
+              + "' are in SQLite, which is not encrypted here: encrypt the disk, or export them and import the archive into an encrypted directory");
+    }
     if (!isEncrypted() && Files.isDirectory(path.resolve("store"))) {
       requireOwn();
       openStore().close(); // a node that runs, or damage, shows before anything is changed
@@ -165,8 +172,13 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return new DataDirectory(path, Optional.of(FileKeyStore.in(path, password)));
   }
 
+  /** Returns true if a program has made it by {@code Pleach.open(folder)}. */
+  boolean isInSqlite() {
+    return Files.exists(path.resolve("pleach.db")) && !Files.exists(path.resolve("store"));
+  }
+
   public Store openStore() {
-    return RocksStores.open(options());
+    return isInSqlite() ? SqliteStore.open(path.resolve("pleach.db")) : RocksStores.open(options());
   }
 
   private RocksStoreOptions options() {
@@ -180,6 +192,9 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   public Store openExistingStore() {
     if (!Files.isDirectory(path)) {
       throw new Failures.BadInputException("no data directory '" + path + "'");
+    }
+    if (isInSqlite()) {
+      return openStore();
     }
     if (!Files.isDirectory(path.resolve("store"))) {
       throw new Failures.BadInputException("'" + path + "' is not the data directory of a node");
@@ -199,6 +214,9 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     try {
       return new Opened(openExistingStore(), Files.isWritable(path) ? keys() : keysToRead());
     } catch (StoreInUseException e) {
+      if (isInSqlite()) {
+        throw e;
+      }
       return new Opened(RocksStores.openSnapshot(options()), keysToRead());
     }
   }

@@ -24,6 +24,7 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
   public static final String STORE = "rocksdb";
   public static final String TRANSPORT = "libp2p";
   public static final String WEBRTC = "webrtc";
+  private static final String SQLITE = "sqlite";
 
   /** Copies the lists. */
   public NodeParts {
@@ -96,12 +97,13 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
 
   /** Returns true if documents lie in the data directory. */
   boolean isInDirectory() {
-    return store.name().equals(STORE);
+    return store.name().equals(STORE) || store.name().equals(SQLITE);
   }
 
   Store openStore(DataDirectory directory) {
     Settings plain = store.settings().with(StoreProvider.DIRECTORY, directory.path().toString());
-    return Provider.named(StoreProvider.class, store.name())
+    boolean isOfProgram = store.name().equals(STORE) && directory.isInSqlite();
+    return Provider.named(StoreProvider.class, isOfProgram ? SQLITE : store.name())
         .open(
             directory
                 .keyStore()

@@ -3,11 +3,19 @@ package dev.pleach.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.adapter.file.FileKeyStore;
+import dev.pleach.adapter.sqlite.SqliteStore;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
 import dev.pleach.node.internal.text.Failures;
+import dev.pleach.port.Store;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
   private static Path usual(String system, Map<String, String> environment) {
@@ -41,5 +49,24 @@ class DataDirectoryTest {
     assertThat(DataDirectory.isRoomToSpare(3 * gibibyte, 500 * gibibyte)).isTrue();
     assertThat(DataDirectory.isRoomToSpare(gibibyte, 500 * gibibyte)).isFalse();
     assertThat(DataDirectory.isRoomToSpare(gibibyte, 8 * gibibyte)).isTrue();
+  }
+
+  @Test
+  void folderOfAProgram_opensWithItsDocumentsAndIsNotEncrypted(@TempDir Path folder) {
+    try (Store store = SqliteStore.open(folder.resolve("pleach.db"));
+        Pleach program =
+            Pleach.open(PleachOptions.builder(store, FileKeyStore.in(folder)).build())) {
+      program.database("garden").createCollection("todos").insertOne(Document.of("_id", 1));
+    }
+
+    assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
+        .hasMessageContaining("SQLite");
+    try (NodeRuntime node = NodeRuntime.open(folder, NodeParts.usual(List.of()), List.of())) {
+      assertThat(node.pleach().database("garden").collection("todos").countDocuments()).isOne();
+    }
+    DataDirectory.of(folder).openExistingStore().close();
+
+    assertThat(folder.resolve("store")).doesNotExist();
+    assertThat(FileKeyStore.isEncrypted(folder)).isFalse();
   }
 }

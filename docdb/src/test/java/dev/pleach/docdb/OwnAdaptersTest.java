@@ -22,14 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two examples in the README are the ones below, word by word; here they meet. */
-class ReadmeTest {
+/** Two programs that put their adapters together themselves. */
+class OwnAdaptersTest {
   private static final long SECONDS_MAX = 60;
 
   @Test
-  void examples_meet(@TempDir Path folder) throws Exception {
+  void rocksDbAndMemory_meetOverLibp2p(@TempDir Path folder) throws Exception {
     Path home = folder.resolve("alice");
-    // Example: alice
     KeyStore keys = FileKeyStore.in(home); // home: a folder of this device's own
     Libp2pOptions options =
         Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
@@ -51,17 +50,13 @@ class ReadmeTest {
       List<Revision> history = todos.history("hedge");
       String address = database.address(); // whoever has it may read and write
       PeerAddress peer = pleach.replica().listenAddresses().get(0);
-      // Example ends
       assertThat(done).hasSize(1);
       assertThat(history).hasSize(2);
       assertThat(bob(address, peer)).isEqualTo(done.get(0));
-      // Example: alice
     }
-    // Example ends
   }
 
   private static Document bob(String address, PeerAddress peer) throws Exception {
-    // Example: bob
     KeyStore keys = InMemKeyStore.create();
     Transport transport = Libp2pTransports.create(keys.peerKey(), Libp2pOptions.defaults());
 
@@ -72,15 +67,12 @@ class ReadmeTest {
       Database database = pleach.joinDatabase(DatabaseId.parse(address));
       Collection todos = database.awaitCollection("todos", Duration.ofSeconds(30));
       todos.watch(Filter.all(), WatchStart.EXISTING, event -> System.out.println(event.after()));
-      // Example ends
       CompletableFuture<Document> arrived = new CompletableFuture<>();
       todos.watch(
           Filter.gt("times", 0),
           WatchStart.EXISTING,
           event -> event.after().ifPresent(arrived::complete));
       return arrived.get(SECONDS_MAX, TimeUnit.SECONDS);
-      // Example: bob
     }
-    // Example ends
   }
 }

@@ -1,0 +1,72 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What this device calls its databases. A name outlasts leaving its database, whose documents stay
+ * in the store and would be out of reach without it. For many threads, none of them the engine's.
+ */
+final class DatabaseNames {
+  private final Replica replica;
+  private final EngineLane lane;
+  private final StateStore states;
+
+  DatabaseNames(Replica replica, EngineLane lane, StateStore states) {
+    this.replica = replica;
+    this.lane = lane;
+    this.states = states;
+  }
+
+  /** Returns the database of a name, which is given to a new id first if it has none. */
+  DatabaseId findOrGive(String name, Supplier<DatabaseId> fresh) {
+    lane.requireOutside();
+    synchronized (this) {
+      Optional<DatabaseId> known = Records.named(states, require(name));
+      DatabaseId database = known.orElseGet(fresh);
+      if (known.isEmpty()) {
+        put(Records.named(name, database));
+      }
+      return database;
+    }
+  }
+
+  Optional<String> of(DatabaseId database) {
+    return Records.names(states, database).stream().findFirst();
+  }
+
+  void set(DatabaseId database, String name) {
+    lane.requireOutside();
+    synchronized (this) {
+      Optional<DatabaseId> other =
+          Records.named(states, require(name)).filter(named -> !named.equals(database));
+      if (other.filter(named -> Records.isJoined(states, named)).isPresent()) {
+        throw new IllegalArgumentException(
+            "another database is called '" + name + "' here: rename or leave that one first");
+      }
+      List<String> former = Records.names(states, database);
+      put(Records.named(name, database)); // first, so that no crash leaves it without a name
+      former.stream().filter(one -> !one.equals(name)).map(Records::notNamed).forEach(this::put);
+    }
+  }
+
+  private void put(StateRecord record) {
+    lane.await(() -> replica.putState(record));
+  }
+
+  private static String require(String name) {
+    String start = name.strip().toLowerCase(Locale.ROOT);
+    if (start.startsWith("pleach:") || (start.startsWith("pleach1") && start.length() > 40)) {
+      throw new IllegalArgumentException(
+          "this is a link or an address, not the name of a database: give it to join");
+    }
+    return CollectionName.require("database", name);
+  }
+}

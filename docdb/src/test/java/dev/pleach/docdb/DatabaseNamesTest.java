@@ -1,0 +1,98 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.DatabaseId;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Databases by a name on one device, and by a secret on all. */
+class DatabaseNamesTest {
+  private final Node node = Node.alone();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void name_opensOneDatabaseForAllThreadsAndAfterARestart() {
+    Set<DatabaseId> ids =
+        IntStream.range(0, 16)
+            .parallel()
+            .mapToObj(i -> node.pleach().database("garden").id())
+            .collect(Collectors.toSet());
+
+    assertThat(ids).containsExactly(node.restart().pleach().database("garden").id());
+    assertThat(node.pleach().database("Garden").id()).isNotIn(ids);
+    assertThat(node.pleach().databases()).hasSize(2);
+  }
+
+  @Test
+  void closedDatabase_isNamedAndRenamed() {
+    Database closed = node.pleach().createClosedDatabase("ann");
+    assertThat(closed.name()).isEmpty();
+
+    closed.setName("flats").setName("houses").setName("houses");
+
+    assertThat(node.restart().pleach().database("houses").id()).isEqualTo(closed.id());
+    assertThat(node.database(closed.id()).name()).contains("houses");
+    assertThat(node.pleach().database("flats").id()).isNotEqualTo(closed.id());
+  }
+
+  @Test
+  void nameOfAnother_isRefusedUntilThatOneIsLeft() {
+    Database first = node.pleach().database("garden");
+    Database second = node.pleach().createDatabase();
+
+    assertThatThrownBy(() -> second.setName("garden")).hasMessageContaining("'garden'");
+    node.pleach().leaveDatabase(first.id());
+
+    assertThat(second.setName("garden").id()).isEqualTo(node.pleach().database("garden").id());
+  }
+
+  @Test
+  void databaseThatWasLeft_comesBackByItsName() {
+    Database garden = node.pleach().database("garden");
+    garden.createCollection("todos").insertOne(Document.of("_id", 1));
+    node.pleach().leaveDatabase(garden.id());
+
+    Collection todos = node.restart().pleach().database("garden").createCollection("todos");
+
+    assertThat(todos.countDocuments(Filter.all())).isOne();
+  }
+
+  @Test
+  void linkOrAddress_isNoName() {
+    Database garden = node.pleach().database("pleach1");
+
+    for (String text : List.of(garden.address(), garden.invite().link())) {
+      assertThatThrownBy(() -> node.pleach().database(text))
+          .hasMessageContaining("join")
+          .hasMessageNotContaining(text);
+    }
+  }
+
+  @Test
+  void room_isTheSameHoweverItsSecretWasTyped() {
+    Database room = node.pleach().room("caf\u00e9 under the old hedge");
+
+    assertThat(HexFormat.of().formatHex(room.id().bytes()))
+        .isEqualTo("d3ba328b7a1b5a60639f7ff5656b9027673f4c5853b87890e71dd869f8e9d262");
+    assertThat(node.pleach().room(" cafe\u0301 under the old hedge\r\n").id()).isEqualTo(room.id());
+    assertThatThrownBy(() -> node.pleach().room("my room")).hasMessageContaining("at least 20");
+  }
+
+  @Test
+  void folder_withoutTheStarter_namesTheDependency(@TempDir Path folder) {
+    assertThatThrownBy(() -> Pleach.open(folder)).hasMessageContaining("dev.pleach:pleach");
+  }
+}

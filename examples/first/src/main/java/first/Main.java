@@ -1,0 +1,17 @@
+package first;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
+import java.nio.file.Path;
+
+/** Adds a todo to those of its earlier runs. */
+public final class Main {
+  public static void main(String[] args) {
+    try (Pleach pleach = Pleach.open(Path.of("data"))) {
+      Collection todos = pleach.database("garden").createCollection("todos");
+      todos.insertOne(Document.of("title", "water the hedge"));
+      System.out.println("todos: " + todos.countDocuments()); // one more at each run
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The adapters of {@link dev.pleach.docdb.Pleach#open(java.nio.file.Path)}. */
+@NullMarked
+package dev.pleach.starter;
+
+import org.jspecify.annotations.NullMarked;

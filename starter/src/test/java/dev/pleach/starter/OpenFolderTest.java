@@ -1,0 +1,171 @@
+package dev.pleach.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.ChangeEvent;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.WatchStart;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreInUseException;
+import dev.pleach.port.Transport;
+import dev.pleach.port.TransportException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@link Pleach#open(Path)} makes, keeps and refuses. */
+@Timeout(120)
+class OpenFolderTest {
+  @TempDir private Path devices;
+
+  private Pleach open(String device) {
+    return Pleach.open(devices.resolve(device));
+  }
+
+  private static Collection todos(Pleach pleach) {
+    return pleach.database("garden").createCollection("todos");
+  }
+
+  private static void await(Collection todos, Filter filter) {
+    CompletableFuture<ChangeEvent> arrived = new CompletableFuture<>();
+    try (Watch watch = todos.watch(filter, WatchStart.EXISTING, arrived::complete)) {
+      arrived.join();
+    }
+  }
+
+  @Test
+  void eachRun_findsTheDocumentsAndIsTheSamePeer() {
+    Set<PeerId> peers = new HashSet<>();
+    for (int run = 1; run <= 3; run++) {
+      try (Pleach pleach = open("Gärten #1?/50%")) {
+        todos(pleach).insertOne(Document.of("run", run));
+        assertThat(todos(pleach).countDocuments(Filter.all())).isEqualTo(run);
+        assertThat(pleach.databases()).hasSize(1);
+        peers.add(pleach.replica().peerId());
+      }
+    }
+    assertThat(peers).hasSize(1);
+  }
+
+  @Test
+  void folderThatIsOpen_isRefusedAndGoesOn() {
+    try (Pleach first = open("a")) {
+      assertThatThrownBy(() -> open("a")).isInstanceOf(StoreInUseException.class);
+      todos(first).insertOne(Document.of("_id", 1));
+    }
+  }
+
+  @Test
+  void openingThatFails_leavesTheFolderFree() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      String address = "/ip4/127.0.0.1/tcp/" + taken.getLocalPort();
+      assertThatThrownBy(() -> Pleach.open(devices, options -> options.listen(address)))
+          .isInstanceOf(TransportException.class);
+    }
+    assertThatThrownBy(() -> Pleach.open(devices, options -> options.listen("localhost:4001")))
+        .hasMessageContaining("localhost:4001");
+    Pleach.open(devices).close();
+  }
+
+  @Test
+  void theFileAlone_isAnotherDeviceWhoseEditsMerge() throws IOException {
+    try (Pleach alice = open("alice")) {
+      todos(alice).insertOne(Document.of("_id", 1).with("times", 0));
+    }
+    Files.createDirectory(devices.resolve("bob"));
+    Files.copy(devices.resolve("alice/pleach.db"), devices.resolve("bob/pleach.db"));
+
+    try (Pleach alice = open("alice");
+        Pleach bob = open("bob")) {
+      todos(alice).updateOne(Filter.all(), Update.inc("times", 1));
+      todos(bob).updateOne(Filter.all(), Update.inc("times", 1));
+      bob.join(alice.database("garden").invite().link());
+
+      await(todos(alice), Filter.eq("times", 2));
+      await(todos(bob), Filter.eq("times", 2));
+    }
+  }
+
+  @Test
+  void room_isSharedThroughAPeerThatBothKnow() {
+    String secret = UUID.randomUUID().toString();
+    try (Pleach alice = open("alice");
+        Pleach bob = open("bob")) {
+      alice.room(secret).createCollection("todos").insertOne(Document.of("_id", 1));
+      bob.replica().addReplicator(alice.replica().listenAddresses().get(0));
+
+      await(bob.room(secret).createCollection("todos"), Filter.eq("_id", 1));
+    }
+  }
+
+  @Test
+  void portsThatAreGiven_takeThePlaceOfTheUsualOnesAndStayOpen() {
+    KeyStore keys = InMemKeyStore.create();
+    Transport transport = InMemNetwork.create().transport(keys.peerKey());
+    try (Store store = InMemStore.create()) {
+      try (Pleach pleach =
+          Pleach.open(devices, options -> options.store(store).keys(keys).transport(transport))) {
+        todos(pleach).insertOne(Document.of("_id", 1));
+        assertThat(pleach.replica().canDial(new PeerAddress("/ip4/127.0.0.1/tcp/1"))).isFalse();
+      }
+      try (Pleach again = Pleach.open(PleachOptions.builder(store, keys).build())) {
+        assertThat(todos(again).countDocuments(Filter.all())).isOne();
+      }
+    }
+    assertThat(devices).isEmptyDirectory();
+  }
+
+  @Test
+  void offline_hasNoTransport() {
+    try (Pleach pleach = Pleach.open(devices, options -> options.offline())) {
+      assertThat(pleach.replica().listenAddresses()).isEmpty();
+      assertThat(pleach.replica().canDial(new PeerAddress("/ip4/127.0.0.1/tcp/1"))).isFalse();
+    }
+  }
+
+  @Test
+  void folderOfANode_isNotTakenForAnEmptyOne() throws IOException {
+    Files.createFile(Files.createDirectory(devices.resolve("store")).resolve("CURRENT"));
+
+    assertThatThrownBy(() -> Pleach.open(devices)).hasMessageContaining("pleach-adapters-rocksdb");
+    assertThat(devices.resolve("pleach.db")).doesNotExist();
+  }
+
+  @Test
+  void file_isRefusedWithWhereItGoes() throws IOException {
+    Path file = Files.createFile(devices.resolve("mailed.db"));
+
+    assertThatThrownBy(() -> Pleach.open(file)).hasMessageContainingAll("mailed.db", "pleach.db");
+  }
+
+  @Property(tries = 50)
+  void port_isBelowThoseThatSystemsHandOut(@ForAll @Size(32) byte[] seed) {
+    assertThat(DeviceStarter.port(SigningKey.ofSeed(seed))).isBetween(20_000, 32_767);
+  }
+}
