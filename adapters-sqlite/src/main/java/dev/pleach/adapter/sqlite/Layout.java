@@ -15,8 +15,7 @@ final class Layout {
 
   /**
    * The table {@code store} comes first, so that it lies on page 2, where {@link Log} reads it.
-   * Blocks and states have row ids since their values are long: to compare a key of a table
-   * without, SQLite reads the whole row.
+   * Blocks have row ids, so that each is added at the end.
    */
   static final String CREATE =
       "PRAGMA page_size = "
@@ -27,9 +26,10 @@ final class Layout {
           + FORMAT
           + "; CREATE TABLE store (dropped_at INTEGER, former_mark BLOB NOT NULL, mark BLOB NOT NULL);"
           + "CREATE TABLE blocks (key BLOB NOT NULL PRIMARY KEY, signature BLOB, value BLOB NOT NULL);"
-          + "CREATE TABLE heads (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;"
-          + "CREATE TABLE indexes (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;"
-          + "CREATE TABLE states (key BLOB NOT NULL PRIMARY KEY, value BLOB NOT NULL);"
+          + "CREATE TABLE long_values (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL);"
+          + Table.HEADS.create
+          + Table.INDEXES.create
+          + Table.STATES.create
           + "INSERT INTO store VALUES (NULL, randomblob(8), randomblob(8));"
           + "COMMIT; PRAGMA journal_mode = WAL";
 

@@ -22,6 +22,7 @@ final class Log {
   private static final int HEADER_BYTES = 32;
   private static final int FRAME_HEADER_BYTES = 24;
   private static final int MARK_PAGE = 2;
+  private static final int TABLE_LEAF = 0x0D;
 
   private Log() {}
 
@@ -61,6 +62,9 @@ final class Log {
       }
       long mark;
       try (RandomAccessFile pages = new RandomAccessFile(file.toFile(), "r")) {
+        if (longAt(pages, (MARK_PAGE - 1) * page) >>> 56 != TABLE_LEAF) {
+          return true; // another program has laid the file out anew, and nothing can be told
+        }
         mark = longAt(pages, MARK_PAGE * page - 8);
       }
       boolean hasMarks = false;

@@ -24,7 +24,7 @@ final class Rows implements StoreTables.Records<Table> {
 
   @Override
   public Optional<byte[]> get(Table table, byte[] key, Supplier<String> what) {
-    return sessions.use(unreadable(what), session -> session.get(table, key));
+    return sessions.use(unreadable(what), session -> table.get(session, key));
   }
 
   @Override

@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
@@ -73,13 +72,6 @@ final class Session implements AutoCloseable {
   long number(String sql) throws SQLException {
     try (ResultSet row = query(sql)) {
       return row.next() ? row.getLong(1) : 0;
-    }
-  }
-
-  /** Returns the value under a key. */
-  Optional<byte[]> get(Table table, byte[] key) throws SQLException {
-    try (ResultSet row = query(table.get, key)) {
-      return row.next() ? Optional.of(bytes(row, 1)) : Optional.empty();
     }
   }
 

@@ -1,27 +1,71 @@
 package dev.pleach.adapter.sqlite;
 
-/** A table of keys and values, and the statements for it. */
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * A table of keys and values, and the statements for it.
+ *
+ * <p>To compare a key SQLite reads the whole row, so a long value would slow every search that
+ * passes it. It lies in the table {@code long_values}, and the row holds its number instead.
+ */
 enum Table {
   HEADS("heads"),
   INDEXES("indexes"),
   STATES("states");
 
-  final String get;
+  /** Of key and value together; SQLite keeps a row in its page up to 1,002 bytes. */
+  private static final int ROW_BYTES_MAX = 990;
+
+  private static final String VALUE =
+      "CASE typeof(value) WHEN 'integer'"
+          + " THEN (SELECT bytes FROM long_values WHERE id = value) ELSE value END";
+
+  final String create;
   final String scan;
   final String scanDown;
-  final String put;
-  final String delete;
+  private final String get;
+  private final String put;
+  private final String putNumber;
+  private final String delete;
 
   Table(String name) {
-    get = "SELECT value FROM " + name + " WHERE key = ?";
-    String range = "SELECT key, value FROM " + name + " WHERE key >= ? AND key < ? ORDER BY key";
-    scan = range;
-    scanDown = range + " DESC";
-    put =
-        "INSERT INTO "
+    String forget =
+        " ON "
             + name
-            + " (key, value) VALUES (?, ?)"
-            + " ON CONFLICT (key) DO UPDATE SET value = excluded.value";
+            + " WHEN typeof(old.value) = 'integer' BEGIN DELETE FROM long_values WHERE id = old.value; END;";
+    create =
+        ("CREATE TABLE " + name + " (key BLOB PRIMARY KEY, value NOT NULL) WITHOUT ROWID;")
+            + ("CREATE TRIGGER " + name + "_updated AFTER UPDATE" + forget)
+            + ("CREATE TRIGGER " + name + "_deleted AFTER DELETE" + forget);
+    get = "SELECT " + VALUE + " FROM " + name + " WHERE key = ?";
+    scan = "SELECT key, " + VALUE + " FROM " + name + " WHERE key >= ? AND key < ? ORDER BY key";
+    scanDown = scan + " DESC";
+    // OR FAIL spares SQLite a journal for each statement: we roll back the whole transaction.
+    String insert = "INSERT OR FAIL INTO " + name + " VALUES ";
+    String orReplace = " ON CONFLICT (key) DO UPDATE SET value = excluded.value";
+    put = insert + "(?, ?)" + orReplace;
+    putNumber = insert + "(?, last_insert_rowid())" + orReplace;
     delete = "DELETE FROM " + name + " WHERE key = ?";
+  }
+
+  /** Returns the value under a key. */
+  Optional<byte[]> get(Session session, byte[] key) throws SQLException {
+    try (ResultSet row = session.query(get, key)) {
+      return row.next() ? Optional.of(Session.bytes(row, 1)) : Optional.empty();
+    }
+  }
+
+  /** Puts a value under a key, or deletes the row. */
+  void put(Session session, byte[] key, Optional<byte[]> value) throws SQLException {
+    if (!value.isPresent()) {
+      session.update(delete, key);
+    } else if (key.length + value.get().length <= ROW_BYTES_MAX) {
+      session.update(put, key, value.get());
+    } else {
+      session.update("INSERT INTO long_values (bytes) VALUES (?)", value.get());
+      session.update(putNumber, key);
+    }
   }
 }

@@ -54,8 +54,8 @@ final class Writer {
         session -> {
           for (HeadMove move : batch.headMoves()) {
             Frontier actual =
-                session
-                    .get(Table.HEADS, move.document().bytes())
+                Table.HEADS
+                    .get(session, move.document().bytes())
                     .map(value -> StoreTables.heads(move.document(), value))
                     .orElse(Frontier.EMPTY);
             if (!actual.equals(move.expected())) {
@@ -79,28 +79,19 @@ final class Writer {
     for (HeadMove move : batch.headMoves()) {
       Optional<byte[]> value =
           Optional.of(move.next().digests()).filter(digests -> digests.length > 0);
-      put(session, Table.HEADS, move.document().bytes(), value);
+      Table.HEADS.put(session, move.document().bytes(), value);
     }
     for (IndexRow row : batch.indexRows()) {
-      put(session, Table.INDEXES, StoreTables.indexKey(row.index(), row.key()), row.value());
+      Table.INDEXES.put(session, StoreTables.indexKey(row.index(), row.key()), row.value());
     }
     for (StateRecord state : batch.states()) {
-      put(session, Table.STATES, StoreTables.stateKey(state.name()), state.value());
+      Table.STATES.put(session, StoreTables.stateKey(state.name()), state.value());
     }
     for (Cid cid : batch.dropped()) {
       session.update("DELETE FROM blocks WHERE key = ?", cid.digest().bytes());
     }
     if (!batch.dropped().isEmpty()) {
       session.update("UPDATE store SET dropped_at = coalesce(dropped_at, unixepoch())");
-    }
-  }
-
-  private static void put(Session session, Table table, byte[] key, Optional<byte[]> value)
-      throws SQLException {
-    if (value.isPresent()) {
-      session.update(table.put, key, value.get());
-    } else {
-      session.update(table.delete, key);
     }
   }
 
