@@ -1,0 +1,68 @@
+package dev.pleach.adapter.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.port.Batch;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreInUseException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the tests do in a process of its own: {@code open FILE} or {@code fill FILE}. */
+final class Child {
+  private Child() {}
+
+  public static void main(String[] arguments) {
+    try (Store store = SqliteStore.open(Path.of(arguments[1]))) {
+      if (arguments[0].equals("fill")) {
+        fill(store);
+      }
+      System.out.println(Story.held(store));
+    } catch (StoreInUseException e) {
+      System.out.println("in use");
+    }
+  }
+
+  private static void fill(Store store) {
+    int acknowledged = 0;
+    try {
+      for (; acknowledged < 10_000; acknowledged++) {
+        Story.tell(store, 1);
+      }
+    } catch (StoreException e) {
+      System.out.println(e.getMessage());
+    }
+    try {
+      store.commit(Batch.ofStates(List.of()));
+    } catch (StoreException e) {
+      System.out.println(e.getMessage());
+    }
+    System.out.println(acknowledged);
+  }
+
+  /** Returns the lines that it prints; {@code before} is a command that starts the JVM. */
+  static List<String> run(String what, Path file, String... before) throws IOException {
+    List<String> command = new ArrayList<>(List.of(before));
+    command.addAll(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+            Child.class.getName(),
+            what,
+            file.toString()));
+    Path errors = file.resolveSibling("errors");
+    Process child = new ProcessBuilder(command).redirectError(errors.toFile()).start();
+    try (var out = child.inputReader()) {
+      List<String> lines = out.lines().toList();
+      assertThat(child.onExit().join().exitValue()).as(Files.readString(errors)).isZero();
+      return lines;
+    }
+  }
+}

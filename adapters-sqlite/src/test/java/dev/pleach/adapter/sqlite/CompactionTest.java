@@ -1,0 +1,132 @@
+package dev.pleach.adapter.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.Store;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What is deleted leaves the files. */
+class CompactionTest {
+  private static final int ROWS = 3_000;
+
+  @TempDir Path folder;
+
+  private static Batch rows(List<IndexRow> rows) {
+    return new Batch(List.of(), List.of(), rows, List.of());
+  }
+
+  /** Writes short and long rows in no order, then deletes or overwrites those with a secret. */
+  private static void writeAndErase(Store store) {
+    List<IndexRow> written = new ArrayList<>();
+    List<IndexRow> erased = new ArrayList<>();
+    for (int i = 0; i < ROWS; i++) {
+      byte[] key = Story.key(Integer.reverse(i));
+      String word = i % 3 == 0 ? "public" : "secret";
+      written.add(
+          IndexRow.put(
+              "words",
+              key,
+              word.repeat(i % 50 == 1 ? 2_000 : 20).getBytes(StandardCharsets.US_ASCII)));
+      if (i % 3 != 0) {
+        erased.add(i % 3 == 1 ? IndexRow.delete("words", key) : IndexRow.put("words", key, key));
+      }
+    }
+    store.commit(rows(written));
+    store.commit(rows(erased));
+  }
+
+  @Test
+  void compact_leavesErasedWordsInNoFile_andGivesTheRoomBack() throws IOException {
+    Path file = folder.resolve("pleach.db");
+    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+      Story.tell(store, 5);
+      writeAndErase(store);
+      long before = store.bytes().orElseThrow();
+      long live = store.liveBytes().orElseThrow();
+      assertThat(Image.of(file).holds("secret")).isTrue();
+
+      store.compact();
+
+      assertThat(Image.of(file).holds("secret")).isFalse();
+      assertThat(Image.of(file).holds("public")).isTrue();
+      assertThat(store.bytes().orElseThrow())
+          .isEqualTo(Files.size(file))
+          .isBetween(live / 2, live)
+          .isLessThan(before / 3);
+      assertThat(Image.names(folder))
+          .isSubsetOf("pleach.db", "pleach.db-lock", "pleach.db-wal", "pleach.db-shm");
+      assertThat(Story.held(store)).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void muchWasDeleted_isCompactedByItself_alsoAfterTheNextStart() throws IOException {
+    Path file = folder.resolve("pleach.db");
+    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+      writeAndErase(store);
+    }
+    long before = Files.size(file);
+    try (Store store = SqliteStore.open(file, new Upkeep.Pace(1, 1))) {
+      Eventually.holds(() -> store.bytes().orElseThrow() < before / 2);
+      assertThat(Image.of(file).holds("secret")).isFalse();
+    }
+  }
+
+  @Test
+  void oneBlockWasDropped_isCompactedByItselfAfterHours() throws Exception {
+    Path file = Story.written(folder.resolve("pleach.db"), 20);
+    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+      store.commit(
+          new Batch(
+              List.of(), List.of(), List.of(), List.of(), List.of(Story.block(0).block().cid())));
+    }
+    try (Session session = Session.open(file)) {
+      assertThat(session.number("SELECT dropped_at FROM store")).isPositive();
+      session.run("UPDATE store SET dropped_at = dropped_at - 7 * 3600");
+    }
+    Sessions sessions = Sessions.open(file);
+    Upkeep upkeep = Upkeep.start(sessions, new Writer(file, sessions), new Upkeep.Pace(1, 1));
+    try {
+      Eventually.holds(
+          () ->
+              sessions.attempt(
+                  session -> session.number("SELECT dropped_at IS NULL FROM store") == 1));
+    } finally {
+      upkeep.stop();
+      sessions.close();
+    }
+  }
+
+  @Test
+  void compact_waitsForAScan_whoseVisitorMayCommit() throws IOException {
+    Path file = folder.resolve("pleach.db");
+    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+      Story.tell(store, 1);
+      writeAndErase(store);
+      long live = store.liveBytes().orElseThrow();
+      List<CompletableFuture<Void>> compacting = new ArrayList<>();
+      store
+          .heads()
+          .forEach(
+              (document, heads) -> {
+                compacting.add(CompletableFuture.runAsync(store::compact));
+                Eventually.holds(() -> store.liveBytes().orElseThrow() < live);
+                Story.tell(store, 1);
+                assertThat(compacting.get(0)).isNotDone();
+              });
+      compacting.get(0).join();
+      assertThat(Image.of(file).holds("secret")).isFalse();
+      assertThat(Story.held(store)).isEqualTo(2);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.pleach.adapter.sqlite;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The bytes of a store's file and log, as a process that is killed leaves them. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Image(byte[] file, byte[] log) {
+  static Image of(Path file) throws IOException {
+    Path log = Log.of(file);
+    return new Image(
+        Files.readAllBytes(file), Files.exists(log) ? Files.readAllBytes(log) : new byte[0]);
+  }
+
+  /** Writes them into a new folder below one, and returns the file. */
+  Path writeBelow(Path folder) throws IOException {
+    Path written = Files.createTempDirectory(folder, "image").resolve("pleach.db");
+    Files.write(Log.of(written), log);
+    return Files.write(written, file);
+  }
+
+  boolean holds(String word) {
+    return Stream.of(file, log)
+        .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(word));
+  }
+
+  static List<String> names(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.map(found -> found.getFileName().toString()).toList();
+    }
+  }
+}
