@@ -4,6 +4,7 @@ import dev.pleach.adapter.file.FileKeyStore;
 import dev.pleach.adapter.jdbc.JdbcStore;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -12,86 +13,203 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * One collection in RocksDB and one in PostgreSQL, by the clock on the wall: most of what a
- * database server costs is waiting.
+ * One collection in RocksDB, one in SQLite and, if an address is given, one in PostgreSQL. Each
+ * figure is by the clock on the wall, since much of what a store costs is waiting, and in processor
+ * time of this process.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.StoreFigures JDBC-URL [SCHEMA]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.StoreFigures \
+ *     [DOCUMENTS] [JDBC-URL [SCHEMA]]
  * </pre>
  *
  * <p>The schema must be empty, and is left behind.
  */
 public final class StoreFigures {
-  private static final int DOCUMENTS = 10_000;
   private static final int BATCH = 1_000;
-  private static final int EDITS = 1_000;
   private static final int CALLERS = 64;
-  private static final int READS = 4_000;
+  private static final int CHUNK_BYTES = 65_536;
+  private static final int CHUNKS_IN_A_BATCH = 16;
 
-  private StoreFigures() {}
+  private final int documents;
+  private final int calls;
+  private final Map<String, String> figures = new LinkedHashMap<>();
 
-  /** Takes the address of a database, and the schema to use (benchmark). */
+  private StoreFigures(int documents) {
+    this.documents = documents;
+    this.calls = Math.min(documents / 10, 1_000);
+  }
+
+  /**
+   * Takes the number of documents (10000), the address of a database, and the schema to use
+   * (benchmark).
+   */
   public static void main(String[] arguments) throws Exception {
-    String schema = arguments.length > 1 ? arguments[1] : "benchmark";
-    System.out.println(
-        "store       many/s  one caller/s  64 callers/s  by _id us  by index us  all ms");
-    try (ScratchDirectory directory = ScratchDirectory.create()) {
-      RocksStoreOptions options = RocksStoreOptions.of(directory.path());
-      measure("RocksDB", () -> RocksStores.open(options), directory);
+    Deque<String> rest = new ArrayDeque<>(List.of(arguments));
+    boolean hasNumber = !rest.isEmpty() && rest.getFirst().matches("[0-9]+");
+    int documents = hasNumber ? Integer.parseInt(rest.pop()) : 10_000;
+    if (documents < BATCH || documents % BATCH != 0) {
+      throw new IllegalArgumentException(documents + " documents: name a multiple of " + BATCH);
     }
+    Map<String, Function<Path, Store>> stores = new LinkedHashMap<>();
+    stores.put("RocksDB", place -> RocksStores.open(RocksStoreOptions.of(place)));
+    stores.put("SQLite", place -> SqliteStore.open(place.resolve("pleach.db")));
+    for (Function<Path, Store> store : stores.values()) {
+      new StoreFigures(2 * BATCH).measure(store); // or the first would pay for the compiler
+    }
+    if (!rest.isEmpty()) {
+      String url = rest.pop();
+      stores.put(
+          "PostgreSQL",
+          place -> JdbcStore.open(url, rest.isEmpty() ? "benchmark" : rest.getFirst()));
+    }
+    Map<String, String> lines = new LinkedHashMap<>();
+    for (Map.Entry<String, Function<Path, Store>> store : stores.entrySet()) {
+      StoreFigures run = new StoreFigures(documents);
+      run.figures.put("us each, elapsed / processor", store.getKey());
+      run.measure(store.getValue());
+      run.figures.forEach(
+          (what, figure) -> lines.merge(what, "%20s".formatted(figure), String::concat));
+    }
+    lines.forEach((what, line) -> System.out.printf("%-32s%s%n", what, line));
+  }
+
+  private void measure(Function<Path, Store> stores) throws Exception {
     try (ScratchDirectory directory = ScratchDirectory.create()) {
-      measure("PostgreSQL", () -> JdbcStore.open(arguments[0], schema), directory);
+      DatabaseId id;
+      try (Store store = stores.apply(directory.path());
+          Pleach pleach = open(store, directory)) {
+        Database database = pleach.createDatabase();
+        id = database.id();
+        write(database.createCollection("tasks"));
+      }
+      long[] began = clocks();
+      try (Store store = stores.apply(directory.path())) {
+        try (Pleach pleach = open(store, directory)) {
+          Collection tasks = pleach.database(id).collection("tasks");
+          require(1, tasks.findById(CollectionFigures.id(0)).stream().toList());
+          note("open to first answer", began, 1);
+          figures.put("KB on disk", String.valueOf(store.bytes().orElse(0) / 1000));
+          read(tasks);
+        }
+        time("compact", 1, 1, 1, i -> store.compact());
+        figures.put("KB on disk, compacted", String.valueOf(store.bytes().orElse(0) / 1000));
+        storeAlone(store);
+      }
     }
   }
 
-  private static void measure(String name, Supplier<Store> stores, ScratchDirectory directory)
-      throws Exception {
-    double[] writes;
-    DatabaseId id;
-    try (Store store = stores.get();
-        Pleach pleach = open(store, directory)) {
-      Database database = pleach.createDatabase();
-      id = database.id();
-      Collection tasks = database.createCollection("tasks");
-      tasks.createIndex(Index.ascending("city"));
-      writes =
-          new double[] {
-            BATCH * perSecond(1, DOCUMENTS / BATCH, i -> tasks.insertMany(batch(i * BATCH))),
-            perSecond(1, EDITS, i -> tasks.insertOne(Document.of("note", i))),
-            perSecond(CALLERS, CALLERS * EDITS / 4, i -> tasks.insertOne(Document.of("note", i)))
-          };
+  private void write(Collection tasks) throws Exception {
+    tasks.createIndex(Index.ascending("city"));
+    time(
+        "insert, 1000 at a time",
+        1,
+        documents / BATCH,
+        BATCH,
+        i -> tasks.insertMany(batch(i * BATCH)));
+    time("insert, one caller", 1, calls, 1, i -> tasks.insertOne(Document.of("note", i)));
+    time("insert, 64 callers", CALLERS, 4 * calls, 1, i -> tasks.insertOne(Document.of("note", i)));
+  }
+
+  private void read(Collection tasks) throws Exception {
+    Random random = new Random(1);
+    time(
+        "by _id",
+        1,
+        4 * calls,
+        1,
+        i ->
+            require(
+                1,
+                tasks.findById(CollectionFigures.id(random.nextInt(documents))).stream().toList()));
+    int cities = documents / CollectionFigures.PER_CITY;
+    time(
+        "by index, 20 found",
+        1,
+        calls,
+        1,
+        i -> require(CollectionFigures.PER_CITY, inCity(tasks, random.nextInt(cities))));
+    time(
+        "all, each document",
+        1,
+        1,
+        documents,
+        i -> require(1, tasks.find(Filter.eq("at", documents - 1)).toList()));
+  }
+
+  /** Small rows, and rows as long as the chunks of attachments. */
+  private void storeAlone(Store store) throws Exception {
+    Random random = new Random(1);
+    time(
+        "store: commit of a row", 1, calls, 1, i -> store.commit(rows("small", i, 1, 100, random)));
+    time(
+        "store: read of a row",
+        1,
+        20 * calls,
+        1,
+        i -> require(1, store.indexes().get("small", key(i % calls)).stream().toList()));
+    int batches = calls / 50;
+    time(
+        "store: write of 64 KB",
+        1,
+        batches,
+        CHUNKS_IN_A_BATCH,
+        i ->
+            store.commit(
+                rows("long", i * CHUNKS_IN_A_BATCH, CHUNKS_IN_A_BATCH, CHUNK_BYTES, random)));
+    time(
+        "store: read of 64 KB",
+        1,
+        batches * CHUNKS_IN_A_BATCH,
+        1,
+        i -> require(1, store.indexes().get("long", key(i)).stream().toList()));
+  }
+
+  private static Batch rows(String index, int from, int count, int bytes, Random random) {
+    List<IndexRow> rows = new ArrayList<>();
+    for (int i = from; i < from + count; i++) {
+      byte[] value = new byte[bytes];
+      random.nextBytes(value);
+      rows.add(IndexRow.put(index, key(i), value));
     }
-    try (Store store = stores.get();
-        Pleach pleach = open(store, directory)) {
-      Collection tasks = pleach.database(id).collection("tasks");
-      require(1, tasks.find(Filter.eq("at", 0)).toList());
-      double byIndex =
-          perSecond(
-              1,
-              READS / CollectionFigures.PER_CITY,
-              i -> require(CollectionFigures.PER_CITY, inCity(tasks, i)));
-      double byId =
-          perSecond(
-              1,
-              READS,
-              i -> require(1, tasks.findById(CollectionFigures.id(READS + i)).stream().toList()));
-      double all =
-          perSecond(1, 1, i -> require(1, tasks.find(Filter.eq("at", DOCUMENTS - 1)).toList()));
-      System.out.printf(
-          "%-10s  %6.0f  %12.0f  %12.0f  %9.0f  %11.0f  %8.0f%n",
-          name, writes[0], writes[1], writes[2], 1e6 / byId, 1e6 / byIndex, 1e3 / all);
-    }
+    return new Batch(List.of(), List.of(), rows, List.of());
+  }
+
+  private static byte[] key(int number) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(Integer.reverse(number)).array();
+  }
+
+  private static long[] clocks() {
+    return new long[] {
+      System.nanoTime(), ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos()
+    };
+  }
+
+  private void note(String what, long[] began, int units) {
+    long[] now = clocks();
+    figures.put(
+        what,
+        "%.1f / %.1f"
+            .formatted((now[0] - began[0]) / 1e3 / units, (now[1] - began[1]) / 1e3 / units));
   }
 
   private static Pleach open(Store store, ScratchDirectory directory) {
@@ -113,11 +231,12 @@ public final class StoreFigures {
     }
   }
 
-  /** Returns how many calls were done in a second. */
-  private static double perSecond(int callers, int times, IntConsumer call) throws Exception {
+  /** Notes the time for each of the units that a call does. */
+  private void time(String what, int callers, int times, int units, IntConsumer call)
+      throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(callers);
     try {
-      long began = System.nanoTime();
+      long[] began = clocks();
       List<Future<?>> running = new ArrayList<>();
       for (int caller = 0; caller < callers; caller++) {
         int first = caller;
@@ -132,7 +251,7 @@ public final class StoreFigures {
       for (Future<?> one : running) {
         one.get();
       }
-      return times * 1e9 / (System.nanoTime() - began);
+      note(what, began, times * units);
     } finally {
       threads.shutdownNow();
     }
