@@ -15,10 +15,14 @@ import org.slf4j.LoggerFactory;
 final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
-  /** A tenth is free, or blocks were dropped six hours ago, or by a clock as far ahead. */
+  /**
+   * A tenth is free, or blocks were dropped six hours ago, or by a clock as far ahead. Commits wait
+   * for a compaction, so none begins by itself that would take more than seconds.
+   */
   private static final String IS_COMPACTION_DUE =
-      "SELECT freelist_count * 10 > page_count OR abs(unixepoch() - dropped_at) > 6 * 3600"
-          + " FROM store, pragma_page_count, pragma_freelist_count";
+      "SELECT (freelist_count * 10 > page_count OR abs(unixepoch() - dropped_at) > 6 * 3600)"
+          + " AND (page_count - freelist_count) * page_size < 100000000"
+          + " FROM store, pragma_page_count, pragma_freelist_count, pragma_page_size";
 
   /** How long after the last write the log is emptied, and compaction is looked into. */
   record Pace(long checkpointMillis, long compactionMillis) {
