@@ -16,21 +16,35 @@ final class Natives {
 
   private static final String FOLDER = "org.sqlite.lib.path";
 
-  private static boolean isLoaded;
-
   private Natives() {}
 
-  static synchronized void load() {
-    if (isLoaded) {
-      return;
+  /** The first attempt, which spares all later ones. */
+  private static final class First {
+    static final boolean HAS_LOADED = hasLoaded();
+
+    private static boolean hasLoaded() {
+      try {
+        attempt();
+        return true;
+      } catch (StoreException e) {
+        return false; // each caller tries again, and hears why
+      }
     }
+  }
+
+  static void load() {
+    if (!First.HAS_LOADED) {
+      attempt();
+    }
+  }
+
+  private static synchronized void attempt() {
     try {
       if (IS_ANDROID) {
         System.loadLibrary(LibraryLoaderUtil.NATIVE_LIB_BASE_NAME);
       } else {
         loadFromJar();
       }
-      isLoaded = true;
     } catch (Exception | UnsatisfiedLinkError e) {
       String remedy =
           IS_ANDROID
