@@ -40,13 +40,16 @@ class ModulePathTest {
           "dev.pleach.simulator",
           "dev.pleach.testkit",
           "dev.pleach.adapter.file",
-          "dev.pleach.adapter.inmem");
+          "dev.pleach.adapter.inmem",
+          "dev.pleach.adapter.libp2p");
 
   // Only what these modules require: one automatic module draws in every other that can be seen.
   private static final Pattern NEEDED =
       Pattern.compile(
           "(guava|failureaccess|jackson-(core|annotations|databind|dataformat-cbor)|bcprov-jdk18on"
               + "|slf4j-api|re2j|jspecify|junit-(jupiter-api|platform-commons)|opentest4j|apiguardian-api"
+              + "|protobuf-javalite|netty-(buffer|codec-(base|compression|http)|common|handler|resolver"
+              + "|transport|transport-native-unix-common)"
               + "|jqwik-api|assertj-core|byte-buddy)-[0-9].*\\.jar");
 
   private static final ModuleFinder MODULES = ModuleFinder.of(modulePath());
