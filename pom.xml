@@ -105,6 +105,12 @@
     <servlet.version>6.1.0</servlet.version>
     <jackson3.version>3.2.1</jackson3.version>
 
+    <!-- The lowest Android that the library's modules run on, and the release of its signatures. -->
+    <android.level>33</android.level>
+    <gummy-bears.version>0.10.0</gummy-bears.version>
+    <!-- "false" in the modules that are for Android too. -->
+    <pleach.android.skip>true</pleach.android.skip>
+
     <!-- Compiler checks; a newer JDK takes a newer Error Prone (profile below). -->
     <errorprone.version>2.42.0</errorprone.version>
     <!-- Warnings we hold for errors; the rest of Error Prone's warnings are off, so that output stays readable. -->
@@ -755,6 +761,41 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-maven-plugin</artifactId>
+        <!-- Later ones need Maven 3.9. -->
+        <version>1.28</version>
+        <executions>
+          <execution>
+            <id>android</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <skip>${pleach.android.skip}</skip>
+              <signature>
+                <groupId>com.toasttab.android</groupId>
+                <artifactId>gummy-bears-api-${android.level}</artifactId>
+                <version>${gummy-bears.version}</version>
+              </signature>
+              <ignores>
+                <!-- Android's build rewrites records. -->
+                <ignore>java.lang.Record</ignore>
+                <!-- Its methods take any signature, which the check does not know. -->
+                <ignore>java.lang.invoke.VarHandle</ignore>
+                <!-- The signatures lack toList, and flip and the like that return a ByteBuffer; AndroidTest checks these two. -->
+                <ignore>java.util.stream.Stream</ignore>
+                <ignore>java.nio.ByteBuffer</ignore>
+              </ignores>
+              <annotations>
+                <annotation>dev.pleach.docdb.RecordFields$NotOnAndroid</annotation>
+              </annotations>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

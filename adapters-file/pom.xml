@@ -15,6 +15,7 @@
   <description>Keys as files, and folders as storages that devices share.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.adapter.file.*</pleach.coverage.includes>
   </properties>
 

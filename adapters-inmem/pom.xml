@@ -15,6 +15,7 @@
   <description>Ports in memory.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.adapter.inmem.*</pleach.coverage.includes>
   </properties>
 

@@ -16,6 +16,7 @@
 
   <properties>
     <pleach.coverage.includes>dev.pleach.adapter.sqlite.*</pleach.coverage.includes>
+    <pleach.android.skip>false</pleach.android.skip>
   </properties>
 
   <dependencies>

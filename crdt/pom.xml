@@ -15,6 +15,7 @@
   <description>Conflict-free data types over the update graph.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <!-- while it is built all others wait: its classes take both processors -->
     <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.crdt.*</pleach.coverage.includes>

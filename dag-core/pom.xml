@@ -15,6 +15,7 @@
   <description>Values and pure functions of the update graph: ids, blocks, frontiers, strict DAG-CBOR, walks, signatures, head exchange without I/O.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <!-- while it is built all others wait: its classes take both processors -->
     <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.dag.*</pleach.coverage.includes>

@@ -15,6 +15,7 @@
   <description>A replicated document database.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.docdb.*</pleach.coverage.includes>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>Messages between peers that are rarely online, with acknowledgement (2/MVDS).</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.mvds.*</pleach.coverage.includes>
   </properties>
 

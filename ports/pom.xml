@@ -15,6 +15,7 @@
   <description>What the outside must provide: stores, transports, clocks, entropy, keys.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.port.*</pleach.coverage.includes>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>The application ring: commit, intake, merge, sync, replicators, subscriptions.</description>
 
   <properties>
+    <pleach.android.skip>false</pleach.android.skip>
     <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.replica.*</pleach.coverage.includes>
   </properties>

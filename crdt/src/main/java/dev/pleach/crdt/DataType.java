@@ -85,8 +85,9 @@ public final class DataType<S, V, O> {
       Function<byte[], O> read) {
     if (number < OWN_MIN || number > OWN_MAX) {
       throw new IllegalArgumentException(
-          "a data type of your own has a number from %d to %d, got %d"
-              .formatted(OWN_MIN, OWN_MAX, number));
+          String.format(
+              "a data type of your own has a number from %d to %d, got %d",
+              OWN_MIN, OWN_MAX, number));
     }
     return new DataType<>(number, crdt, view, write, block -> readOwn(number, read, block));
   }
@@ -134,9 +135,10 @@ public final class DataType<S, V, O> {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        ("data type %d cannot read what it has written of %s;"
-                                + " its functions write and read must fit")
-                            .formatted(number, op)));
+                        String.format(
+                            "data type %d cannot read what it has written of %s;"
+                                + " its functions write and read must fit",
+                            number, op)));
   }
 
   /**

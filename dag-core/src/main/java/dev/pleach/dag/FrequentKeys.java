@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -45,7 +44,7 @@ final class FrequentKeys {
   /** The point B, made when the first key needs it. */
   private static final class Base {
     static final PointMultiples MULTIPLES =
-        PointMultiples.of(HexFormat.of().parseHex("58" + "66".repeat(PublicKey.BYTES - 1)));
+        PointMultiples.of(Hex.parse("58" + "66".repeat(PublicKey.BYTES - 1)));
   }
 
   private FrequentKeys() {}

@@ -13,7 +13,6 @@ import static org.bouncycastle.math.ec.rfc7748.X25519Field.sqr;
 import static org.bouncycastle.math.ec.rfc7748.X25519Field.sqrtRatioVar;
 import static org.bouncycastle.math.ec.rfc7748.X25519Field.subOne;
 
-import java.util.HexFormat;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 
 /**
@@ -178,7 +177,7 @@ final class PointMultiples {
 
   private static int[] number(String littleEndian) {
     int[] number = X25519Field.create();
-    decode255(HexFormat.of().parseHex(littleEndian), number);
+    decode255(Hex.parse(littleEndian), number);
     return number;
   }
 }

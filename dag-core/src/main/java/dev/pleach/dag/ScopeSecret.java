@@ -3,7 +3,6 @@ package dev.pleach.dag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 /**
  * What the members of a scope share: 32 bytes from which its id, tags and document ids are derived
@@ -82,7 +81,7 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
    * they tell nothing of it.
    */
   public String storageFolder() {
-    return HexFormat.of().formatHex(Hashing.hmacSha256(raw(), ascii("folder")), 0, 16);
+    return Hex.format(Hashing.hmacSha256(raw(), ascii("folder"))).substring(0, 32);
   }
 
   /** Returns the 32-byte key by which what lies there is sealed. */

@@ -2,7 +2,6 @@ package dev.pleach.dag;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
@@ -29,7 +28,7 @@ final class StrictEd25519 {
 
   /** Group order L = 2^252 + 27742317777372353535851937790883648493, little-endian. */
   private static final byte[] ORDER =
-      HexFormat.of().parseHex("edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010");
+      Hex.parse("edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010");
 
   /** The decoded point of each valid key seen lately, or empty for one that is not valid. */
   private static final Cache<PublicKey, Optional<Ed25519.PublicPoint>> KEYS =

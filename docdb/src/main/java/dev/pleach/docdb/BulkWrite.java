@@ -147,7 +147,10 @@ final class BulkWrite {
     }
     CompletionStage<Void> together =
         some.get(0).inserted().isPresent() ? insert(run.from(), some) : change(run.from(), some);
-    return together.toCompletableFuture().exceptionallyCompose(failure -> makeEach(run));
+    return together
+        .toCompletableFuture()
+        .handle((done, failure) -> failure == null)
+        .thenCompose(isMade -> isMade ? together : makeEach(run));
   }
 
   private CompletionStage<Void> insert(int from, List<WriteModel> some) {

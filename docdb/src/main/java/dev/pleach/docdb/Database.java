@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -286,7 +285,10 @@ public final class Database {
         .catalogue()
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(late -> CompletableFuture.failedFuture(unread(name)))
+        .exceptionally(
+            late -> {
+              throw unread(name);
+            })
         .thenCompose(all -> all.awaitListed(name, timeout).thenCompose(nothing -> all.open(name)));
   }
 

@@ -52,7 +52,7 @@ final class ObjectReader {
     SCALARS.put(Date.class, v -> TypedValue.instant(v).map(Date::from));
     SCALARS.put(
         LocalDate.class,
-        v -> TypedValue.instant(v).map(at -> LocalDate.ofInstant(at, ZoneOffset.UTC)));
+        v -> TypedValue.instant(v).map(at -> at.atOffset(ZoneOffset.UTC).toLocalDate()));
     SCALARS.put(UUID.class, TypedValue::uuid);
     SCALARS.put(Attachment.class, Attachment::of);
     scalar(byte[].class, v -> v instanceof Value.ByteString bytes ? bytes.bytes() : null);

@@ -1,20 +1,21 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import java.lang.ref.SoftReference;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +27,9 @@ import org.jspecify.annotations.Nullable;
  * that are static or transient are left out. Immutable; for any number of threads.
  */
 final class ObjectType {
-  private static final ClassValue<ObjectType> KNOWN =
-      new ClassValue<>() {
-        @Override
-        protected ObjectType computeValue(Class<?> type) {
-          return new ObjectType(type);
-        }
-      };
+  /** Keeps no class loader alive for good. Android 13 has no {@code ClassValue}. */
+  private static final Map<Class<?>, SoftReference<ObjectType>> KNOWN =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   private final Class<?> type;
   private final Map<String, Field> fields;
@@ -45,15 +42,17 @@ final class ObjectType {
 
   private ObjectType(Class<?> type) {
     this.type = type;
+    Map<String, Field> declared = new LinkedHashMap<>();
+    fields(type).forEach(field -> declared.putIfAbsent(field.getName(), field));
+    List<Field> parameters = isRecord(type) ? RecordFields.inOrder(type, declared) : List.of();
+    this.fields = new LinkedHashMap<>();
+    parameters.forEach(field -> fields.put(field.getName(), field));
+    fields.putAll(declared);
+    this.constructor = constructor(type, parameters);
     try {
-      this.fields =
-          fields(type)
-              .collect(
-                  Collectors.toMap(Field::getName, f -> f, (own, of) -> own, LinkedHashMap::new));
-      this.constructor = constructor(type);
       fields.values().forEach(field -> field.setAccessible(true));
       constructor.setAccessible(true);
-    } catch (InaccessibleObjectException e) {
+    } catch (RuntimeException e) { // InaccessibleObjectException, which Android lacks
       throw new InvalidDocumentException(
           type.getName()
               + " cannot be looked into; write \"opens "
@@ -73,14 +72,25 @@ final class ObjectType {
           type.getName()
               + " is neither a record nor a class of yours with a constructor without parameters");
     }
-    return KNOWN.get(type);
+    SoftReference<ObjectType> kept = KNOWN.get(type);
+    ObjectType known = kept == null ? null : kept.get();
+    if (known == null) {
+      known = new ObjectType(type);
+      KNOWN.put(type, new SoftReference<>(known));
+    }
+    return known;
+  }
+
+  /** Android's build makes a plain class of a record, and puts a class of its own for this one. */
+  private static boolean isRecord(Class<?> type) {
+    return type.getSuperclass() == Record.class;
   }
 
   /** True for records and for classes outside the JDK that can be made without parameters. */
   static boolean isMadeOfFields(Class<?> type) {
     boolean isOfJdk = type.getClassLoader() == null || type.getName().startsWith("java.");
     boolean isPlain =
-        !type.isHidden()
+        !type.isSynthetic()
             && !type.isAnonymousClass()
             && !type.isInterface()
             && !type.isEnum()
@@ -88,7 +98,7 @@ final class ObjectType {
             && !Modifier.isAbstract(type.getModifiers())
             && Arrays.stream(type.getDeclaredConstructors())
                 .anyMatch(constructor -> constructor.getParameterCount() == 0);
-    return type.isRecord() || (isPlain && !isOfJdk);
+    return isRecord(type) || (isPlain && !isOfJdk);
   }
 
   private static Stream<Field> fields(Class<?> type) {
@@ -102,15 +112,10 @@ final class ObjectType {
         : Stream.concat(own, fields(parent));
   }
 
-  private static Constructor<?> constructor(Class<?> type) {
-    Class<?>[] parameters =
-        type.isRecord()
-            ? Arrays.stream(type.getRecordComponents())
-                .map(RecordComponent::getType)
-                .toArray(Class<?>[]::new)
-            : new Class<?>[0];
+  private static Constructor<?> constructor(Class<?> type, List<Field> parameters) {
     try {
-      return type.getDeclaredConstructor(parameters);
+      return type.getDeclaredConstructor(
+          parameters.stream().map(Field::getType).toArray(Class<?>[]::new));
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException("a constructor that was there before", e);
     }
@@ -155,7 +160,7 @@ final class ObjectType {
    * @param path where the map stands, for messages; empty for a document
    */
   Object make(Map<String, Value> values, String path) {
-    if (type.isRecord()) {
+    if (isRecord(type)) {
       List<@Nullable Object> arguments = new ArrayList<>();
       fields.forEach((name, field) -> arguments.add(value(field, values, path)));
       return make(arguments.toArray());

@@ -39,9 +39,10 @@ public interface NameSystem extends AutoCloseable {
   static void requireWritable(String name, byte[] bytes) {
     if (name.length() > NAME_CHARS_MAX || !name.matches("[a-z0-9-]+/[a-z0-9-]+")) {
       throw new IllegalArgumentException(
-          ("a name is two words of up to %s lower-case letters, digits and hyphens with a"
-                  + " slash between, got '%s'")
-              .formatted(NAME_CHARS_MAX, name));
+          String.format(
+              "a name is two words of up to %s lower-case letters, digits and hyphens with a"
+                  + " slash between, got '%s'",
+              NAME_CHARS_MAX, name));
     }
     if (bytes.length > RECORD_BYTES_MAX) {
       throw new IllegalArgumentException(

@@ -1,6 +1,6 @@
 package dev.pleach.port;
 
-import java.util.HexFormat;
+import dev.pleach.dag.Hex;
 import java.util.regex.Pattern;
 
 /**
@@ -25,12 +25,12 @@ public record StoreKey(String hex) {
    * @throws IllegalArgumentException if there are not exactly 32
    */
   public static StoreKey of(byte[] bytes) {
-    return new StoreKey(HexFormat.of().formatHex(bytes));
+    return new StoreKey(Hex.format(bytes));
   }
 
   /** Returns a fresh copy of the 32 bytes. */
   public byte[] bytes() {
-    return HexFormat.of().parseHex(hex);
+    return Hex.parse(hex);
   }
 
   /** Says nothing of the key. */

@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.Hex;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 /**
  * A place in the changes of a scope, to be remembered and gone on from, for instance by {@link
@@ -52,6 +52,6 @@ public final class Position {
 
   @Override
   public String toString() {
-    return "Position(" + HexFormat.of().formatHex(bytes) + ")";
+    return "Position(" + Hex.format(bytes) + ")";
   }
 }

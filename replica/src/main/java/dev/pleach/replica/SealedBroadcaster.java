@@ -1,6 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.SealingKey;
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.Entropy;
@@ -9,7 +10,6 @@ import dev.pleach.port.Topic;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -71,7 +71,7 @@ public final class SealedBroadcaster implements Broadcaster {
   }
 
   private Topic blind(Topic topic) {
-    return new Topic(HexFormat.of().formatHex(hmac("topic", topic)));
+    return new Topic(Hex.format(hmac("topic", topic)));
   }
 
   private SealingKey key(Topic topic) {

@@ -27,6 +27,9 @@ final class CopyMark {
       Set.of(
           "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlay", "apfs", "hfs");
 
+  /** Android names no file system; what apps keep here is on ext4 or f2fs. */
+  private static final String OF_ANDROID_APPS = "/data";
+
   private final Path mark;
 
   private CopyMark(Path mark) {
@@ -48,7 +51,7 @@ final class CopyMark {
       writeIfPossible(file); // an earlier release made the key
       return false;
     }
-    String marked = Files.readString(mark, StandardCharsets.ISO_8859_1);
+    String marked = new String(Files.readAllBytes(mark), StandardCharsets.ISO_8859_1);
     boolean isWhole = marked.endsWith("\n"); // it may be just being written
     return isWhole && !marked.strip().equals(inode.get());
   }
@@ -66,14 +69,16 @@ final class CopyMark {
   void write(Path file) throws IOException {
     Optional<String> inode = inode(file);
     if (inode.isPresent()) {
-      Files.writeString(mark, inode.get() + "\n");
+      Files.write(mark, (inode.get() + "\n").getBytes(StandardCharsets.ISO_8859_1));
     }
   }
 
   private static Optional<String> inode(Path file) throws IOException {
     boolean isLasting =
         file.getFileSystem().supportedFileAttributeViews().contains("unix")
-            && LASTING.contains(Files.getFileStore(file).type());
+            && Drives.of(file)
+                .map(drive -> LASTING.contains(drive.type()))
+                .orElse(file.startsWith(OF_ANDROID_APPS));
     return isLasting
         ? Optional.of(
             String.valueOf(Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS)))

@@ -39,7 +39,7 @@ final class Folder {
   private final List<Path> drives;
 
   /** What the folder was on when it was first there. */
-  private Optional<FileStore> drive = Optional.empty();
+  private Optional<Object> drive = Optional.empty();
 
   /**
    * Does nothing yet.
@@ -114,10 +114,15 @@ final class Folder {
     return root;
   }
 
-  /** Returns what the folder itself lies on, or empty if it is not there. */
-  private Optional<FileStore> driveOfRoot() {
+  /**
+   * Returns what the folder itself lies on, or empty if it is not there. Where drives cannot be
+   * told apart, the folder stands for its own.
+   */
+  private Optional<Object> driveOfRoot() {
     try {
-      return isFolder(root) ? Optional.of(Files.getFileStore(root)) : Optional.empty();
+      return isFolder(root)
+          ? Drives.of(root).map(Object.class::cast).or(() -> Optional.of(root))
+          : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -132,9 +137,10 @@ final class Folder {
     try {
       if (!isFolder(contents) && isWithoutDrive(there)) {
         throw new StorageException(
-            ("no drive is plugged in at '%s'; if you want a folder on this disk, create '%s'"
-                    + " yourself")
-                .formatted(root, contents));
+            String.format(
+                "no drive is plugged in at '%s'; if you want a folder on this disk, create '%s'"
+                    + " yourself",
+                root, contents));
       }
       makeDirectory(there, root);
       makeDirectory(root, contents);
@@ -148,7 +154,8 @@ final class Folder {
     for (Path place : drives) {
       if (there.startsWith(place)) {
         Path above = place.getParent();
-        return above == null || Files.getFileStore(there).equals(Files.getFileStore(above));
+        Optional<FileStore> below = Drives.of(there);
+        return above == null || (below.isPresent() && below.equals(Drives.of(above)));
       }
     }
     return false;
@@ -234,8 +241,8 @@ final class Folder {
     } catch (NoSuchFileException e) {
       if (isInCloudAlone(file)) {
         throw new StorageException(
-            "'%s' is in iCloud alone: let it keep the folder '%s' on this device"
-                .formatted(file, root));
+            String.format(
+                "'%s' is in iCloud alone: let it keep the folder '%s' on this device", file, root));
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -260,8 +267,10 @@ final class Folder {
 
   private boolean isFull() {
     try {
-      FileStore disk = Files.getFileStore(root);
-      return !disk.isReadOnly() && disk.getUsableSpace() < ROOM_BYTES;
+      Optional<FileStore> disk = Drives.of(root);
+      return disk.isPresent()
+          && !disk.get().isReadOnly()
+          && disk.get().getUsableSpace() < ROOM_BYTES;
     } catch (IOException e) {
       return false;
     }

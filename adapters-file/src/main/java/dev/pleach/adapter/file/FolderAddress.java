@@ -3,6 +3,7 @@ package dev.pleach.adapter.file;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 
 /** Reads the addresses of folders as people type them. */
 final class FolderAddress {
@@ -26,8 +27,8 @@ final class FolderAddress {
     try {
       Path folder =
           path.startsWith("~")
-              ? Path.of(System.getProperty("user.home"), path.substring(1))
-              : Path.of(path);
+              ? Paths.get(System.getProperty("user.home"), path.substring(1))
+              : Paths.get(path);
       if (Files.exists(folder) && !Files.isDirectory(folder)) {
         throw refused(address, "names a file, not a folder");
       }

@@ -3,6 +3,7 @@ package dev.pleach.adapter.file;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.List;
 
 /**
@@ -16,7 +17,8 @@ import java.util.List;
  */
 public final class FolderStorageProvider implements RemoteStorageProvider {
   private static final List<Path> DRIVES =
-      List.of(Path.of("/media"), Path.of("/mnt"), Path.of("/run/media"), Path.of("/Volumes"));
+      List.of(
+          Paths.get("/media"), Paths.get("/mnt"), Paths.get("/run/media"), Paths.get("/Volumes"));
 
   /** For {@link java.util.ServiceLoader}. */
   public FolderStorageProvider() {}

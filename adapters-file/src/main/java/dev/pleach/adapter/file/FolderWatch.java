@@ -53,9 +53,9 @@ final class FolderWatch implements AutoCloseable {
   /** Begins to watch, or returns nothing if the system does not hear of all changes there. */
   static Optional<AutoCloseable> begin(Path folder, Runnable changed) {
     try {
-      FileStore disk = Files.getFileStore(folder);
+      String type = Drives.of(folder).map(FileStore::type).orElse("unknown");
       String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
-      if (!LOCAL.contains(disk.type().toLowerCase(Locale.ROOT)) || system.contains("mac")) {
+      if (!LOCAL.contains(type.toLowerCase(Locale.ROOT)) || system.contains("mac")) {
         return Optional.empty(); // on a Mac the JDK looks again and again, as others can as well
       }
       FolderWatch watch =

@@ -1,13 +1,14 @@
 package dev.pleach.adapter.file;
 
+import dev.pleach.dag.Hex;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.zip.CRC32C;
 
 /** The line of a key file; {@link FileKeyStore} has its layout. */
 record KeyText(KeyRole role, SecretForm form) {
   private static final String VERSION = "pleach-key-1";
-  private static final HexFormat HEX = HexFormat.of();
+
+  /** Castagnoli's, its bits reversed (RFC 3720, B.4). */
+  private static final int POLYNOMIAL = 0x82f63b78;
 
   /** Returns the length of the file. */
   int length() {
@@ -19,7 +20,7 @@ record KeyText(KeyRole role, SecretForm form) {
   }
 
   byte[] write(byte[] seed) {
-    String text = prefix() + HEX.formatHex(form.write(role, seed));
+    String text = prefix() + Hex.format(form.write(role, seed));
     return (text + " " + checksum(text) + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 
@@ -45,12 +46,18 @@ record KeyText(KeyRole role, SecretForm form) {
     if (!line.substring(end).equals(" " + checksum(text) + "\n")) {
       throw new IllegalArgumentException("its checksum is wrong");
     }
-    return form.read(role, HEX.parseHex(line.substring(from, end)));
+    return form.read(role, Hex.parse(line.substring(from, end)));
   }
 
+  /** CRC32C, for which Android 13 has no class. */
   private static String checksum(String text) {
-    CRC32C crc = new CRC32C();
-    crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-    return HEX.toHexDigits((int) crc.getValue());
+    int crc = -1;
+    for (byte one : text.getBytes(StandardCharsets.ISO_8859_1)) {
+      crc ^= one & 0xff;
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        crc = crc >>> 1 ^ (crc & 1) * POLYNOMIAL;
+      }
+    }
+    return String.format("%08x", ~crc);
   }
 }

@@ -65,8 +65,9 @@ final class Private {
         Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS);
     if (!OWNERS.containsAll(permissions) && !ignoresPermissions(directory)) {
       throw new StoreException(
-          "%s is open to others than its owner (%s): run 'chmod %s %s'"
-              .formatted(path, PosixFilePermissions.toString(permissions), mode, path));
+          String.format(
+              "%s is open to others than its owner (%s): run 'chmod %s %s'",
+              path, PosixFilePermissions.toString(permissions), mode, path));
     }
   }
 

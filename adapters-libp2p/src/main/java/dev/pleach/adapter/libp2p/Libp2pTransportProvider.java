@@ -6,7 +6,7 @@ import dev.pleach.port.Settings;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportProvider;
 import dev.pleach.port.WebOrigin;
-import java.nio.file.Path;
+import java.nio.file.Paths;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -64,7 +64,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
     }
     return options.withTls(
         new Libp2pOptions.TlsFiles(
-            Path.of(settings.require(CERTIFICATE)), Path.of(settings.require(KEY))));
+            Paths.get(settings.require(CERTIFICATE)), Paths.get(settings.require(KEY))));
   }
 
   private static WebOrigin[] origins(Settings settings) {

@@ -1,8 +1,8 @@
 package dev.pleach.dag.codec;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
-import java.util.HexFormat;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -120,7 +120,7 @@ public final class DagCbor {
       return new Decoded.Bad<>("more than " + CHECKED_BYTES_MAX + " bytes");
     }
     try {
-      byte[] bytes = HexFormat.of().parseHex(digits);
+      byte[] bytes = Hex.parse(digits);
       return decode(bytes, CHECKED_BYTES_MAX).map(value -> Cid.ofDagCbor(bytes));
     } catch (IllegalArgumentException e) {
       return new Decoded.Bad<>("not an even number of hexadecimal digits");

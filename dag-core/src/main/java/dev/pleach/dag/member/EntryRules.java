@@ -53,8 +53,9 @@ final class EntryRules {
     Role own = right.get().role();
     if (own.compareTo(right.get().needed()) < 0) {
       return no(
-          "a member with the role '%s' cannot do this; it takes '%s'"
-              .formatted(own.word(), right.get().needed().word()));
+          String.format(
+              "a member with the role '%s' cannot do this; it takes '%s'",
+              own.word(), right.get().needed().word()));
     }
     if (entry instanceof Entry.Invite invite) {
       return limits(Optional.of(invite.role()), invite.only())

@@ -1,11 +1,11 @@
 package dev.pleach.docdb.internal.schema;
 
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -54,7 +54,7 @@ public final class SchemaTypes {
           TypedValue.instant(value)
               .map(Object::toString)
               .or(() -> TypedValue.uuid(value).map(Object::toString))
-              .or(() -> TypedValue.objectId(value).map(HexFormat.of()::formatHex));
+              .or(() -> TypedValue.objectId(value).map(Hex::format));
       default -> Optional.empty();
     };
   }

@@ -16,7 +16,7 @@ public final class PatternTokens {
           "\\\\Q.*?(?:\\\\E|$)" // a quotation
               + "|\\\\.?" // an escape
               + "|\\[\\^?\\]?(?:\\[:\\w*:\\]|\\\\.|[^\\]\\\\])*+\\]?" // a class
-              + "|\\{(\\d+)(?:,(\\d*))?}" // a repetition
+              + "|\\{(\\d+)(?:,(\\d*))?\\}" // a repetition
               + "|.",
           Pattern.DOTALL);
 

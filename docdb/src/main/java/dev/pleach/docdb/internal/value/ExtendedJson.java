@@ -1,13 +1,13 @@
 package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -98,9 +98,7 @@ public final class ExtendedJson {
       case DATE -> Map.of(TypedValue.DATE, written(TypedValue.instant(value).orElseThrow()));
       case UUID -> Map.of(TypedValue.UUID, text(TypedValue.uuid(value)));
       case OBJECT_ID ->
-          Map.of(
-              TypedValue.OBJECT_ID,
-              text(TypedValue.objectId(value).map(HexFormat.of()::formatHex)));
+          Map.of(TypedValue.OBJECT_ID, text(TypedValue.objectId(value).map(Hex::format)));
       case DECIMAL -> Map.of(DECIMAL, text(TypedValue.number(value)));
       case PLAIN, CARRIED -> value.entries();
     };
@@ -268,6 +266,6 @@ public final class ExtendedJson {
     if (!OBJECT_ID_TEXT.matcher(text).matches()) {
       throw wrong(TypedValue.OBJECT_ID, wanted, value);
     }
-    return TypedValue.objectId(HexFormat.of().parseHex(text));
+    return TypedValue.objectId(Hex.parse(text));
   }
 }

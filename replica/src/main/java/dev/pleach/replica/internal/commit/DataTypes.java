@@ -38,8 +38,9 @@ public final class DataTypes {
             : own.computeIfAbsent(type.number(), number -> type);
     if (known != type) {
       throw new IllegalArgumentException(
-          "two data types have the number %d; give one of them another, and make each only once"
-              .formatted(type.number()));
+          String.format(
+              "two data types have the number %d; give one of them another, and make each only once",
+              type.number()));
     }
   }
 

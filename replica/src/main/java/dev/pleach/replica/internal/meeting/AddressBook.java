@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.meeting;
 
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
@@ -14,7 +15,6 @@ import dev.pleach.port.WallClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,8 +145,7 @@ public final class AddressBook {
   }
 
   private static Optional<Entry> read(String name, byte[] value) {
-    PeerId peer =
-        new PeerId(PublicKey.of(HexFormat.of().parseHex(name.substring(RECORD.length()))));
+    PeerId peer = new PeerId(PublicKey.of(Hex.parse(name.substring(RECORD.length()))));
     return DagCbor.decodeLenient(value, VALUE_BYTES_MAX, reader -> read(peer, reader)).value();
   }
 

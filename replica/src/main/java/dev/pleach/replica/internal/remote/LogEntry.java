@@ -48,13 +48,12 @@ record LogEntry(
   }
 
   static Digest digestOf(byte[] cid) {
-    ByteBuffer in = ByteBuffer.wrap(cid);
     byte[] digest = new byte[DIGEST_BYTES];
     if (cid.length != RAW_CID.length + DIGEST_BYTES
-        || !in.slice(0, RAW_CID.length).equals(ByteBuffer.wrap(RAW_CID))) {
+        || !ByteBuffer.wrap(cid, 0, RAW_CID.length).equals(ByteBuffer.wrap(RAW_CID))) {
       throw new MalformedException("an address of " + cid.length + " bytes that is no raw CID");
     }
-    in.get(RAW_CID.length, digest);
+    ByteBuffer.wrap(cid, RAW_CID.length, DIGEST_BYTES).get(digest);
     return Digest.of(digest);
   }
 

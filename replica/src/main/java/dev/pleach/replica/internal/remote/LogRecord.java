@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.remote;
 
 import dev.pleach.dag.Digest;
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.Signature;
 import dev.pleach.dag.SigningKey;
@@ -9,7 +10,6 @@ import dev.pleach.dag.codec.ProtoReader;
 import dev.pleach.dag.codec.ProtoWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -64,7 +64,7 @@ record LogRecord(
   byte[] toBytes(SigningKey key, String folder) {
     ProtoWriter out = page.write(new ProtoWriter());
     out.bytes(WRITER, writer.bytes());
-    out.bytes(LOG, HexFormat.of().parseHex(log));
+    out.bytes(LOG, Hex.parse(log));
     out.number(NUMBER, number);
     new TreeMap<>(seen)
         .forEach(
@@ -72,7 +72,7 @@ record LogRecord(
                 out.bytes(
                     SEEN,
                     new ProtoWriter()
-                        .bytes(SEEN_LOG, HexFormat.of().parseHex(other))
+                        .bytes(SEEN_LOG, Hex.parse(other))
                         .number(SEEN_NUMBER, upTo)
                         .toBytes()));
     new TreeSet<>(lacking).forEach(content -> out.bytes(LACKING, content.bytes()));
@@ -129,13 +129,7 @@ record LogRecord(
       throw new MalformedException("a log whose signature is not that of its writer");
     }
     return new LogRecord(
-        LogPage.read(unsigned),
-        writer,
-        HexFormat.of().formatHex(log),
-        number,
-        seen,
-        lacking,
-        replaced);
+        LogPage.read(unsigned), writer, Hex.format(log), number, seen, lacking, replaced);
   }
 
   private static void readSeen(byte[] bytes, Map<String, Long> seen) {
@@ -149,6 +143,6 @@ record LogRecord(
         number = in.number();
       }
     }
-    seen.put(HexFormat.of().formatHex(log), number);
+    seen.put(Hex.format(log), number);
   }
 }

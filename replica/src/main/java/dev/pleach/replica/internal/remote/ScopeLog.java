@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.sync.DocumentPacks;
@@ -20,7 +21,6 @@ import dev.pleach.replica.internal.remote.StorageMemory.Replaced;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -212,7 +212,7 @@ final class ScopeLog {
   private String newName() {
     byte[] random = new byte[NAME_BYTES];
     entropy.fill(random);
-    return HexFormat.of().formatHex(random);
+    return Hex.format(random);
   }
 
   /** Forgets what was known of the storage. */

@@ -104,7 +104,7 @@ final class AddressText {
 
   /** The JDK turns ::ffff:a.b.c.d into an IPv4 address; turn it back. */
   private static byte[] mapped(byte[] ip4) {
-    return ByteBuffer.allocate(16).putShort(10, (short) 0xffff).put(12, ip4).array();
+    return ByteBuffer.allocate(16).position(10).putShort((short) 0xffff).put(ip4).array();
   }
 
   private static void checkName(AddressPart kind, byte[] value) throws WireFault {

@@ -5,6 +5,9 @@ import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
 
 /**
  * How far IP addresses reach. What a stranger names is dialled only if it is public, or on a
@@ -72,12 +75,18 @@ public final class Reach {
     boolean isPrivate = ip.isSiteLocalAddress() || isIn(ip, "fc00::/7");
     try {
       return isPrivate
-          && NetworkInterface.networkInterfaces()
+          && interfaces().stream()
               .flatMap(each -> each.getInterfaceAddresses().stream())
               .anyMatch(ours -> isBeside(ip, ours));
     } catch (SocketException e) {
       return false;
     }
+  }
+
+  /** Returns the network interfaces of this machine; Android answers null where it shows none. */
+  public static List<NetworkInterface> interfaces() throws SocketException {
+    Enumeration<NetworkInterface> all = NetworkInterface.getNetworkInterfaces();
+    return all == null ? List.of() : Collections.list(all);
   }
 
   private static boolean isBeside(InetAddress ip, InterfaceAddress ours) {

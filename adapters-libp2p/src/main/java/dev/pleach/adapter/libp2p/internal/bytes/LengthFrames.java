@@ -25,8 +25,8 @@ public final class LengthFrames {
     if (heldBytes == 0 && in.remaining() >= PREFIX_BYTES) {
       int size = check(in.getShort(in.position()) & 0xffff, bytesMax);
       if (in.remaining() >= PREFIX_BYTES + size) {
-        ByteBuffer body = in.slice(in.position() + PREFIX_BYTES, size);
-        in.position(in.position() + PREFIX_BYTES + size);
+        ByteBuffer body = in.position(in.position() + PREFIX_BYTES).slice().limit(size);
+        in.position(in.position() + size);
         return Optional.of(body);
       }
     }

@@ -51,7 +51,7 @@ final class RpcFrames {
   private void readBody(ByteBuffer bytes) {
     int size = (int) Math.min(left, bytes.remaining());
     if (isKept) {
-      body.add(bytes.slice(bytes.position(), size));
+      body.add(bytes.slice().limit(size));
     }
     bytes.position(bytes.position() + size);
     left -= size;

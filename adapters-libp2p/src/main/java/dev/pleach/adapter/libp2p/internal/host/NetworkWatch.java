@@ -1,10 +1,11 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
+import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.PeerId;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -50,8 +51,8 @@ final class NetworkWatch {
 
   private static Set<InetAddress> ours(Set<InetAddress> otherwise) {
     try {
-      return NetworkInterface.networkInterfaces()
-          .flatMap(NetworkInterface::inetAddresses)
+      return Reach.interfaces().stream()
+          .flatMap(each -> Collections.list(each.getInetAddresses()).stream())
           .filter(ip -> !isOfNoNetwork(ip))
           .collect(Collectors.toUnmodifiableSet());
     } catch (SocketException e) {

@@ -20,6 +20,7 @@ import dev.pleach.adapter.libp2p.internal.socket.Names;
 import dev.pleach.adapter.libp2p.internal.socket.NettySockets;
 import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
+import dev.pleach.adapter.libp2p.internal.stream.Futures;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.Session;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -341,8 +342,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     }
     return relay.isPresent()
         ? relays.dial(relay.get(), expected.get())
-        : connect(address, expected)
-            .exceptionallyCompose(e -> relays.dialAnywhere(expected.get(), e));
+        : Futures.orElse(connect(address, expected), e -> relays.dialAnywhere(expected.get(), e));
   }
 
   /** Whether addresses of this kind can be dialled from here. A relay may be linked already. */

@@ -195,7 +195,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
         need(in, length);
         byte[] label = new byte[length];
         in.get(label);
-        name.append(name.isEmpty() ? "" : ".");
+        name.append(name.length() == 0 ? "" : ".");
         name.append(new String(label, StandardCharsets.ISO_8859_1));
         if (name.length() > NAME_BYTES_MAX - 2) {
           throw WireFault.tooLarge("mDNS name size", name.length() + 2L, NAME_BYTES_MAX);

@@ -4,6 +4,7 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
+import dev.pleach.adapter.libp2p.internal.stream.Futures;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -314,10 +315,11 @@ public final class RelayClient {
     for (Place place : places.values()) {
       if (isReserved(place) && !place.id.equals(target)) {
         result =
-            result.exceptionallyCompose(
+            Futures.orElse(
+                result,
                 before ->
-                    dial(place.relay, target)
-                        .exceptionallyCompose(e -> CompletableFuture.failedFuture(direct)));
+                    Futures.orElse(
+                        dial(place.relay, target), e -> CompletableFuture.failedFuture(direct)));
       }
     }
     return result;

@@ -3,6 +3,7 @@ package dev.pleach.adapter.libp2p.internal.socket;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
+import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
@@ -182,7 +183,7 @@ public final class NettySockets implements Sockets {
     }
     List<InetSocketAddress> all = new ArrayList<>();
     try {
-      for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+      for (NetworkInterface each : Reach.interfaces()) {
         for (InetAddress ip : Collections.list(each.getInetAddresses())) {
           boolean sameFamily = ip.getAddress().length == bound.getAddress().getAddress().length;
           if (sameFamily && !ip.isLinkLocalAddress()) {

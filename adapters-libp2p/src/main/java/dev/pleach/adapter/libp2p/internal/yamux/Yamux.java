@@ -445,7 +445,7 @@ public final class Yamux {
 
   private void takeBody(ByteBuffer in) {
     int size = Math.min(in.remaining(), bodyLeft);
-    ByteBuffer piece = in.slice(in.position(), size);
+    ByteBuffer piece = in.slice().limit(size);
     in.position(in.position() + size);
     bodyLeft -= size;
     YamuxStream stream = streams.get(bodyStream);

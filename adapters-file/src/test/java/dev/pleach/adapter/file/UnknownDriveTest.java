@@ -1,0 +1,74 @@
+package dev.pleach.adapter.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.port.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Permission;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnJre;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code Files.getFileStore} throws here what it throws on Android. */
+@EnabledOnJre(value = JRE.JAVA_17, disabledReason = "later ones let nobody set a security manager")
+@SuppressWarnings("removal")
+class UnknownDriveTest {
+  @TempDir Path folder;
+
+  @BeforeEach
+  void forbid() {
+    Thread ours = Thread.currentThread();
+    System.setSecurityManager(
+        new SecurityManager() {
+          @Override
+          public void checkPermission(Permission permission) {
+            if (permission.getName().equals("getFileStoreAttributes")
+                && Thread.currentThread().equals(ours)) {
+              throw new SecurityException("getFileStore");
+            }
+          }
+        });
+    assertThatThrownBy(() -> Files.getFileStore(folder)).isInstanceOf(SecurityException.class);
+  }
+
+  @AfterEach
+  void allow() {
+    System.setSecurityManager(null);
+  }
+
+  @Test
+  void keys_areMadeAndKept() {
+    assertThat(FileKeyStore.in(folder).authorKey().publicKey())
+        .isEqualTo(FileKeyStore.in(folder).authorKey().publicKey());
+  }
+
+  @Test
+  void aSharedFolder_isWrittenAndRead_andNotWatched() {
+    Folder shared = new Folder(folder.resolve("shared"), List.of(folder));
+    Path file = shared.records().resolve("a/one");
+
+    shared.write(file, new byte[] {1});
+
+    assertThat(shared.read(file, 1)).contains(new byte[] {1});
+    assertThat(FolderWatch.begin(shared.records(), () -> {})).isEmpty();
+  }
+
+  @Test
+  void aSharedFolderThatHasGone_isNotMadeAgain() throws IOException {
+    Folder shared = new Folder(folder.resolve("shared"), List.of());
+    shared.records();
+
+    Files.move(folder.resolve("shared"), folder.resolve("elsewhere"));
+
+    assertThatThrownBy(shared::records)
+        .isInstanceOf(StorageException.class)
+        .hasMessageContaining("has gone");
+  }
+}

@@ -1,0 +1,25 @@
+package dev.pleach.dag;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.util.HexFormat;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HexTest {
+  @Property(tries = 200)
+  void anyBytes_areWrittenAndReadAsByTheJdk(@ForAll byte[] bytes) {
+    assertThat(Hex.format(bytes)).isEqualTo(HexFormat.of().formatHex(bytes));
+    assertThat(Hex.parse(Hex.format(bytes))).isEqualTo(bytes);
+    assertThat(Hex.parse(HexFormat.of().withUpperCase().formatHex(bytes))).isEqualTo(bytes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "0g", "-1", " 1", "\uff11\uff11", "\u0661\u0661"})
+  void whatIsNoPairOfDigits_isRefused(String text) {
+    assertThatIllegalArgumentException().isThrownBy(() -> Hex.parse(text));
+  }
+}

@@ -1,0 +1,62 @@
+package dev.pleach.verification.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.pleach.verification.Repository;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The build checks signatures by whole classes, and must leave out two that are checked here. */
+class AndroidTest {
+  /** What Java 17 has of them, and Android 13 lacks in spite of desugaring. */
+  private static final Pattern LACKING =
+      Pattern.compile(
+          "java.util.stream.Stream.(mapMulti|takeWhile|dropWhile).*"
+              + "|java.nio.ByteBuffer.(slice\\(int|(get|put)\\(int, (\\[B|java)|mismatch|align).*");
+
+  @Test
+  void theModulesForAndroid_callNothingOfStreamsAndBuffersThatItLacks() throws IOException {
+    List<String> calls = new ArrayList<>();
+    for (Path module : Repository.modules()) {
+      if (Files.readString(module.resolve("pom.xml")).contains("<pleach.android.skip>false")) {
+        calls.addAll(lacking(module.resolve("target/classes")));
+      }
+    }
+    assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void suchACall_isFound() {
+    assertThat(lacking(new ClassFileImporter().importClasses(Planted.class))).hasSize(4);
+  }
+
+  private static List<String> lacking(Path classes) {
+    return lacking(new ClassFileImporter().importPath(classes));
+  }
+
+  private static List<String> lacking(JavaClasses classes) {
+    return classes.stream()
+        .flatMap(type -> type.getCodeUnitAccessesFromSelf().stream())
+        .filter(call -> LACKING.matcher(call.getTarget().getFullName()).matches())
+        .map(JavaCodeUnitAccess::getDescription)
+        .toList();
+  }
+
+  static final class Planted {
+    Object calls(ByteBuffer buffer, byte[] bytes) {
+      return Stream.of(buffer.slice(0, 1).get(0, bytes).put(0, bytes).put(0, bytes[0]).flip())
+          .mapMulti((one, all) -> all.accept(one))
+          .toList();
+    }
+  }
+}
