@@ -1,0 +1,13 @@
+# Rules for R8, which Android's build takes from this jar.
+
+# Netty finds fields, methods, constructors and type arguments of its classes by reflection.
+-keepnames class io.netty.**
+-keepclassmembers class io.netty.** { *; }
+-keep class io.netty.channel.socket.nio.NioSocketChannel, io.netty.channel.socket.nio.NioServerSocketChannel
+-keepnames class dev.pleach.adapter.libp2p.** extends io.netty.channel.ChannelHandlerAdapter
+-keepattributes Signature, InnerClasses, EnclosingMethod, RuntimeVisibleAnnotations
+
+# It names many libraries, and parts of later JDKs, that it uses only if they are there.
+-dontwarn io.netty.**
+-dontwarn java.lang.foreign.**
+-dontwarn reactor.blockhound.**
