@@ -14,6 +14,10 @@
   <name>Pleach</name>
   <description>All that Pleach.open(folder) needs: documents in SQLite, keys in files, peers over libp2p.</description>
 
+  <properties>
+    <pleach.android.skip>false</pleach.android.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pleach</groupId>
