@@ -152,11 +152,20 @@ public final class DocumentEditor {
    * @throws IllegalStateException if a method of this editor has thrown
    */
   public Payload finish(byte[] nonce) {
+    return Deletes.isDelete(block.ops()) ? finish() : finishWithNote(nonce); // it deletes once
+  }
+
+  /**
+   * As {@link #finish(byte[])}, for bytes that readers of the block look for: a delete has them
+   * too.
+   */
+  public Payload finishWithNote(byte[] note) {
     List<Op> all = block.ops();
-    if (Deletes.isDelete(all) || block.root.type != ContainerType.MAP) {
-      return finish(); // a delete is known by its last op, and deletes once
+    if (block.root.type != ContainerType.MAP) {
+      return finish();
     }
-    all.add(Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(nonce)));
+    int at = Deletes.isDelete(all) ? all.size() - 1 : all.size(); // it is known by its last op
+    all.add(at, Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(note)));
     try {
       return Payload.of(all);
     } catch (IllegalArgumentException e) {

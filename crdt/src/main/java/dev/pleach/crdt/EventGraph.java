@@ -308,4 +308,34 @@ public final class EventGraph<O> implements Events<O> {
     int byAuthor = author(event).compareTo(author(otherEvent));
     return byAuthor != 0 ? byAuthor : names.get(event).compareTo(names.get(otherEvent));
   }
+
+  /** Returns a graph with the same events, which grows by itself; it shares their ops. */
+  public EventGraph<O> copy() {
+    EventGraph<O> copy = new EventGraph<>();
+    copy.authors.putAll(authors);
+    for (int event = 0; event < size; event++) {
+      copy.names.add(names.get(event));
+    }
+    copy.passed.putAll(passed);
+    copy.ops.addAll(ops);
+    copy.others.addAll(others);
+    copy.opCounts = opCounts.clone();
+    copy.lamports = lamports.clone();
+    copy.chains = chains.clone();
+    copy.chainPositions = chainPositions.clone();
+    copy.backs = backs.clone();
+    copy.parents = parents.clone();
+    copy.chainAuthors.addAll(chainAuthors);
+    for (int chain = 0; chain < chainAuthors.size(); chain++) {
+      copy.chainLengths.add(chainLengths.get(chain));
+      copy.chainEnds.add(chainEnds.get(chain));
+    }
+    copy.size = size;
+    for (int event = 0; skipped != null && event < size; event++) {
+      if (!counts(event)) {
+        copy.skip(event);
+      }
+    }
+    return copy;
+  }
 }

@@ -101,6 +101,35 @@ final class BulkWrite {
     }
   }
 
+  /** Makes all writes in one transaction. */
+  static CompletionStage<BulkWriteResult> atomic(CollectionScope scope, List<WriteModel> writes) {
+    return scope
+        .engine()
+        .transactions()
+        .commit(
+            scope,
+            within -> new BulkWrite(within, writes, BulkWriteOptions.defaults()).run(),
+            BulkWrite::withCommits,
+            Transactions.TRIES_MAX)
+        .exceptionally(
+            failure -> {
+              RuntimeException cause = EngineLane.unwrapped(failure);
+              throw cause instanceof BulkWriteException some
+                  ? new BulkWriteException(new Outcome().result(), some.failures())
+                  : cause;
+            });
+  }
+
+  private static BulkWriteResult withCommits(BulkWriteResult done, List<Cid> commits) {
+    return new BulkWriteResult(
+        done.matchedCount(),
+        done.modifiedCount(),
+        done.deletedCount(),
+        done.insertedIds(),
+        done.upsertedIds(),
+        commits);
+  }
+
   CompletionStage<BulkWriteResult> run() {
     List<Run> runs = runs();
     int width = options.isOrdered() ? 1 : AT_ONCE_MAX;

@@ -9,21 +9,19 @@ import dev.pleach.docdb.internal.value.Ids;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * The documents of one name in a database, as the replicas have merged them.
  *
  * <p><b>Writing.</b> A call returns once its change is durable here; peers get it when they can be
- * reached. One call is one atomic commit, over several documents too, unless it says otherwise.
- * Most calls have an {@code Async} twin whose result completes on the engine's thread: what
- * continues there must not block. A call that changes nothing writes nothing. Calls throw {@link
- * InvalidDocumentException}, {@link InvalidQueryException}, {@link DuplicateIdException}, {@link
- * UnknownCollectionException} once the collection is dropped, and {@link
- * dev.pleach.port.StoreException}; async twins fail with them.
+ * reached. One call is one atomic commit, over several documents too, unless it says otherwise;
+ * {@link Database#commit} makes one of several calls. Most calls have an {@code Async} twin whose
+ * result completes on the engine's thread: what continues there must not block. A call that changes
+ * nothing writes nothing. Calls throw {@link InvalidDocumentException}, {@link
+ * InvalidQueryException}, {@link DuplicateIdException}, {@link UnknownCollectionException} once the
+ * collection is dropped, and {@link dev.pleach.port.StoreException}; async twins fail with them.
  *
  * <p>Calls, filters and updates mean what MongoDB's do; what differs, and why, is in
  * docs/spec/documents.md. Wherever a call that waits takes a filter or an update, a {@link
@@ -43,48 +41,23 @@ import java.util.stream.Stream;
  * <p>Safe for use by many threads. Blocking calls made on the engine's thread throw {@link
  * IllegalStateException}.
  */
-public final class Collection {
-  private final CollectionScope scope;
-  private final Writer writer;
-  final Updates updates;
-
+public final class Collection extends CollectionWrites {
   Collection(CollectionScope scope) {
-    this.scope = scope;
-    this.writer = new Writer(scope);
-    this.updates = new Updates(scope, writer);
+    this(scope, Optional.empty());
+  }
+
+  Collection(CollectionScope scope, Optional<Uncommitted> uncommitted) {
+    super(scope, uncommitted);
+  }
+
+  @Override
+  Collection self() {
+    return this;
   }
 
   /** Returns the name. */
   public String name() {
     return scope.name();
-  }
-
-  // ---------------------------------------------------------------- insert
-
-  /** Inserts a document; without {@code _id} one is made. */
-  public InsertOneResult insertOne(Document document) {
-    return await(() -> insertOneAsync(document));
-  }
-
-  /** As {@link #insertOne}. */
-  public CompletionStage<InsertOneResult> insertOneAsync(Document document) {
-    return insertManyAsync(List.of(document))
-        .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
-  }
-
-  /**
-   * Inserts documents, all or none, if there are at most 100,000 of them, in 64 MiB as DAG-CBOR; a
-   * process of less than 1.6 GB of memory takes one for each 16 KiB of it. More are inserted in
-   * several commits, one after the other: where one fails, as for an {@code _id} that was taken
-   * meanwhile, those before it stay.
-   */
-  public InsertManyResult insertMany(List<Document> documents) {
-    return await(() -> insertManyAsync(documents));
-  }
-
-  /** As {@link #insertMany}. */
-  public CompletionStage<InsertManyResult> insertManyAsync(List<Document> documents) {
-    return start(() -> writer.insert(List.copyOf(documents)));
   }
 
   // ---------------------------------------------------------------- find
@@ -95,8 +68,9 @@ public final class Collection {
   }
 
   /** Returns the query of the documents that match. */
+  @Override
   public Find find(Filter filter) {
-    return Find.in(scope, filter);
+    return Find.in(new FindSource(scope, uncommitted), filter);
   }
 
   /** As {@link #find(Filter)}, by the document form of a filter. */
@@ -116,7 +90,7 @@ public final class Collection {
 
   /** Returns the document with this {@code _id}, or empty. */
   public Optional<Document> findById(Object id) {
-    return scope.get(Values.at(Document.ID, id));
+    return new FindSource(scope, uncommitted).read(Values.at(Document.ID, id));
   }
 
   /** Returns how many documents match. */
@@ -157,241 +131,6 @@ public final class Collection {
     return distinct(path, Filter.all());
   }
 
-  // ---------------------------------------------------------------- update
-
-  /** Updates the first document that matches, in the order of {@code _id}. */
-  public UpdateResult updateOne(Filter filter, Update update) {
-    return updateOne(filter, update, UpdateOptions.defaults());
-  }
-
-  /** As {@link #updateOne(Filter, Update)}, by the document forms. */
-  public UpdateResult updateOne(Document filter, Document update) {
-    return updateOne(Filter.parse(filter), Update.parse(update));
-  }
-
-  /** As {@link #updateOne(Filter, Update)}, by either form of both. */
-  public UpdateResult updateOne(FilterLike filter, UpdateLike update) {
-    return updateOne(filter, update, UpdateOptions.defaults());
-  }
-
-  /** As {@link #updateOne(Filter, Update)}, with options. */
-  public UpdateResult updateOne(Filter filter, Update update, UpdateOptions options) {
-    return await(() -> updateOneAsync(filter, update, options));
-  }
-
-  /** As {@link #updateOne(Filter, Update, UpdateOptions)}, by either form of both. */
-  public UpdateResult updateOne(FilterLike filter, UpdateLike update, UpdateOptions options) {
-    return await(() -> start(() -> updateOneAsync(Filter.of(filter), Update.of(update), options)));
-  }
-
-  /** As {@link #updateOne(Filter, Update, UpdateOptions)}. */
-  public CompletionStage<UpdateResult> updateOneAsync(
-      Filter filter, Update update, UpdateOptions options) {
-    return start(() -> updates.change(find(filter), update, options))
-        .thenApply(Writer.Touched::updated);
-  }
-
-  /** Updates every document that matches, in one atomic commit. */
-  public UpdateResult updateMany(Filter filter, Update update) {
-    return await(() -> updateManyAsync(filter, update));
-  }
-
-  /** As {@link #updateMany(Filter, Update)}, by the document forms. */
-  public UpdateResult updateMany(Document filter, Document update) {
-    return updateMany(Filter.parse(filter), Update.parse(update));
-  }
-
-  /** As {@link #updateMany(Filter, Update)}, by either form of both. */
-  public UpdateResult updateMany(FilterLike filter, UpdateLike update) {
-    return updateMany(filter, update, UpdateOptions.defaults());
-  }
-
-  /** As {@link #updateMany(Filter, Update)}, with options. */
-  public UpdateResult updateMany(FilterLike filter, UpdateLike update, UpdateOptions options) {
-    return await(() -> start(() -> updateManyAsync(Filter.of(filter), Update.of(update), options)));
-  }
-
-  /** As {@link #updateMany(Filter, Update)}. */
-  public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
-    return updateManyAsync(filter, update, UpdateOptions.defaults());
-  }
-
-  /** As {@link #updateMany(FilterLike, UpdateLike, UpdateOptions)}. */
-  public CompletionStage<UpdateResult> updateManyAsync(
-      Filter filter, Update update, UpdateOptions options) {
-    return start(
-        () -> {
-          UpdateCall call = updates.call(filter, update, options);
-          return writer
-              .changeAll(find(filter), call)
-              .thenCompose(
-                  result ->
-                      result.matchedCount() > 0 || !options.isUpsert()
-                          ? CompletableFuture.completedFuture(result)
-                          : updates.upsert(filter, call).thenApply(Writer.Touched::updated));
-        });
-  }
-
-  /** Replaces the fields of the first document that matches; another {@code _id} is refused. */
-  public UpdateResult replaceOne(Filter filter, Document document, UpdateOptions options) {
-    return await(() -> replaceOneAsync(filter, document, options));
-  }
-
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}, by either form of the filter. */
-  public UpdateResult replaceOne(FilterLike filter, Document document, UpdateOptions options) {
-    return await(() -> start(() -> replaceOneAsync(Filter.of(filter), document, options)));
-  }
-
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}, without options. */
-  public UpdateResult replaceOne(FilterLike filter, Document document) {
-    return replaceOne(filter, document, UpdateOptions.defaults());
-  }
-
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}. */
-  public CompletionStage<UpdateResult> replaceOneAsync(
-      Filter filter, Document document, UpdateOptions options) {
-    return start(() -> updates.replace(find(filter), document, options))
-        .thenApply(Writer.Touched::updated);
-  }
-
-  /** Updates the first document that matches, in the order of the sort, and returns it. */
-  public Optional<Document> findOneAndUpdate(
-      Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
-    return await(
-        () ->
-            start(() -> updates.change(find(filter).sort(sort), update, options))
-                .thenApply(touched -> touched.pick(returned)));
-  }
-
-  /** As the longer form, by either form of filter and update. */
-  public Optional<Document> findOneAndUpdate(
-      FilterLike filter, Sort sort, UpdateLike update, UpdateOptions options, Returned returned) {
-    return findOneAndUpdate(Filter.of(filter), sort, Update.of(update), options, returned);
-  }
-
-  /**
-   * Updates the first document that matches, in the order of {@code _id}, and returns it as it was
-   * before.
-   */
-  public Optional<Document> findOneAndUpdate(FilterLike filter, UpdateLike update) {
-    return findOneAndUpdate(filter, Sort.BY_ID, update, UpdateOptions.defaults(), Returned.BEFORE);
-  }
-
-  /** Replaces the first document that matches, in the order of the sort, and returns it. */
-  public Optional<Document> findOneAndReplace(
-      Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
-    return await(
-        () ->
-            start(() -> updates.replace(find(filter).sort(sort), document, options))
-                .thenApply(touched -> touched.pick(returned)));
-  }
-
-  /** As the longer form, by either form of the filter. */
-  public Optional<Document> findOneAndReplace(
-      FilterLike filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
-    return findOneAndReplace(Filter.of(filter), sort, document, options, returned);
-  }
-
-  /**
-   * Replaces the first document that matches, in the order of {@code _id}, and returns it as it was
-   * before.
-   */
-  public Optional<Document> findOneAndReplace(FilterLike filter, Document document) {
-    return findOneAndReplace(
-        filter, Sort.BY_ID, document, UpdateOptions.defaults(), Returned.BEFORE);
-  }
-
-  /** Updates the document with this {@code _id} and returns it, or empty if there is none. */
-  public Optional<Document> findByIdAndUpdate(Object id, Update update, Returned returned) {
-    return findOneAndUpdate(
-        Filter.eq(Document.ID, id), Sort.BY_ID, update, UpdateOptions.defaults(), returned);
-  }
-
-  /** As {@link #findByIdAndUpdate(Object, Update, Returned)}, by either form of the update. */
-  public Optional<Document> findByIdAndUpdate(Object id, UpdateLike update, Returned returned) {
-    return findByIdAndUpdate(id, Update.of(update), returned);
-  }
-
-  // ---------------------------------------------------------------- delete
-
-  /** Deletes the first document that matches, in the order of {@code _id}. */
-  public DeleteResult deleteOne(Filter filter) {
-    return await(() -> deleteOneAsync(filter));
-  }
-
-  /** As {@link #deleteOne(Filter)}. */
-  public DeleteResult deleteOne(Document filter) {
-    return deleteOne(Filter.parse(filter));
-  }
-
-  /** As {@link #deleteOne(Filter)}. */
-  public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
-    return start(() -> writer.changeOne(find(filter), Writer.DELETION))
-        .thenApply(Writer.Touched::deleted);
-  }
-
-  /** Deletes every document that matches, in one atomic commit. */
-  public DeleteResult deleteMany(Filter filter) {
-    return await(() -> deleteManyAsync(filter));
-  }
-
-  /** As {@link #deleteMany(Filter)}. */
-  public DeleteResult deleteMany(Document filter) {
-    return deleteMany(Filter.parse(filter));
-  }
-
-  /** As {@link #deleteMany(Filter)}. */
-  public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return start(() -> writer.changeAll(find(filter), Writer.DELETION))
-        .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
-  }
-
-  /** Deletes the first document that matches, in the order of the sort, and returns it. */
-  public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
-    return await(
-        () ->
-            start(() -> writer.changeOne(find(filter).sort(sort), Writer.DELETION))
-                .thenApply(Writer.Touched::before));
-  }
-
-  /** As {@link #findOneAndDelete(Filter, Sort)}, by either form of the filter. */
-  public Optional<Document> findOneAndDelete(FilterLike filter, Sort sort) {
-    return findOneAndDelete(Filter.of(filter), sort);
-  }
-
-  /** Deletes the first document that matches, in the order of {@code _id}, and returns it. */
-  public Optional<Document> findOneAndDelete(FilterLike filter) {
-    return findOneAndDelete(filter, Sort.BY_ID);
-  }
-
-  /** Deletes the document with this {@code _id} and returns it, or empty if there is none. */
-  public Optional<Document> findByIdAndDelete(Object id) {
-    return findOneAndDelete(Filter.eq(Document.ID, id), Sort.BY_ID);
-  }
-
-  // ---------------------------------------------------------------- several writes
-
-  /**
-   * Makes writes one after the other, until one fails. Each is a commit of its own, or shares one
-   * with those beside it: several are fast if they insert, or if each names another {@code _id}.
-   *
-   * @throws BulkWriteException if one fails; it says which, and what those before it did
-   */
-  public BulkWriteResult bulkWrite(List<WriteModel> writes) {
-    return bulkWrite(writes, BulkWriteOptions.defaults());
-  }
-
-  /** As {@link #bulkWrite(List)}, with options. */
-  public BulkWriteResult bulkWrite(List<WriteModel> writes, BulkWriteOptions options) {
-    return await(() -> bulkWriteAsync(writes, options));
-  }
-
-  /** As {@link #bulkWrite(List, BulkWriteOptions)}. */
-  public CompletionStage<BulkWriteResult> bulkWriteAsync(
-      List<WriteModel> writes, BulkWriteOptions options) {
-    return start(() -> new BulkWrite(this, List.copyOf(writes), options).run());
-  }
-
   // ---------------------------------------------------------------- erase
 
   /**
@@ -407,12 +146,12 @@ public final class Collection {
 
   /** As {@link #eraseById}, in several commits; returns how many of them were here. */
   public long eraseByIds(List<?> ids) {
-    return new Erasing(scope).erase(ids.stream().map(id -> Values.at(Document.ID, id)).toList());
+    return erasing().erase(ids.stream().map(id -> Values.at(Document.ID, id)).toList());
   }
 
   /** As {@link #eraseByIds}: the documents that match, and deleted ones that matched last. */
   public long erase(FilterLike filter) {
-    return new Erasing(scope).erase(Filter.of(filter));
+    return erasing().erase(Filter.of(filter));
   }
 
   /** Returns the {@code _id}s of the deleted documents that matched before they were deleted. */
@@ -425,7 +164,7 @@ public final class Collection {
    * others have made meanwhile are kept. Returns how many they were. Else as {@link #erase}.
    */
   public long forgetHistory(FilterLike filter) {
-    return new Erasing(scope).forgetHistory(Filter.of(filter));
+    return erasing().forgetHistory(Filter.of(filter));
   }
 
   // ---------------------------------------------------------------- indexes
@@ -570,6 +309,13 @@ public final class Collection {
 
   // ---------------------------------------------------------------- below
 
+  private Erasing erasing() {
+    if (uncommitted.isPresent()) {
+      throw new IllegalStateException("erasing cannot be taken back, so no transaction has it");
+    }
+    return new Erasing(scope);
+  }
+
   private Cursors cursors(Object id, String path) {
     scope.requireOpen();
     return new Cursors(scope, Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
@@ -578,23 +324,5 @@ public final class Collection {
   private DocumentHistory past(Object id) {
     scope.requireOpen();
     return new DocumentHistory(scope, Ids.require(Values.at(Document.ID, id)));
-  }
-
-  /** Makes changes that share a commit; each is of another document. */
-  CompletionStage<List<Writer.Touched>> changeEach(Supplier<List<Writer.Target>> targets) {
-    return start(() -> writer.changeEach(targets.get()));
-  }
-
-  private <T> T await(Supplier<CompletionStage<T>> work) {
-    return scope.engine().lane().await(work);
-  }
-
-  /** Makes every failure one of the result, also those found before anything was begun. */
-  private static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 }

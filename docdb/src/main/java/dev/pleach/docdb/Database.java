@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A database: collections under one address. Whoever knows the address of an open one may join,
@@ -250,6 +251,23 @@ public final class Database {
   /** As {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
     return catalogue().open(name);
+  }
+
+  /**
+   * Runs a function and commits all that it has written through its transaction, in any of this
+   * database's collections: whole or not at all, durably. If it throws, nothing is written and this
+   * throws the same. Peers show the changes together too; see docs/TRANSACTIONS.md.
+   *
+   * <p><b>The function may run several times</b>: again whenever a document that it has read was
+   * changed meanwhile. That is about this device alone: what others write offline is merged with
+   * the transaction as with any write. The transactions of a node run one after the other; other
+   * reads and writes do not wait for them.
+   *
+   * @throws TransactionConflictException if it has run 100 times in vain
+   */
+  public TransactionResult commit(Consumer<Transaction> function) {
+    return new TransactionResult(
+        engine.transactions().commit(name -> collection(name).scope, function));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * commit sees each document whole, either before or after it.
  */
 public final class Find {
-  private final CollectionScope scope;
+  private final FindSource source;
   private final Filter filter;
   private final Sort sort;
   private final long skip;
@@ -23,13 +24,8 @@ public final class Find {
   private final Projection projection;
 
   private Find(
-      CollectionScope scope,
-      Filter filter,
-      Sort sort,
-      long skip,
-      long limit,
-      Projection projection) {
-    this.scope = scope;
+      FindSource source, Filter filter, Sort sort, long skip, long limit, Projection projection) {
+    this.source = source;
     this.filter = filter;
     this.sort = sort;
     this.skip = skip;
@@ -38,25 +34,29 @@ public final class Find {
   }
 
   static Find in(CollectionScope scope, Filter filter) {
-    return new Find(scope, filter, Sort.BY_ID, 0, Long.MAX_VALUE, Projection.ALL);
+    return in(new FindSource(scope, Optional.empty()), filter);
+  }
+
+  static Find in(FindSource source, Filter filter) {
+    return new Find(source, filter, Sort.BY_ID, 0, Long.MAX_VALUE, Projection.ALL);
   }
 
   /**
    * Returns the query in an order; without one, documents come in the order of their {@code _id}.
    */
   public Find sort(Sort order) {
-    return new Find(scope, filter, order, skip, limit, projection);
+    return new Find(source, filter, order, skip, limit, projection);
   }
 
   /** Returns the query without its first so many documents. */
   public Find skip(long count) {
-    return new Find(scope, filter, sort, requireCount("skip", count), limit, projection);
+    return new Find(source, filter, sort, requireCount("skip", count), limit, projection);
   }
 
   /** Returns the query of at most so many documents; of all if it is 0, as in MongoDB. */
   public Find limit(long count) {
     long most = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
-    return new Find(scope, filter, sort, skip, most, projection);
+    return new Find(source, filter, sort, skip, most, projection);
   }
 
   /** Returns the query of these paths only; the {@code _id} comes with them. */
@@ -78,7 +78,7 @@ public final class Find {
   }
 
   private Find project(Projection parts) {
-    return new Find(scope, filter, sort, skip, limit, parts);
+    return new Find(source, filter, sort, skip, limit, parts);
   }
 
   private static long requireCount(String what, long count) {
@@ -100,13 +100,15 @@ public final class Find {
 
   /** Runs it and returns the documents one by one; without a sort, as they are found. */
   public Stream<Document> stream() {
-    return matching().map(projection::of);
+    return source.read(matching(source::read)).map(projection::of);
   }
 
   /** Runs it and returns how many documents there are. */
   public long count() {
     boolean isWhole = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
-    return isWhole ? Query.count(scope, filter) : matching().count();
+    return isWhole && source.uncommitted().isEmpty()
+        ? Query.count(source.scope(), filter)
+        : matching(source::read).count();
   }
 
   Filter filter() {
@@ -114,30 +116,31 @@ public final class Find {
   }
 
   Optional<Value> firstId() {
-    return matching().findFirst().flatMap(Document::id);
+    return matching(source::get).findFirst().flatMap(Document::id);
   }
 
   List<Value> ids() {
-    return matching().flatMap(document -> document.id().stream()).toList();
+    return matching(source::get).flatMap(document -> document.id().stream()).toList();
   }
 
-  private Stream<Document> matching() {
+  private Stream<Document> matching(Function<Value, Optional<Document>> byId) {
     Optional<Value> id = filter.requiredId();
     Stream<Document> found =
-        id.isPresent() ? scope.get(id.get()).filter(filter::matches).stream() : query().run();
+        id.isPresent()
+            ? byId.apply(id.get()).filter(filter::matches).stream()
+            : source.find(filter, sort, wanted());
     Stream<Document> rest = skip == 0 ? found : found.skip(skip);
     return limit == Long.MAX_VALUE
         ? rest
         : rest.limit(limit); // in a web page, streams count in int
   }
 
-  private Query query() {
-    long wanted = limit > Long.MAX_VALUE - skip ? Long.MAX_VALUE : skip + limit;
-    return Query.in(scope, filter, sort, wanted);
+  private long wanted() {
+    return limit > Long.MAX_VALUE - skip ? Long.MAX_VALUE : skip + limit;
   }
 
   /** Returns how the query finds its documents: which index it uses, and whether it sorts. */
   public QueryPlan explain() {
-    return query().plan();
+    return Query.in(source.scope(), filter, sort, wanted()).plan();
   }
 }

@@ -72,7 +72,8 @@ public final class Pleach implements AutoCloseable {
               options.rule(),
               keeper,
               openSets(replica, lane),
-              new DatabaseNames(replica, lane, options.store().states()));
+              new DatabaseNames(replica, lane, options.store().states()),
+              new Transactions(replica, lane));
       neighbours = new Neighbours(engine.replica());
     } catch (RuntimeException e) {
       end(lane);

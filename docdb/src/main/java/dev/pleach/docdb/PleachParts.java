@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
  * @param keeper fetches all attachments, if that is wanted
  * @param sets the chunks of attachments
  * @param names what databases are called here
+ * @param transactions runs them
  */
 record PleachParts(
     Replica replica,
@@ -36,7 +37,8 @@ record PleachParts(
     Optional<WriteRule> rule,
     Optional<AttachmentKeeper> keeper,
     ChunkSets sets,
-    DatabaseNames names) {
+    DatabaseNames names,
+    Transactions transactions) {
 
   /** Returns a document's merged state; on the lane at once, else it waits for it. */
   Optional<DocumentSnapshot> read(DocumentId document) {

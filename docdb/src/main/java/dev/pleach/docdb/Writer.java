@@ -36,9 +36,16 @@ import java.util.stream.IntStream;
  */
 final class Writer {
   private final CollectionScope scope;
+  private final Optional<Uncommitted> uncommitted;
 
   Writer(CollectionScope scope) {
+    this(scope, Optional.empty());
+  }
+
+  /** A writer whose edits are those of a transaction, if there is one. */
+  Writer(CollectionScope scope, Optional<Uncommitted> uncommitted) {
     this.scope = scope;
+    this.uncommitted = uncommitted;
   }
 
   /** The outcome of one edit. For the lane. */
@@ -102,7 +109,7 @@ final class Writer {
       parts.add(insertion(id, full), bytes);
     }
     scope.requireOpen(); // throws once the collection is dropped
-    if (parts.all().size() > 1) {
+    if (parts.all().size() > 1 && uncommitted.isEmpty()) {
       requireInsertable(ids, documents);
     }
     List<Cid> commits = new ArrayList<>();
@@ -138,7 +145,7 @@ final class Writer {
   /** Dates and the like are maps, but one value each: two written concurrently are never mixed. */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
     return new DocumentEdit(
-        scope.naming().first(id),
+        uncommitted.map(own -> own.name(id)).orElseGet(() -> scope.naming().first(id)),
         (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
   }
 
@@ -190,23 +197,24 @@ final class Writer {
   private static final long CHANGED_MAX =
       Math.max(1_000, (Runtime.getRuntime().maxMemory() - (36 << 20)) / 7_168);
 
-  private static List<Value> atMost(List<Value> ids) {
-    if (ids.size() > CHANGED_MAX) {
+  static void requireFewEnough(long count, int copies) {
+    if (count * copies > CHANGED_MAX) {
       throw new IllegalStateException(
           "this would change "
-              + ids.size()
+              + count
               + " documents in one commit, and the memory of this process is enough for "
-              + CHANGED_MAX
+              + CHANGED_MAX / copies
               + ": change them in parts, such as by ranges of _id, or give the JVM more (-Xmx)");
     }
-    return ids;
   }
 
   /** Changes every document that matches, in one atomic batch. */
   CompletionStage<UpdateResult> changeAll(Find find, Change change) {
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
-    for (Value id : atMost(find.ids())) {
+    List<Value> ids = find.ids();
+    requireFewEnough(ids.size(), 1);
+    for (Value id : ids) {
       Outcome outcome = new Outcome(false);
       outcomes.add(outcome);
       edits.add(edit(id, find.filter(), change, outcome));
@@ -381,11 +389,16 @@ final class Writer {
   }
 
   private CompletionStage<List<EditResult>> commit(List<DocumentEdit> edits) {
-    return commit(edits, Replica::edit);
+    return commit(
+        edits,
+        (replica, all) -> uncommitted.map(own -> own.edit(all)).orElseGet(() -> replica.edit(all)));
   }
 
   /** Tells no more than the commits: the documents need not stay in memory. */
   private CompletionStage<List<Cid>> commitMany(List<DocumentEdit> edits) {
+    if (uncommitted.isPresent()) {
+      return commit(edits).thenApply(done -> List.of());
+    }
     return commit(edits, Replica::editMany)
         .thenApply(done -> done.stream().flatMap(List::stream).toList());
   }

@@ -5,6 +5,9 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.dag.DatabaseId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CommitResult;
+import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
@@ -12,11 +15,13 @@ import dev.pleach.port.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A node over memory that can be closed and opened again. For one thread. */
 final class Node implements AutoCloseable {
   private final CountedStore store = new CountedStore(InMemStore.create());
+  private volatile Consumer<Batch> beforeCommit = batch -> {};
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private final InMemNetwork network;
   private Optional<WriteRule> rule;
@@ -43,7 +48,7 @@ final class Node implements AutoCloseable {
   }
 
   private Pleach open() {
-    PleachOptions.Builder options = PleachOptions.builder(store, keys);
+    PleachOptions.Builder options = PleachOptions.builder(new Watched(), keys);
     rule.ifPresent(options::rule);
     return Pleach.open(
         options
@@ -54,6 +59,24 @@ final class Node implements AutoCloseable {
             .keepsAttachments(keepsAttachments)
             .roomForAttachments(roomForAttachments)
             .build());
+  }
+
+  /** Shows each batch to somebody first, who may throw. */
+  void beforeEachCommit(Consumer<Batch> watcher) {
+    beforeCommit = watcher;
+  }
+
+  private final class Watched implements ForwardingStore {
+    @Override
+    public Store inner() {
+      return store;
+    }
+
+    @Override
+    public CommitResult commit(Batch batch) {
+      beforeCommit.accept(batch);
+      return store.commit(batch);
+    }
   }
 
   /** Restarts as a program without a rule, which makes no view anew at its start. */

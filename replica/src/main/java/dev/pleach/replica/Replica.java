@@ -158,6 +158,11 @@ public final class Replica implements AutoCloseable {
     return engine.submit(lane, edits.stream().map(LocalEdit::untold).toList());
   }
 
+  /** Begins edits that peers show together. */
+  public Transaction transaction() {
+    return new Transaction(lane, engine.rehearsal());
+  }
+
   /** Makes one edit; as {@link #edit(List)}. */
   public CompletionStage<EditResult> edit(DocumentName name, DocumentEdit.Edit edit) {
     return edit(List.of(new DocumentEdit(name, edit))).thenApply(results -> results.get(0));
@@ -235,7 +240,7 @@ public final class Replica implements AutoCloseable {
    */
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
     failStop.requireLane();
-    return engine.readWithin(document);
+    return engine.shown(document);
   }
 
   /**

@@ -29,6 +29,7 @@ class CodeOnPagesTest {
         "STORES.md",
         "SYNC-FOLDERS.md",
         "TEXTS.md",
+        "TRANSACTIONS.md",
         "TRANSPORT.md",
         "TYPES.md"
       })

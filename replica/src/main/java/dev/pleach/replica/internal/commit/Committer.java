@@ -86,6 +86,7 @@ public final class Committer {
   private final Forks forks;
   private final Damage damage;
   private final Pins pins;
+  private final Holds holds;
   private final ReplicaEvents events;
   private Optional<Follower> follower = Optional.empty();
   private Consumer<DocumentId> whenOthersCount = this::again;
@@ -121,6 +122,8 @@ public final class Committer {
     documents.accessBy(scopes::access);
     events = replica.events();
     events.listen(new Mended());
+    holds = new Holds(this, documents, subscriptions);
+    events.listen(holds);
   }
 
   public Damage damage() {
@@ -133,6 +136,10 @@ public final class Committer {
 
   public Pins pins() {
     return pins;
+  }
+
+  public Holds holds() {
+    return holds;
   }
 
   public Store store() {
@@ -217,7 +224,7 @@ public final class Committer {
   public void commit(WriteUnit unit, Optional<PeerId> from) {
     try {
       prepare(unit);
-      write(List.of(unit));
+      write(List.of(unit), from);
       settle(unit, from);
     } finally {
       trim();
@@ -235,7 +242,7 @@ public final class Committer {
   }
 
   /** The second: makes units durable that no document has a part in two of, in one batch. */
-  public void write(List<WriteUnit> units) {
+  public void write(List<WriteUnit> units, Optional<PeerId> from) {
     List<WriteUnit> full = units.stream().filter(unit -> !unit.isEmpty()).toList();
     if (!full.isEmpty()) {
       orReadAgain(
@@ -245,11 +252,16 @@ public final class Committer {
             replica.takeUnwritten().forEach(full.get(0)::put);
             author.unwritten().ifPresent(full.get(0)::put);
             List<Batch> parts = new ArrayList<>(full.stream().map(WriteUnit::toBatch).toList());
+            Holds.Change change = holds.plan(full, from);
             follower.ifPresent(one -> parts.addAll(following(full, one)));
+            if (!change.records().isEmpty()) {
+              parts.add(holds.batch(change, full));
+            }
             commit(full, Batch.of(parts));
             author.written();
             full.forEach(this::noteMoves);
             replica.allMoved();
+            holds.written(change);
           });
     }
   }
@@ -284,6 +296,7 @@ public final class Committer {
   void takeIn() {
     if (!unsure.isEmpty() || !unsureRemovals.isEmpty()) {
       CommitResult unused = store.commit(NOTHING); // what is not there now never will be
+      holds.failed();
     }
     while (!unsureRemovals.isEmpty()) {
       unsureRemovals.element().run();
@@ -310,7 +323,9 @@ public final class Committer {
       unit.drafts()
           .forEach(
               (id, draft) -> {
-                if (one.follows(draft.name().scope()) && !damage.isDamaged(id)) {
+                if (one.follows(draft.name().scope())
+                    && !damage.isDamaged(id)
+                    && !holds.contains(id)) {
                   upcoming(draft.name(), draft.isNew(), draft.blocks()).ifPresent(found::add);
                 }
                 if (found.size() == FOLLOWED_AT_A_TIME) {
@@ -408,6 +423,7 @@ public final class Committer {
       isDone = true;
     } finally {
       if (!isDone) {
+        holds.failed();
         units.forEach(unit -> unit.drafts().keySet().forEach(documents::evict));
       }
     }
@@ -479,7 +495,8 @@ public final class Committer {
     try {
       DocumentId id = name.documentId();
       DocumentSnapshot before = known.orElseGet(() -> documents.empty(name).snapshot());
-      DocumentSnapshot after = documents.open(name).snapshot();
+      DocumentSnapshot now = documents.open(name).snapshot();
+      DocumentSnapshot after = holds.shown(id).orElse(now);
       Frontier heads = store.heads().heads(id);
       subscriptions.tell(
           new DocumentChange(name.scope(), id, false, before, after, heads, List.of()));

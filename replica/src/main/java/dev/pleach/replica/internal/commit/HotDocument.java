@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -76,7 +77,7 @@ public final class HotDocument {
       DocumentName name,
       Supplier<AuthorId> author,
       Entropy entropy,
-      DataType<?, ?, ?> type,
+      Merged<?, ?, ?> merged,
       Access access,
       WallClock clock) {
     this.id = name.documentId();
@@ -85,8 +86,18 @@ public final class HotDocument {
     this.clock = clock;
     this.author = author;
     this.entropy = entropy;
-    this.merged = new Merged<>(type);
+    this.merged = merged;
     this.told = snapshot();
+  }
+
+  /** Returns a document of containers to try edits on; its blocks are in clear, and for nobody. */
+  HotDocument copy() {
+    Merged<?, ?, ?> same = merged.as(containers()).copy(DocumentState::copy);
+    HotDocument copy = new HotDocument(name, author, entropy, same, Access.OPEN, clock);
+    copy.heads.putAll(heads);
+    copy.unshown.putAll(unshown);
+    copy.ownNewest = ownNewest;
+    return copy;
   }
 
   DocumentId id() {
@@ -182,6 +193,10 @@ public final class HotDocument {
    * @return the blocks in order; none if the edit made no op
    */
   List<Block> edit(DocumentEdit.Edit edit) {
+    return edit(edit, Optional.empty());
+  }
+
+  private DataType<DocumentState, DocumentSnapshot, Payload> containers() {
     ContainerType root =
         ContainerType.of(name.rootType())
             .orElseThrow(
@@ -190,14 +205,21 @@ public final class HotDocument {
                         "unknown root type "
                             + name.rootType()
                             + "; a data type of your own is edited through Replica.document"));
-    var type = DataType.of(root);
+    return DataType.of(root);
+  }
+
+  /** As above; the first block carries a {@link TransactionMark}, if there is one. */
+  List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> mark) {
+    var type = containers();
     DocumentState state = merged.as(type).state();
     List<Block> made = new ArrayList<>();
-    DocumentEditor editor = DocumentEditor.on(state, full -> append(type, finish(full), made));
+    Consumer<DocumentEditor> end =
+        full -> append(type, finish(full, made.isEmpty() ? mark : Optional.empty()), made);
+    DocumentEditor editor = DocumentEditor.on(state, end);
     long seconds = Math.floorDiv(clock.millis(), 1_000);
     edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), state.snapshot());
     if (!editor.isEmpty()) {
-      append(type, finish(editor), made);
+      end.accept(editor);
     }
     return made;
   }
@@ -207,7 +229,10 @@ public final class HotDocument {
    * or a store in memory began anew. The same edit must be another block then, or a sum that was
    * added to twice has it once. The same document inserted again may be the same block.
    */
-  private Payload finish(DocumentEditor editor) {
+  private Payload finish(DocumentEditor editor, Optional<byte[]> mark) {
+    if (mark.isPresent()) {
+      return editor.finishWithNote(mark.orElseThrow()); // it has a nonce
+    }
     if (isUnlike || heads.isEmpty()) {
       return editor.finish();
     }

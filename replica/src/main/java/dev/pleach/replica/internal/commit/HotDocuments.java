@@ -92,7 +92,7 @@ public final class HotDocuments {
         name,
         author,
         entropy,
-        types.of(name.rootType()),
+        new Merged<>(types.of(name.rootType())),
         access.apply(name.scope()),
         () -> clock.millis());
   }

@@ -218,7 +218,9 @@ public final class LocalCommits {
         Access access = committer.scopes().access(edit.name().scope());
         access.requireWrite();
         writeDue(access, unit);
-        HotDocument document = open(committer.erased().current(edit.name()), unit, blocks);
+        DocumentName name = committer.erased().current(edit.name());
+        committer.holds().release(name.documentId());
+        HotDocument document = open(name, unit, blocks);
         request.opened.add(document.id());
         request.results.add(apply(edit, document, blocks));
         documents.trimBytes(); // a request may change more documents than memory is to hold

@@ -5,6 +5,7 @@ import dev.pleach.crdt.EventGraph;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The blocks of one document and what its data type makes of them. What the type throws harms this
@@ -12,14 +13,28 @@ import java.util.Optional;
  */
 final class Merged<S, V, O> {
   private final DataType<S, V, O> type;
-  private final EventGraph<O> graph = new EventGraph<>();
+  private final EventGraph<O> graph;
   private S state;
   private int eventCount;
   private Optional<Throwable> failure = Optional.empty();
 
   Merged(DataType<S, V, O> type) {
+    this(type, new EventGraph<>(), type.crdt().empty());
+  }
+
+  private Merged(DataType<S, V, O> type, EventGraph<O> graph, S state) {
     this.type = type;
-    this.state = type.crdt().empty();
+    this.graph = graph;
+    this.state = state;
+    this.eventCount = graph.size();
+  }
+
+  /** Returns one that goes on by itself, from a state that has all blocks of this one. */
+  Merged<S, V, O> copy(UnaryOperator<S> copyOfState) {
+    EventGraph<O> same = graph.copy();
+    // Merging nothing lets the state look at its own graph from now on.
+    return new Merged<>(
+        type, same, type.crdt().advance(copyOfState.apply(state()), same, eventCount));
   }
 
   boolean isOf(DataType<?, ?, ?> other) {

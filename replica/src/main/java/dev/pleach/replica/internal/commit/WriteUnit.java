@@ -55,6 +55,7 @@ public final class WriteUnit {
     private final long moved;
     private long blockCount;
     private long ord;
+    private boolean isTold = true;
 
     private Draft(DocumentName name, Frontier expected, Optional<DocumentRows.Entry> entry) {
       this.name = name;
@@ -77,7 +78,21 @@ public final class WriteUnit {
 
     /** Returns that, if there are subscribers. */
     Optional<DocumentSnapshot> shown() {
-      return shown;
+      return isTold ? shown : Optional.empty();
+    }
+
+    /** Leaves it to {@link Holds} when subscribers are told. */
+    void tellNobody() {
+      isTold = false;
+    }
+
+    /** Returns the highest number among the blocks added of an author; 0 if there is none. */
+    long seq(AuthorId author) {
+      long seq = 0;
+      for (SignedBlock signed : added) {
+        seq = signed.block().author().equals(author) ? Math.max(seq, signed.block().seq()) : seq;
+      }
+      return seq;
     }
 
     /** The heads before this unit. */

@@ -85,6 +85,11 @@ final class ChangeReaders implements ReplicaEvents.Listener {
     wake(scope);
   }
 
+  @Override
+  public void released(ScopeId scope, DocumentId document) {
+    wake(scope);
+  }
+
   void close() {
     waiting
         .values()

@@ -42,6 +42,7 @@ import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.OwnAuthor;
+import dev.pleach.replica.internal.commit.Rehearsal;
 import dev.pleach.replica.internal.commit.Subscriptions;
 import dev.pleach.replica.internal.erasure.ErasureLists;
 import dev.pleach.replica.internal.intake.AwaitingParents;
@@ -125,7 +126,7 @@ public final class Engine {
     changes = new ChangeReaders(scopes, new MovedDocuments(ports.store().indexes()));
     events.listen(changes);
     resting = new RestingDocuments(lane, ports.ticker(), committer);
-    views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, resting::read);
+    views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, this::shown);
     committer.follow(views);
     events.listen(views);
     events.listen(new Comparisons(ports.scheduler(), links));
@@ -240,6 +241,10 @@ public final class Engine {
     return commits;
   }
 
+  public Rehearsal rehearsal() {
+    return new Rehearsal(documents, committer, commits, ports.entropy());
+  }
+
   /** Takes edits from any thread. */
   public <R> CompletionStage<List<R>> submit(Lane lane, List<LocalEdit<R>> edits) {
     return lane.isOpen()
@@ -273,6 +278,7 @@ public final class Engine {
     resting.resume();
     members.resume();
     erasures.resume();
+    committer.holds().resume(ports.scheduler(), ports.wallClock(), links::mayBring);
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {
@@ -297,7 +303,7 @@ public final class Engine {
     if (collector.isPresent()) {
       throw new IllegalStateException("the sets of chunks are open already");
     }
-    Collector made = new Collector(ports, committer, this::read, finder, limit);
+    Collector made = new Collector(ports, committer, this::readMerged, finder, limit);
     collector = Optional.of(made);
     stored.events().listen(made);
     return made;
@@ -337,6 +343,7 @@ public final class Engine {
       write(Scopes.removal(scope));
       scopes.remove(scope);
       stored.leave(scope);
+      committer.holds().lookAgain();
       links.scopeChanged(scope);
     }
   }
@@ -383,12 +390,17 @@ public final class Engine {
 
   public Optional<DocumentSnapshot> read(DocumentId document) {
     documents.trim();
+    return shown(document);
+  }
+
+  private Optional<DocumentSnapshot> readMerged(DocumentId document) {
+    documents.trim();
     return resting.read(document);
   }
 
   /** As {@link #read}, in the middle of a commit too, where no document may leave memory. */
-  public Optional<DocumentSnapshot> readWithin(DocumentId document) {
-    return resting.read(document);
+  public Optional<DocumentSnapshot> shown(DocumentId document) {
+    return committer.holds().shown(document).or(() -> resting.read(document));
   }
 
   private HotDocument open(DocumentName name) {
@@ -550,6 +562,7 @@ public final class Engine {
 
   public void close() {
     commits.close();
+    committer.holds().close();
     replicators.close();
     links.close();
     fetches.close();

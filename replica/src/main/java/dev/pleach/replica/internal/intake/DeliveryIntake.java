@@ -136,7 +136,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   /** Makes what passed durable with one disk sync. */
   private List<DeliveryResult> store(Collection<Judged> judged, PeerId from) {
     try {
-      committer.write(judged.stream().map(Judged::unit).toList());
+      committer.write(judged.stream().map(Judged::unit).toList(), Optional.of(from));
       return judged.stream().map(one -> settle(one, from)).toList();
     } catch (RuntimeException e) {
       return judged.stream().map(one -> refused(one.delivery(), e)).toList();

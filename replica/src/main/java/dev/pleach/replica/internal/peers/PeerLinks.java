@@ -103,6 +103,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return links.containsKey(peer);
   }
 
+  /** False if a peer is connected and does not exchange a scope with this replica. */
+  public boolean mayBring(PeerId peer, ScopeId scope) {
+    PeerLink link = links.get(peer);
+    return link == null || link.shares(scope);
+  }
+
   public void scopesChanged() {
     all().forEach(PeerLink::scopesChanged);
   }

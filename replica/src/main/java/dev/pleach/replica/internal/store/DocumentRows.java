@@ -402,4 +402,13 @@ public final class DocumentRows {
     System.arraycopy(second, 0, joined, first.length, second.length);
     return joined;
   }
+
+  /** Returns how long the longest chain of an author is in a document; 0 if there is none. */
+  public long seq(DocumentId document, AuthorId author) {
+    long seq = 0;
+    for (Tip tip : tips(document)) {
+      seq = tip.author().equals(author) ? Math.max(seq, tip.seq()) : seq;
+    }
+    return seq;
+  }
 }

@@ -41,6 +41,9 @@ public final class ReplicaEvents {
     /** A document is whole, and is taken in again. */
     default void mended(ScopeId scope, DocumentId document) {}
 
+    /** A document that waited for the rest of a transaction shows all that it has. */
+    default void released(ScopeId scope, DocumentId document) {}
+
     /** A peer has the same in a scope as this replica. */
     default void agreed(ScopeId scope) {}
 

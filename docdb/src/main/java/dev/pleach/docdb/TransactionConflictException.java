@@ -1,0 +1,14 @@
+package dev.pleach.docdb;
+
+/** Others changed the documents of a transaction each time that it ran; nothing was written. */
+public final class TransactionConflictException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  TransactionConflictException() {
+    super(
+        "nothing is committed: the transaction ran "
+            + Transactions.TRIES_MAX
+            + " times, and each time a document that it had read was changed meanwhile; make it"
+            + " shorter, or use operators such as $inc instead of reading");
+  }
+}

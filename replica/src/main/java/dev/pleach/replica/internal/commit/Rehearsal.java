@@ -1,0 +1,145 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The edits of one transaction. They are tried on copies of their documents, which tells their
+ * maker what they leave and this which documents they write; then they are made once more, on the
+ * documents themselves. For the engine's lane alone.
+ */
+public final class Rehearsal {
+  private final HotDocuments documents;
+  private final Committer committer;
+  private final LocalCommits commits;
+  private final Entropy entropy;
+  private final List<Step> steps = new ArrayList<>();
+  private final Map<DocumentName, HotDocument> copies = new HashMap<>();
+  private final Set<DocumentName> edited = new HashSet<>();
+
+  /** An edit, the name that held its document, and whether it made a block. */
+  private record Step(DocumentEdit edit, DocumentName name, boolean writes) {}
+
+  /** An edit does otherwise than it did on the copy. */
+  private static final class Changed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  public Rehearsal(
+      HotDocuments documents, Committer committer, LocalCommits commits, Entropy entropy) {
+    this.documents = documents;
+    this.committer = committer;
+    this.commits = commits;
+    this.entropy = entropy;
+  }
+
+  /** Tries edits, all or none. */
+  public List<EditResult> edit(List<DocumentEdit> edits) {
+    List<Step> made = new ArrayList<>();
+    List<EditResult> results = new ArrayList<>();
+    try {
+      for (DocumentEdit edit : edits) {
+        committer.scopes().require(edit.name().scope());
+        committer.scopes().access(edit.name().scope()).requireWrite();
+        DocumentName name = committer.erased().current(edit.name());
+        HotDocument copy = copy(name);
+        made.add(new Step(edit, name, !copy.edit(edit.edit()).isEmpty()));
+        results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
+      }
+    } catch (RuntimeException e) {
+      edits.forEach(edit -> copies.remove(committer.erased().current(edit.name())));
+      throw e;
+    }
+    steps.addAll(made);
+    made.forEach(step -> edited.add(step.name()));
+    return results;
+  }
+
+  private HotDocument copy(DocumentName name) {
+    HotDocument known = copies.get(name);
+    if (known != null) {
+      return known;
+    }
+    committer.holds().release(name.documentId());
+    HotDocument copy = documents.open(name).copy();
+    documents.trim();
+    if (edited.contains(name)) { // a later edit has failed, and left the former copy half done
+      steps.stream()
+          .filter(step -> step.name().equals(name))
+          .forEach(step -> copy.edit(step.edit().edit()));
+    }
+    copies.put(name, copy);
+    return copy;
+  }
+
+  /** Returns the blocks once they are durable; nothing, and writes nothing, if an edit differs. */
+  public Optional<List<Cid>> commit() {
+    copies.clear();
+    Map<DocumentId, byte[]> marks = TransactionMark.of(parts(), entropy);
+    List<Cid> blocks = new ArrayList<>();
+    List<LocalEdit<?>> edits = new ArrayList<>();
+    for (Step step : steps) {
+      Optional<byte[]> mark =
+          Optional.ofNullable(step.writes() ? marks.remove(step.name().documentId()) : null);
+      edits.add(
+          new LocalEdit<>(
+              step.edit().name(),
+              document -> again(step, document, mark),
+              (document, made) -> blocks.addAll(made.stream().map(Block::cid).toList())));
+    }
+    try {
+      commits.commitNow(edits, List.of());
+      return Optional.of(blocks);
+    } catch (Changed e) {
+      return Optional.empty();
+    }
+  }
+
+  /** An edit that writes makes a block at least, so that is how long each chain gets at least. */
+  private List<TransactionMark.Part> parts() {
+    Map<DocumentName, Long> seqs = new LinkedHashMap<>();
+    for (Step step : steps) {
+      if (step.writes()) {
+        seqs.compute(step.name(), (name, seq) -> (seq == null ? ownSeq(name) : seq) + 1);
+      }
+    }
+    List<TransactionMark.Part> parts = new ArrayList<>();
+    seqs.forEach(
+        (name, seq) -> parts.add(new TransactionMark.Part(name.scope(), name.documentId(), seq)));
+    return parts;
+  }
+
+  private long ownSeq(DocumentName name) {
+    return committer.rows().seq(name.documentId(), committer.author().id());
+  }
+
+  private static List<Block> again(Step step, HotDocument document, Optional<byte[]> mark) {
+    List<Block> made =
+        document.edit(
+            (editor, now) -> {
+              try {
+                step.edit().edit().apply(editor, now);
+              } catch (RuntimeException e) {
+                throw new Changed(); // its maker gets it in the next rehearsal, and may go on
+              }
+            },
+            mark);
+    if (made.isEmpty() == step.writes() || !document.name().equals(step.name())) {
+      throw new Changed();
+    }
+    return made;
+  }
+}
