@@ -6,7 +6,6 @@ module dev.pleach.adapter.libp2p {
   requires static transitive org.jspecify;
   requires transitive dev.pleach.dag;
   requires transitive dev.pleach.port;
-  requires com.google.protobuf;
   requires io.netty.buffer;
   requires io.netty.codec;
   requires io.netty.codec.http;

@@ -1,11 +1,8 @@
 package dev.pleach.adapter.libp2p.internal.bytes;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -14,8 +11,16 @@ import java.util.function.Consumer;
  *
  * <p>Reading: the last value of a scalar wins, unknown fields are skipped and not kept, groups are
  * a fault. Writing: fields in ascending number, each scalar once.
+ *
+ * <p>Google's library would add a megabyte to every application for this; tests compare with it.
  */
 public final class Protobuf {
+  // Wire types, by https://protobuf.dev/programming-guides/encoding/
+  private static final int VARINT = 0;
+  private static final int I64 = 1;
+  private static final int LEN = 2;
+  private static final int I32 = 5;
+
   private Protobuf() {}
 
   /** Takes one field of a message. */
@@ -24,38 +29,34 @@ public final class Protobuf {
     boolean read(int number, Field value) throws WireFault;
   }
 
-  /** The value of the field that is being read; it is read once, as what it is. */
+  /** The value of the field that is being read. */
   public static final class Field {
-    private final CodedInputStream in;
     private final int wireType;
+    private final long number;
+    private final byte[] message;
+    private final int end;
 
-    private Field(CodedInputStream in, int wireType) {
-      this.in = in;
+    /** The number is the value, or the length of what ends at a place in the message. */
+    private Field(int wireType, long number, byte[] message, int end) {
       this.wireType = wireType;
+      this.number = number;
+      this.message = message;
+      this.end = end;
     }
 
     /** Bytes, a string or a nested message. */
     public byte[] bytes(String what, int bytesMax) throws WireFault {
-      expect(what, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-      try {
-        byte[] value = in.readByteArray(); // never longer than what is really there
-        if (value.length > bytesMax) {
-          throw WireFault.tooLarge(what + " size", value.length, bytesMax);
-        }
-        return value;
-      } catch (IOException e) {
-        throw WireFault.malformed(what + ": " + e.getMessage());
+      expect(what, LEN);
+      if (number > bytesMax) {
+        throw WireFault.tooLarge(what + " size", number, bytesMax);
       }
+      return Arrays.copyOfRange(message, end - (int) number, end);
     }
 
     /** A whole number, also an enum's; one above {@code Long.MAX_VALUE} comes out negative. */
     public long number(String what) throws WireFault {
-      expect(what, WireFormat.WIRETYPE_VARINT);
-      try {
-        return in.readUInt64();
-      } catch (IOException e) {
-        throw WireFault.malformed(what + ": " + e.getMessage());
-      }
+      expect(what, VARINT);
+      return number;
     }
 
     private void expect(String what, int type) throws WireFault {
@@ -67,59 +68,71 @@ public final class Protobuf {
 
   /** Reads a message that fills the bytes. */
   public static void read(byte[] message, FieldReader reader) throws WireFault {
-    CodedInputStream in = CodedInputStream.newInstance(message);
-    try {
-      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        int type = WireFormat.getTagWireType(tag);
-        if (type == WireFormat.WIRETYPE_START_GROUP || type == WireFormat.WIRETYPE_END_GROUP) {
-          throw WireFault.malformed("protobuf group");
-        }
-        if (!reader.read(WireFormat.getTagFieldNumber(tag), new Field(in, type))) {
-          in.skipField(tag);
-        }
+    ByteBuffer in = ByteBuffer.wrap(message);
+    while (in.hasRemaining()) {
+      int tag = (int) varint(in);
+      int type = tag & 7;
+      if (tag >>> 3 == 0) {
+        throw WireFault.malformed("protobuf field 0");
       }
-    } catch (IOException e) {
-      throw WireFault.malformed("protobuf: " + e.getMessage());
+      long number =
+          switch (type) {
+            case VARINT, LEN -> varint(in);
+            case I64 -> Long.BYTES;
+            case I32 -> Integer.BYTES;
+            default -> throw WireFault.malformed("protobuf group, or wire type " + type);
+          };
+      if (type != VARINT) {
+        if (number < 0 || number > in.remaining()) {
+          throw WireFault.malformed("protobuf field is cut off");
+        }
+        in.position(in.position() + (int) number);
+      }
+      boolean unused = reader.read(tag >>> 3, new Field(type, number, message, in.position()));
     }
+  }
+
+  /** Unlike a {@link Varint} it has up to 64 bits, and need not be minimal. */
+  private static long varint(ByteBuffer in) throws WireFault {
+    long value = 0;
+    for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
+      byte next = in.get();
+      value |= (long) (next & 0x7f) << shift;
+      if (next >= 0) {
+        return value;
+      }
+    }
+    throw WireFault.malformed("protobuf varint is cut off, or has more than 10 bytes");
   }
 
   /** Writes one message. */
   public static byte[] write(Consumer<Writer> fields) {
     Writer writer = new Writer();
     fields.accept(writer);
-    return writer.finish();
+    return writer.out.toByteArray();
   }
 
   /** Appends fields; the caller keeps the ascending order. */
   public static final class Writer {
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     public Writer bytes(int number, byte[] value) {
-      try {
-        out.writeByteArray(number, value);
-        return this;
-      } catch (IOException e) {
-        throw new UncheckedIOException("writing to memory", e);
-      }
+      varint((long) number << 3 | LEN).varint(value.length);
+      out.write(value, 0, value.length);
+      return this;
     }
 
     public Writer number(int number, long value) {
-      try {
-        out.writeUInt64(number, value);
-        return this;
-      } catch (IOException e) {
-        throw new UncheckedIOException("writing to memory", e);
-      }
+      return varint((long) number << 3 | VARINT).varint(value);
     }
 
-    private byte[] finish() {
-      try {
-        out.flush();
-        return bytes.toByteArray();
-      } catch (IOException e) {
-        throw new UncheckedIOException("writing to memory", e);
+    private Writer varint(long value) {
+      long rest = value;
+      for (; rest >>> 7 != 0; rest >>>= 7) {
+        out.write((int) rest | 0x80);
       }
+      out.write((int) rest);
+      return this;
     }
   }
 }

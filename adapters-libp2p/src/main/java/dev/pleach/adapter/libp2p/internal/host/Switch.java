@@ -1,6 +1,5 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
-import com.google.protobuf.ByteString;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
@@ -27,6 +26,7 @@ import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.adapter.libp2p.internal.stream.Upgrade;
 import dev.pleach.adapter.libp2p.internal.stream.Wire;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.Value;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
@@ -494,7 +494,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   private Identify describe(Link asker) {
     return new Identify(
-        Optional.of(ByteString.copyFrom(PeerIds.encodeKey(identity.publicKey()))),
+        Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(identity.publicKey()))),
         listening(),
         List.copyOf(protocolsOf(asker).keySet()),
         asker.isRelayed() ? Optional.empty() : Optional.of(Multiaddr.ofTcp(asker.socketAddress())),

@@ -1,9 +1,9 @@
 package dev.pleach.adapter.libp2p.internal.identify;
 
-import com.google.protobuf.ByteString;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.Protobuf;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.dag.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param agentVersion a free text
  */
 public record Identify(
-    Optional<ByteString> publicKey,
+    Optional<Value.ByteString> publicKey,
     List<Multiaddr> listenAddresses,
     List<String> protocols,
     Optional<Multiaddr> observed,
@@ -60,7 +60,7 @@ public record Identify(
   public byte[] encode() {
     return Protobuf.write(
         out -> {
-          publicKey.ifPresent(key -> out.bytes(1, key.toByteArray()));
+          publicKey.ifPresent(key -> out.bytes(1, key.bytes()));
           listenAddresses.forEach(address -> out.bytes(2, address.encode()));
           protocols.forEach(id -> out.bytes(3, utf8(id)));
           observed.ifPresent(address -> out.bytes(4, address.encode()));
@@ -116,7 +116,7 @@ public record Identify(
     private final List<Multiaddr> addresses = new ArrayList<>();
     private final List<String> protocols = new ArrayList<>();
     private int addressesSeen;
-    private Optional<ByteString> publicKey = Optional.empty();
+    private Optional<Value.ByteString> publicKey = Optional.empty();
     private Optional<Multiaddr> observed = Optional.empty();
     private Optional<String> protocolVersion = Optional.empty();
     private Optional<String> agentVersion = Optional.empty();
@@ -126,7 +126,8 @@ public record Identify(
       switch (number) {
         case 1 ->
             publicKey =
-                Optional.of(ByteString.copyFrom(field.bytes("identify key", KEY_BYTES_MAX)));
+                Optional.of(
+                    (Value.ByteString) Value.of(field.bytes("identify key", KEY_BYTES_MAX)));
         case 2 -> addAddress(field.bytes("identify address", Multiaddr.BYTES_MAX));
         case 3 -> addProtocol(field.bytes("identify protocol", PROTOCOL_BYTES_MAX));
         case 4 ->

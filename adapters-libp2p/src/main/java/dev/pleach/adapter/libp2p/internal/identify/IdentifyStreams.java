@@ -83,7 +83,7 @@ public final class IdentifyStreams {
     /** The key in the message is of no use but to show a peer that contradicts itself. */
     private void checkKey(PeerId remote) throws WireFault {
       if (sum.publicKey().isPresent()
-          && !PeerIds.decodeKey(sum.publicKey().get().toByteArray()).equals(remote.key())) {
+          && !PeerIds.decodeKey(sum.publicKey().orElseThrow().bytes()).equals(remote.key())) {
         throw new WireFault(
             WireFault.Kind.UNAUTHENTICATED, "identify: another key than the connection's");
       }

@@ -3,7 +3,6 @@ package dev.pleach.adapter.libp2p.internal.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.pleach.adapter.libp2p.Collector;
 import dev.pleach.adapter.libp2p.Echo;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
@@ -16,6 +15,7 @@ import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.identify.IdentifyStreams;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.dag.Value;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -338,7 +338,7 @@ class WireTest {
   void identify_tellsAndHears() throws WireFault {
     Identify self =
         new Identify(
-            Optional.of(ByteString.copyFrom(PeerIds.encodeKey(key(2).publicKey()))),
+            Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(key(2).publicKey()))),
             List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1")),
             List.of("/a", "/b"),
             Optional.of(Multiaddr.parse("/ip4/10.0.0.1/tcp/2")),
@@ -358,7 +358,7 @@ class WireTest {
   void identify_withAnotherKey_failsTheStream() {
     Identify liar =
         new Identify(
-            Optional.of(ByteString.copyFrom(PeerIds.encodeKey(key(3).publicKey()))),
+            Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(key(3).publicKey()))),
             List.of(),
             List.of(),
             Optional.empty(),
