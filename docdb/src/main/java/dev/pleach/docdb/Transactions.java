@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,9 +19,6 @@ final class Transactions {
   private final Replica replica;
   private final EngineLane lane;
 
-  /** Without it some of many transactions on one document would lose every time. */
-  private final Semaphore turn = new Semaphore(1, true);
-
   private volatile @Nullable Thread runner;
 
   Transactions(Replica replica, EngineLane lane) {
@@ -33,7 +29,12 @@ final class Transactions {
   List<Cid> commit(Function<String, CollectionScope> scopes, Consumer<Transaction> function) {
     lane.requireOutside();
     requireOutside();
-    turn.acquireUninterruptibly();
+    return inTurn(scopes, function);
+  }
+
+  /** Without turns some of many transactions on one document would lose every time. */
+  private synchronized List<Cid> inTurn(
+      Function<String, CollectionScope> scopes, Consumer<Transaction> function) {
     runner = Thread.currentThread();
     try {
       for (int tries = 0; tries < TRIES_MAX; tries++) {
@@ -51,7 +52,6 @@ final class Transactions {
       throw new TransactionConflictException();
     } finally {
       runner = null;
-      turn.release();
     }
   }
 
