@@ -54,7 +54,7 @@ class ReadmeTest {
   private static Document bob(Path folder, String link) throws Exception {
     // Example: bob
     try (Pleach pleach = Pleach.open(folder)) {
-      Database garden = pleach.join(link).setName("garden"); // next time: pleach.database("garden")
+      Database garden = pleach.join(link).setName("ours"); // next time: pleach.database("ours")
       Collection todos = garden.awaitCollection("todos", Duration.ofSeconds(30));
       todos.watch(Filter.all(), WatchStart.EXISTING, event -> System.out.println(event.after()));
       // Example ends

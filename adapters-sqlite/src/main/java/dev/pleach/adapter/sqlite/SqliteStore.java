@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * A store in one SQLite file, which one store at a time may hold.
  *
  * <p>A commit returns once it is forced to disk, in the write-ahead log {@code FILE-wal}. About a
- * second after the last commit, and after {@link #close}, the file is whole by itself. Other
- * processes may copy it then; this one uses {@link #copyTo}, since to close a file that one has
- * opened a second time ends one's locks on it. {@code FILE-lock} is empty, and stays.
+ * second after the last commit, after {@link #close} and at an orderly exit, the file is whole by
+ * itself. Other processes may copy it then; this one uses {@link #copyTo}, since to close a file
+ * that one has opened a second time ends one's locks on it. {@code FILE-lock} is empty, and stays.
  *
  * <p>After a failed write every commit throws, until the store is opened again. Nothing is
  * encrypted.

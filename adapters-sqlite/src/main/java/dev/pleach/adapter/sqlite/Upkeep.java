@@ -2,6 +2,7 @@ package dev.pleach.adapter.sqlite;
 
 import dev.pleach.port.StoreException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ final class Upkeep {
   private final Sessions sessions;
   private final Writer writer;
   private final Pace pace;
+  private final Thread atExit = new Thread(this::beforeExit, "pleach-sqlite-exit");
 
   private long quietSinceNanos = System.nanoTime();
   private boolean hasLog = true;
@@ -48,6 +50,7 @@ final class Upkeep {
     Thread thread = new Thread(upkeep::run, "pleach-sqlite-upkeep");
     thread.setDaemon(true);
     thread.start();
+    upkeep.hook(Runtime.getRuntime()::addShutdownHook);
     return upkeep;
   }
 
@@ -62,6 +65,24 @@ final class Upkeep {
   synchronized void stop() {
     isStopped = true;
     notifyAll();
+    hook(Runtime.getRuntime()::removeShutdownHook);
+  }
+
+  private void hook(Consumer<Thread> change) {
+    try {
+      change.accept(atExit);
+    } catch (IllegalStateException e) {
+      LOG.debug("the process is ending already");
+    }
+  }
+
+  /** Programs forget to close, and short ones never have a quiet second. */
+  private void beforeExit() {
+    try {
+      boolean unused = writer.checkpoint();
+    } catch (StoreException e) {
+      LOG.debug("the log stays: {}", e.toString());
+    }
   }
 
   private void run() {

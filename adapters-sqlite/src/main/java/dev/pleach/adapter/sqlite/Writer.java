@@ -12,7 +12,10 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.support.StoreTables;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
@@ -43,6 +46,7 @@ final class Writer {
   private final Lock turn = new ReentrantLock(true);
 
   private @Nullable StoreException failure;
+  private @Nullable Object logKey;
 
   Writer(Path file, Sessions sessions) {
     this.file = file;
@@ -66,8 +70,25 @@ final class Writer {
           add(session, batch);
           session.update(Layout.MARK);
           session.update("COMMIT");
+          requireSameLog();
           return new CommitResult.Committed();
         });
+  }
+
+  /**
+   * A process that opens and closes its own file, as to copy it, loses its locks. The next program
+   * that looks into the file then deletes the log, and what goes there afterwards is lost.
+   */
+  private void requireSameLog() throws SQLException {
+    try {
+      Object key = Files.readAttributes(Log.of(file), BasicFileAttributes.class).fileKey();
+      if (logKey != null && !logKey.equals(key)) {
+        throw new IOException("it is another file now");
+      }
+      logKey = key;
+    } catch (IOException e) {
+      throw new SQLException("another program has removed its log: " + e, e);
+    }
   }
 
   private static void add(Session session, Batch batch) throws SQLException {

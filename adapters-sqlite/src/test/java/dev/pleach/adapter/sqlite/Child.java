@@ -12,11 +12,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the tests do in a process of its own: {@code open FILE} or {@code fill FILE}. */
+/**
+ * What the tests do in a process of its own: {@code open}, {@code fill} or {@code forget} to close
+ * a file.
+ */
 final class Child {
   private Child() {}
 
   public static void main(String[] arguments) {
+    if (arguments[0].equals("forget")) {
+      Story.tell(SqliteStore.open(Path.of(arguments[1]), Story.NEVER), 3);
+      return;
+    }
     try (Store store = SqliteStore.open(Path.of(arguments[1]))) {
       if (arguments[0].equals("fill")) {
         fill(store);

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies, and backups that are restored. */
@@ -23,6 +25,28 @@ class CopyTest {
     Path file = Story.written(folder.resolve("pleach.db"), 5);
     assertThat(Image.names(folder)).containsExactlyInAnyOrder("pleach.db", "pleach.db-lock");
     assertThat(Story.held(Files.copy(file, folder.resolve("mailed")))).isEqualTo(5);
+  }
+
+  @Test
+  void neverClosed_isWholeOnceTheProgramHasEnded() throws IOException {
+    Path file = folder.resolve("pleach.db");
+
+    Child.run("forget", file);
+
+    assertThat(Story.held(Files.copy(file, folder.resolve("mailed")))).isEqualTo(3);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void logThatAnotherProgramHasRemoved_acknowledgesNothingMore() throws IOException {
+    Path file = folder.resolve("pleach.db");
+    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+      Story.tell(store, 1);
+      Files.delete(Log.of(file));
+      Files.createFile(Log.of(file));
+
+      assertThatThrownBy(() -> Story.tell(store, 1)).hasMessageContaining("removed its log");
+    }
   }
 
   @Test
