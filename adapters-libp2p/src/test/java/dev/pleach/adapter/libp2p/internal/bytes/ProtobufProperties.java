@@ -44,7 +44,7 @@ class ProtobufProperties {
   @Property(tries = 5_000)
   void anyBytes_areReadOrAFault(@ForAll byte[] message) {
     try {
-      Protobuf.read(message, (at, value) -> at % 2 == 0 && value.bytes("b", 64).length >= 0);
+      Protobuf.read(message, (at, value) -> at % 2 == 0 && value.bytes("b", 64).length > 0);
     } catch (WireFault e) {
       assertThat(e.text()).isNotEmpty();
     }
