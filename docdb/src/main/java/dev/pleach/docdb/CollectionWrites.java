@@ -308,7 +308,7 @@ abstract class CollectionWrites {
     return start(() -> writer.changeEach(targets.get()));
   }
 
-  private <T> T write(Supplier<CompletionStage<T>> work) {
+  <T> T write(Supplier<CompletionStage<T>> work) {
     if (uncommitted.isEmpty()) {
       scope.engine().transactions().requireOutside();
     }

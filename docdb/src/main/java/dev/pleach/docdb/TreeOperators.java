@@ -53,7 +53,7 @@ final class TreeOperators {
   }
 
   /** An id stands in paths, so it is what the name of a field may be. */
-  private static String requireId(Optional<Value> id) {
+  static String requireId(Optional<Value> id) {
     if (id.isPresent()
         && id.get() instanceof Value.Text text
         && !text.value().isEmpty()

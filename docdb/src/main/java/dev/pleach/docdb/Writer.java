@@ -95,6 +95,11 @@ final class Writer {
   }
 
   CompletionStage<InsertManyResult> insert(List<Document> documents) {
+    return insert(documents, (editor, now, document) -> write(editor, document));
+  }
+
+  /** Inserts documents, each by a change that is given it with its {@code _id}. */
+  CompletionStage<InsertManyResult> insert(List<Document> documents, Change writing) {
     List<Value> ids = new ArrayList<>(documents.size());
     InsertParts<DocumentEdit> parts = new InsertParts<>();
     Set<Value> taken = new HashSet<>();
@@ -106,7 +111,7 @@ final class Writer {
         throw new DuplicateIdException(scope.name(), id);
       }
       ids.add(id);
-      parts.add(insertion(id, full), bytes);
+      parts.add(insertion(id, full, writing), bytes);
     }
     scope.requireOpen(); // throws once the collection is dropped
     if (parts.all().size() > 1 && uncommitted.isEmpty()) {
@@ -153,18 +158,18 @@ final class Writer {
     return Ids.generate(scope.engine().entropy());
   }
 
-  private DocumentEdit insertion(Value id, Document document) {
+  private DocumentEdit insertion(Value id, Document document, Change writing) {
     return editOf(
         id,
         (editor, now) -> {
           if (now.exists()) {
             throw new DuplicateIdException(scope.name(), id);
           }
-          write(editor, document);
+          writing.apply(editor, now, document);
         });
   }
 
-  private static void write(DocumentEditor editor, Document document) {
+  static void write(DocumentEditor editor, Document document) {
     document.fields().forEach((field, value) -> editor.set(Path.of(field), value));
   }
 
@@ -305,8 +310,13 @@ final class Writer {
 
   /** Makes the fields those of another document, which has the same {@code _id} or none. */
   static Change replacement(Document document) {
+    Stored.requireDocument(document.without(Document.ID));
+    return uncheckedReplacement(document);
+  }
+
+  /** As {@link #replacement}, for a document with parts that are stored already. */
+  static Change uncheckedReplacement(Document document) {
     Document fields = document.without(Document.ID);
-    Stored.requireDocument(fields);
     return (editor, now, seen) -> {
       requireSameId(document, seen);
       Set<String> gone = new TreeSet<>(seen.fields().keySet());
