@@ -41,7 +41,9 @@ final class CollectionSchema {
     this.shown = shown;
   }
 
-  private record Own(DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
+  /** The source is as it was set; the schema is that without its version. */
+  private record Own(
+      Document source, DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
 
   private Replica replica() {
     return scope.engine().replica();
@@ -59,13 +61,19 @@ final class CollectionSchema {
             stored ->
                 stored
                     .map(bytes -> Records.schema(record(), bytes))
-                    .ifPresent(schema -> begin(new DocumentSchema(schema.toValue()))));
+                    .map(SchemaVersion::ofStored)
+                    .ifPresent(source -> begin(source, read(source))));
   }
 
-  private void begin(DocumentSchema schema) {
+  private static DocumentSchema read(Document source) {
+    return new DocumentSchema(source.without(SchemaVersion.KEYWORD).toValue());
+  }
+
+  private void begin(Document source, DocumentSchema schema) {
     own =
         Optional.of(
-            new Own(schema, scope.openView(VIEW, version(schema), new Rows(schema, shown))));
+            new Own(
+                source, schema, scope.openView(VIEW, version(schema), new Rows(schema, shown))));
   }
 
   /** The rows follow from the schema, so another one is another version of the view. */
@@ -76,14 +84,20 @@ final class CollectionSchema {
 
   Document source() {
     scope.requireOpen();
-    return own.map(current -> Document.merged(current.schema().source())).orElse(Document.EMPTY);
+    return own.map(Own::source).orElse(Document.EMPTY);
+  }
+
+  /** Returns the version of this node's schema; 0 if it has none. */
+  int version() {
+    return own.map(current -> SchemaVersion.of(current.source())).orElse(0);
   }
 
   /** Sets the schema, durably; the empty one asks nothing. */
   synchronized CompletionStage<Void> set(Document source) {
     scope.requireOpen();
-    DocumentSchema schema = new DocumentSchema(source.toValue());
-    StateRecord stored = Records.schema(record(), source);
+    DocumentSchema schema = read(source);
+    int version = SchemaVersion.of(source);
+    StateRecord stored = Records.schema(record(), SchemaVersion.toStored(source));
     // One after the other, or the schema that is stored last might not be the one that counts.
     lastChange =
         lastChange
@@ -92,20 +106,25 @@ final class CollectionSchema {
                 done ->
                     source.equals(source())
                         ? CompletableFuture.completedFuture(null)
-                        : change(schema, stored));
+                        : change(source, schema, stored))
+            .thenCompose(
+                done ->
+                    version == 0
+                        ? CompletableFuture.completedFuture(null)
+                        : new SchemaVersion(scope).announce(version));
     return lastChange;
   }
 
-  private CompletionStage<Void> change(DocumentSchema schema, StateRecord stored) {
+  private CompletionStage<Void> change(Document source, DocumentSchema schema, StateRecord stored) {
     return replica()
         .putState(stored)
         .thenCompose(done -> replica().dropView(scope.id(), VIEW))
         .thenAccept(
             done -> {
-              if (schema.source().entries().isEmpty()) {
+              if (source.isEmpty()) {
                 own = Optional.empty();
               } else {
-                begin(schema);
+                begin(source, schema);
               }
             });
   }
@@ -161,6 +180,22 @@ final class CollectionSchema {
   /** Returns edits that are refused if they leave something that does not fit. */
   List<DocumentEdit> checked(List<DocumentEdit> edits) {
     return own.map(current -> CheckedEdit.all(scope, current.schema(), edits)).orElse(edits);
+  }
+
+  /** Returns the change that replaces a document, but for what {@link #withUnknown} keeps. */
+  Writer.Change replacement(Document document) {
+    Writer.Change whole = Writer.replacement(document);
+    return version() == 0
+        ? whole
+        : (editor, now, seen) ->
+            Writer.uncheckedReplacement(withUnknown(seen, document)).apply(editor, now, seen);
+  }
+
+  /** Returns a replacement with those fields that a schema with a version does not name. */
+  Document withUnknown(Document old, Document replacement) {
+    return version() == 0
+        ? replacement
+        : new UnknownFields(source().toValue()).carry(old, replacement);
   }
 
   /** Requires that a new document fits. */

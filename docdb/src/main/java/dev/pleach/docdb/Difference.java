@@ -1,9 +1,10 @@
 package dev.pleach.docdb;
 
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,29 +14,33 @@ import java.util.TreeSet;
  * What somebody has changed in a copy of a document, to be brought into the document as it is by
  * then: the fields that differ, in objects too, and the elements of lists ({@link ListDifference}).
  * What others have changed since the copy was made stays.
+ *
+ * <p>A program's copy lacks the fields that it does not know, and has defaults that are not stored.
+ * So elements and nodes are looked for in what is <em>known</em>: the document as that program
+ * would copy it now.
+ *
+ * @param sets the names of those fields whose lists are sets
+ * @param trees the names of those fields that become trees where nothing is
  */
-final class Difference {
-  private Difference() {}
-
-  /**
-   * Returns the update that makes the change.
-   *
-   * @param sets the names of those fields whose lists are sets
-   */
-  static Update of(Value.MapValue seen, Value.MapValue changed, Set<String> sets) {
-    List<Update.Step> steps = new ArrayList<>();
-    for (String name : names(seen, changed)) {
-      Optional<Value> before = field(seen, name);
-      Optional<Value> after = field(changed, name);
-      if (!before.equals(after)) {
-        Update.Action action =
-            sets.contains(name)
-                ? place -> ListDifference.writeSet(place, before, after)
-                : place -> write(place, before, after);
-        steps.add(new Update.Step(new FieldPath(List.of(name)), action, false));
+record Difference(Document seen, Document changed, Set<String> sets, List<String> trees) {
+  /** Makes the ops on a document; for the engine's lane. */
+  void write(DocumentEditor editor, DocumentSnapshot now, Document stored, Document known) {
+    UpdateTarget root = new UpdateTarget(editor, now, stored.toValue());
+    for (String name : names(seen.toValue(), changed.toValue())) {
+      Optional<Value> before = field(seen.toValue(), name);
+      Optional<Value> after = field(changed.toValue(), name);
+      if (before.equals(after)) {
+        continue;
+      }
+      UpdateTarget place = root.child(name);
+      if (trees.contains(name) && place.current().isEmpty()) {
+        TreeDifference.write(place, before, after, Optional.empty());
+      } else if (sets.contains(name) && !place.isTree()) {
+        ListDifference.writeSet(place, before, after, field(known.toValue(), name));
+      } else {
+        write(place, before, after, field(known.toValue(), name));
       }
     }
-    return new Update(steps);
   }
 
   private static Set<String> names(Value.MapValue seen, Value.MapValue changed) {
@@ -49,20 +54,24 @@ final class Difference {
   }
 
   /** Brings a change of one value to its place. */
-  static void write(UpdateTarget place, Optional<Value> seen, Optional<Value> changed) {
+  static void write(
+      UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
     if (seen.equals(changed)) {
       return;
     }
-    if (changed.isEmpty()) {
+    if (place.isTree() && changed.stream().allMatch(Value.ListValue.class::isInstance)) {
+      TreeDifference.write(place, seen, changed, known);
+    } else if (changed.isEmpty()) {
       place.unset();
     } else if (areObjects(seen, changed, place.current())) {
       Value.MapValue before = (Value.MapValue) seen.orElseThrow();
       Value.MapValue after = (Value.MapValue) changed.get();
       for (String name : names(before, after)) {
-        write(place.child(name), field(before, name), field(after, name));
+        Optional<Value> inner = known.flatMap(all -> FieldPath.step(all, name));
+        write(place.child(name), field(before, name), field(after, name), inner);
       }
     } else if (ListDifference.isOfLists(place, seen, changed)) {
-      ListDifference.write(place, seen, changed);
+      ListDifference.write(place, seen, changed, known);
     } else {
       place.set(changed.get());
     }

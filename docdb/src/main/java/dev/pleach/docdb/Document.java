@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link java.math.BigDecimal} of up to 34 digits, which all stay; {@link
  *       java.math.BigInteger}, which is a decimal beyond 64 bits;
  *   <li>{@link Instant} and {@link java.util.Date}, to the millisecond; {@link
- *       java.time.LocalDate}, which is its midnight in UTC;
+ *       java.time.LocalDate}, which is its midnight in UTC; {@link java.time.LocalDateTime}, as if
+ *       in UTC; {@link java.time.LocalTime}, which is the text {@code HH:mm:ss.SSS};
  *   <li>{@link UUID}, {@code byte[]}, {@link Cid}; enums, by their names;
  *   <li>records, by their components; {@code Document} and {@link Value};
  *   <li>collections, arrays, maps and {@link Optional}s of all these; maps may name types as JSON

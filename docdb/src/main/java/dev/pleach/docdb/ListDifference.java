@@ -8,10 +8,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * What somebody has changed in a copy of a list. Elements that were changed, taken out or put in
@@ -46,17 +48,25 @@ final class ListDifference {
    * is not touched; if it was changed here too, it is put in once more, so that nothing is lost.
    * One that was put elsewhere is moved, with what others write to it meanwhile.
    */
-  static void write(UpdateTarget place, Optional<Value> seen, Optional<Value> changed) {
+  static void write(
+      UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
     List<Value> before = items(seen);
     List<Value> after = items(changed);
-    List<Value> current = items(place.current());
-    int[] here = equalIn(before, current);
-    int[] wanted = equalIn(before, after);
-    pairChanged(wanted, after.size());
+    if (place.current().isEmpty() && !before.isEmpty()) {
+      create(place, after);
+      return;
+    }
+    List<Value> current = known(place, known);
+    List<Value> from = identities(before);
+    List<Value> to = identities(after);
+    int[] here = equalIn(from, identities(current));
+    findMoved(before, current, here);
+    int[] wanted = equalIn(from, to);
+    pairChanged(wanted, before, after);
     int[] elements = new int[after.size()]; // the place now of each element that stays, else NEW
     boolean[] isMoved = new boolean[after.size()];
     Arrays.fill(elements, NEW);
-    pairMoved(before, after, wanted, isMoved);
+    pairMoved(from, to, wanted, isMoved);
     boolean[] isGone = new boolean[current.size()];
     for (int i = 0; i < before.size(); i++) {
       boolean isHere = here[i] >= 0;
@@ -65,15 +75,79 @@ final class ListDifference {
         elements[wanted[i]] = isHere ? here[i] : element.equals(before.get(i)) ? GONE : NEW;
         if (isHere) {
           UpdateTarget there = place.child(Integer.toString(here[i]));
-          Difference.write(there, Optional.of(before.get(i)), Optional.of(element));
+          Difference.write(
+              there,
+              Optional.of(before.get(i)),
+              Optional.of(element),
+              Optional.of(current.get(here[i])));
         }
-      } else if (isHere) {
+      } else if (isHere && current.get(here[i]).equals(before.get(i))) {
         isGone[here[i]] = true;
       }
     }
     Map<Integer, List<Integer>> added = added(elements, isMoved);
     rearrange(place, isGone, added, after);
     move(place, order(isGone, added), elements, isMoved);
+  }
+
+  /** What was seen is a default: two devices that both write it must not have it twice. */
+  private static void create(UpdateTarget place, List<Value> elements) {
+    if (new HashSet<>(elements).size() == elements.size()) {
+      place.pushOnce(elements);
+    } else {
+      place.set(Value.of(elements));
+    }
+  }
+
+  /**
+   * Returns the stored elements as the program knows them. Its class may have put them into another
+   * order, so each is taken for the one in its place only if it says nothing else.
+   */
+  private static List<Value> known(UpdateTarget place, Optional<Value> known) {
+    List<Value> stored = items(place.current());
+    List<Value> read = items(known.filter(Value.ListValue.class::isInstance));
+    if (read.size() != stored.size()) {
+      return stored;
+    }
+    return IntStream.range(0, stored.size())
+        .mapToObj(i -> agree(stored.get(i), read.get(i)) ? read.get(i) : stored.get(i))
+        .toList();
+  }
+
+  /** A null that is stored is read as a default too. */
+  private static boolean agree(Value stored, Value read) {
+    if (PathValues.isObject(stored) && PathValues.isObject(read)) {
+      Map<String, Value> fields = ((Value.MapValue) stored).entries();
+      return ((Value.MapValue) read)
+          .entries().entrySet().stream()
+              .allMatch(
+                  one -> agree(fields.getOrDefault(one.getKey(), Value.NULL), one.getValue()));
+    }
+    if (stored instanceof Value.ListValue one && read instanceof Value.ListValue other) {
+      return one.values().size() == other.values().size()
+          && IntStream.range(0, one.values().size())
+              .allMatch(i -> agree(one.values().get(i), other.values().get(i)));
+    }
+    return stored.equals(Value.NULL) || stored.equals(read);
+  }
+
+  private static List<Value> identities(List<Value> elements) {
+    return elements.stream().map(one -> ElementIds.of(one).orElse(one)).toList();
+  }
+
+  /** Finds the elements with ids that others have put elsewhere. */
+  private static void findMoved(List<Value> before, List<Value> current, int[] here) {
+    boolean[] isFound = new boolean[current.size()];
+    Arrays.stream(here).filter(at -> at >= 0).forEach(at -> isFound[at] = true);
+    Map<Value, Integer> others = new HashMap<>();
+    IntStream.range(0, current.size())
+        .filter(at -> !isFound[at])
+        .forEach(at -> ElementIds.of(current.get(at)).ifPresent(id -> others.put(id, at)));
+    for (int i = 0; i < here.length; i++) {
+      if (here[i] < 0) {
+        here[i] = ElementIds.of(before.get(i)).map(others::remove).orElse(-1);
+      }
+    }
   }
 
   /** Returns what was put in, by its place: behind the element that it was put behind. */
@@ -202,7 +276,7 @@ final class ListDifference {
   }
 
   /** Returns for each element its index in the longest common subsequence with a list, or -1. */
-  private static int[] equalIn(List<Value> from, List<Value> to) {
+  static int[] equalIn(List<Value> from, List<Value> to) {
     int[] partners = new int[from.size()];
     Arrays.fill(partners, -1);
     int start = 0;
@@ -247,8 +321,12 @@ final class ListDifference {
     }
   }
 
-  /** Between two that are equal, as many elements as there were are the same ones, changed. */
-  private static void pairChanged(int[] partners, int size) {
+  /**
+   * Between two that are equal, as many elements as there were are the same ones, changed; unless
+   * their ids say otherwise.
+   */
+  private static void pairChanged(int[] partners, List<Value> before, List<Value> after) {
+    int size = after.size();
     int from = 0;
     int to = 0;
     for (int i = 0; i <= partners.length; i++) {
@@ -256,7 +334,11 @@ final class ListDifference {
       if (partner >= 0) {
         if (i - from == partner - to) {
           for (int k = from; k < i; k++) {
-            partners[k] = to + k - from;
+            int other = to + k - from;
+            boolean haveIds =
+                ElementIds.of(before.get(k)).isPresent()
+                    && ElementIds.of(after.get(other)).isPresent();
+            partners[k] = haveIds ? -1 : other;
           }
         }
         from = i + 1;
@@ -266,14 +348,15 @@ final class ListDifference {
   }
 
   /** Of a set that several add to each member is there once, and taken out everywhere. */
-  static void writeSet(UpdateTarget place, Optional<Value> seen, Optional<Value> changed) {
+  static void writeSet(
+      UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
     if (!isOfLists(place, changed, changed)) {
-      Difference.write(place, seen, changed);
+      Difference.write(place, seen, changed, known);
       return;
     }
-    List<Value> before = items(seen);
+    List<Value> before = items(seen.filter(Value.ListValue.class::isInstance));
     List<Value> after = items(changed);
-    List<Value> current = items(place.current());
+    List<Value> current = known(place, known);
     for (int at = current.size() - 1; at >= 0; at--) {
       if (before.contains(current.get(at)) && !after.contains(current.get(at))) {
         place.remove(at, 1);

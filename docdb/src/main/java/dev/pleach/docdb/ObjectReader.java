@@ -11,8 +11,11 @@ import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -53,6 +57,10 @@ final class ObjectReader {
     SCALARS.put(
         LocalDate.class,
         v -> TypedValue.instant(v).map(at -> at.atOffset(ZoneOffset.UTC).toLocalDate()));
+    SCALARS.put(
+        LocalDateTime.class,
+        v -> TypedValue.instant(v).map(at -> LocalDateTime.ofInstant(at, ZoneOffset.UTC)));
+    scalar(LocalTime.class, ObjectReader::time);
     SCALARS.put(UUID.class, TypedValue::uuid);
     SCALARS.put(Attachment.class, Attachment::of);
     scalar(byte[].class, v -> v instanceof Value.ByteString bytes ? bytes.bytes() : null);
@@ -63,7 +71,20 @@ final class ObjectReader {
     scalar(Object.class, v -> v);
   }
 
-  private ObjectReader() {}
+  private final List<Converter<?, ?>> converters;
+
+  /** Makes a reader that takes for each type the first converter that it has. */
+  ObjectReader(List<Converter<?, ?>> converters) {
+    this.converters = converters;
+  }
+
+  private static @Nullable Object time(Value value) {
+    try {
+      return value instanceof Value.Text text ? LocalTime.parse(text.value()) : null;
+    } catch (DateTimeException none) {
+      return null;
+    }
+  }
 
   private static void scalar(Class<?> type, Function<Value, @Nullable Object> reader) {
     SCALARS.put(type, value -> Optional.ofNullable(reader.apply(value)));
@@ -95,7 +116,18 @@ final class ObjectReader {
    * @param path where the value stands, for messages
    * @throws InvalidDocumentException if it is of another type
    */
-  static @Nullable Object read(Type type, Value value, String path) {
+  @Nullable Object read(Type type, Value value, String path) {
+    Class<?> raw = raw(type, path);
+    for (Converter<?, ?> converter : converters) {
+      if (converter.type() == boxed(raw) && value.kind() != Value.Kind.NULL) {
+        Object stored = readStored(converter.stored(), value, path);
+        return converter.read(Objects.requireNonNull(stored), path);
+      }
+    }
+    return readStored(type, value, path);
+  }
+
+  private @Nullable Object readStored(Type type, Value value, String path) {
     Class<?> raw = raw(type, path);
     if (raw == Optional.class) {
       return Optional.ofNullable(read(argument(type, 0), value, path));
@@ -144,7 +176,11 @@ final class ObjectReader {
 
   private static InvalidDocumentException unsupported(Type type, String path) {
     return new InvalidDocumentException(
-        "at '" + path + "': nothing can be read into a " + type.getTypeName());
+        "at '"
+            + path
+            + "': nothing can be read into a "
+            + type.getTypeName()
+            + "; name a converter in a Mapping");
   }
 
   /** What stands between the brackets of a generic type; any value if nothing does. */
@@ -179,8 +215,7 @@ final class ObjectReader {
     throw unsupported(type, path);
   }
 
-  private static void readAll(
-      Type item, Value value, String path, Collection<@Nullable Object> target) {
+  private void readAll(Type item, Value value, String path, Collection<@Nullable Object> target) {
     if (!(value instanceof Value.ListValue list)) {
       throw wrong(List.class, value, path);
     }
@@ -189,7 +224,7 @@ final class ObjectReader {
     }
   }
 
-  private static Object readArray(Class<?> type, Value value, String path) {
+  private Object readArray(Class<?> type, Value value, String path) {
     List<@Nullable Object> items = new ArrayList<>();
     readAll(type.getComponentType(), value, path, items);
     Object array = Array.newInstance(type.getComponentType(), items.size());
@@ -199,7 +234,7 @@ final class ObjectReader {
     return array;
   }
 
-  private static Object readMap(Type item, Value value, String path) {
+  private Object readMap(Type item, Value value, String path) {
     if (!PathValues.isObject(value)) {
       throw wrong(Map.class, value, path);
     }
@@ -210,7 +245,7 @@ final class ObjectReader {
     return map;
   }
 
-  private static Object readObject(Class<?> type, Value value, String path) {
+  private Object readObject(Class<?> type, Value value, String path) {
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())
           .filter(constant -> Value.of(((Enum<?>) constant).name()).equals(value))
@@ -223,6 +258,17 @@ final class ObjectReader {
     if (!PathValues.isObject(value)) {
       throw wrong(type, value, path);
     }
-    return ObjectType.of(type).make(((Value.MapValue) value).entries(), path + ".");
+    return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
+  }
+
+  /** The {@code _id} of a tree's node is the field {@code id}, as that of a document is. */
+  private static Map<String, Value> withId(Map<String, Value> fields) {
+    if (!(fields.get(Document.ID) instanceof Value.Text id)
+        || !(fields.get("children") instanceof Value.ListValue)) {
+      return fields;
+    }
+    Map<String, Value> node = new HashMap<>(fields);
+    node.put("id", id);
+    return node;
   }
 }

@@ -2,17 +2,16 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 import java.lang.ref.SoftReference;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -21,10 +20,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record or plain class of a program as the fields of a map. A record is made by its canonical
- * constructor; an object of another class by that without parameters, and its fields, private ones
- * too, are set afterwards: those that the map lacks keep what the constructor gave them. Fields
- * that are static or transient are left out. Immutable; for any number of threads.
+ * A record or plain class of a program as the fields of a map. An object is made by its {@link
+ * ObjectConstructor}; fields that this does not take, private ones too, are set afterwards, and
+ * those that the map lacks keep what the constructor gave them. Fields that are static or transient
+ * are left out, and those of Kotlin's delegates. Immutable; for any number of threads.
  */
 final class ObjectType {
   /** Keeps no class loader alive for good. Android 13 has no {@code ClassValue}. */
@@ -33,7 +32,7 @@ final class ObjectType {
 
   private final Class<?> type;
   private final Map<String, Field> fields;
-  private final Constructor<?> constructor;
+  private final ObjectConstructor constructor;
 
   /** Returns the name of the object's class, for messages. */
   static String name(Object object) {
@@ -42,16 +41,17 @@ final class ObjectType {
 
   private ObjectType(Class<?> type) {
     this.type = type;
-    Map<String, Field> declared = new LinkedHashMap<>();
-    fields(type).forEach(field -> declared.putIfAbsent(field.getName(), field));
-    List<Field> parameters = isRecord(type) ? RecordFields.inOrder(type, declared) : List.of();
+    Map<String, Field> declared = declared(type);
+    this.constructor =
+        isRecord(type)
+            ? ObjectConstructor.ofRecord(type, declared)
+            : ObjectConstructor.ofClass(type, declared).orElseThrow();
     this.fields = new LinkedHashMap<>();
-    parameters.forEach(field -> fields.put(field.getName(), field));
+    constructor.parameters().forEach(field -> fields.put(field.getName(), field));
     fields.putAll(declared);
-    this.constructor = constructor(type, parameters);
     try {
       fields.values().forEach(field -> field.setAccessible(true));
-      constructor.setAccessible(true);
+      constructor.open();
     } catch (RuntimeException e) { // InaccessibleObjectException, which Android lacks
       throw new InvalidDocumentException(
           type.getName()
@@ -70,7 +70,9 @@ final class ObjectType {
     if (!isMadeOfFields(type)) {
       throw new InvalidDocumentException(
           type.getName()
-              + " is neither a record nor a class of yours with a constructor without parameters");
+              + " is neither a record nor a class of yours with a constructor that takes nothing,"
+              + " or its fields: in their order, or by their names if it is compiled with"
+              + " -parameters, in Kotlin -java-parameters");
     }
     SoftReference<ObjectType> kept = KNOWN.get(type);
     ObjectType known = kept == null ? null : kept.get();
@@ -86,39 +88,37 @@ final class ObjectType {
     return type.getSuperclass() == Record.class;
   }
 
-  /** True for records and for classes outside the JDK that can be made without parameters. */
+  /** True for records, and for classes outside the JDK that have an {@link ObjectConstructor}. */
   static boolean isMadeOfFields(Class<?> type) {
+    if (isRecord(type) || KNOWN.containsKey(type)) {
+      return true;
+    }
     boolean isOfJdk = type.getClassLoader() == null || type.getName().startsWith("java.");
-    boolean isPlain =
-        !type.isSynthetic()
-            && !type.isAnonymousClass()
-            && !type.isInterface()
-            && !type.isEnum()
-            && !type.isArray()
-            && !Modifier.isAbstract(type.getModifiers())
-            && Arrays.stream(type.getDeclaredConstructors())
-                .anyMatch(constructor -> constructor.getParameterCount() == 0);
-    return isRecord(type) || (isPlain && !isOfJdk);
+    return !isOfJdk
+        && !type.isSynthetic()
+        && !type.isAnonymousClass()
+        && !type.isInterface()
+        && !type.isEnum()
+        && !type.isArray()
+        && !Modifier.isAbstract(type.getModifiers())
+        && ObjectConstructor.ofClass(type, declared(type)).isPresent();
+  }
+
+  private static Map<String, Field> declared(Class<?> type) {
+    Map<String, Field> declared = new LinkedHashMap<>();
+    fields(type).forEach(field -> declared.putIfAbsent(field.getName(), field));
+    return declared;
   }
 
   private static Stream<Field> fields(Class<?> type) {
     Class<?> parent = type.getSuperclass();
     Stream<Field> own =
         Arrays.stream(type.getDeclaredFields())
-            .filter(field -> !field.isSynthetic())
+            .filter(field -> !field.isSynthetic() && !field.getName().endsWith("$delegate"))
             .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
     return parent == null || parent == Object.class || parent == Record.class
         ? own
         : Stream.concat(own, fields(parent));
-  }
-
-  private static Constructor<?> constructor(Class<?> type, List<Field> parameters) {
-    try {
-      return type.getDeclaredConstructor(
-          parameters.stream().map(Field::getType).toArray(Class<?>[]::new));
-    } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("a constructor that was there before", e);
-    }
   }
 
   /** Returns the names of the fields that are sets. */
@@ -133,7 +133,10 @@ final class ObjectType {
     return fields.containsKey(name);
   }
 
-  /** Returns what an object has in its fields; those that are null or empty are left out. */
+  /**
+   * Returns what an object has in its fields. Those that are null or empty are left out, unless
+   * they would then be read as a default value.
+   */
   Map<String, Object> read(Object object) {
     Map<String, Object> values = new LinkedHashMap<>();
     fields.forEach(
@@ -143,7 +146,29 @@ final class ObjectType {
             values.put(name, value);
           }
         });
+    if (constructor.withDefaults().isPresent() && values.size() < fields.size()) {
+      withDefaults(object).forEach(field -> values.put(field.getName(), Value.NULL));
+    }
     return values;
+  }
+
+  /** Returns the fields that are null and have another default; only a call tells which. */
+  private List<Field> withDefaults(Object object) {
+    List<Field> parameters = constructor.parameters();
+    List<@Nullable Object> arguments = new ArrayList<>();
+    BitSet missing = new BitSet();
+    for (Field field : parameters) {
+      Object value = get(field, object);
+      missing.set(arguments.size(), value == null);
+      arguments.add(value);
+    }
+    Stream<Field> nulls = missing.stream().mapToObj(parameters::get);
+    try {
+      Object other = constructor.make(arguments, missing);
+      return nulls.filter(field -> get(field, other) != null).toList();
+    } catch (InvalidDocumentException refused) {
+      return nulls.toList();
+    }
   }
 
   private static @Nullable Object get(Field field, Object object) {
@@ -159,26 +184,46 @@ final class ObjectType {
    *
    * @param path where the map stands, for messages; empty for a document
    */
-  Object make(Map<String, Value> values, String path) {
-    if (isRecord(type)) {
-      List<@Nullable Object> arguments = new ArrayList<>();
-      fields.forEach((name, field) -> arguments.add(value(field, values, path)));
-      return make(arguments.toArray());
+  Object make(ObjectReader reader, Map<String, Value> values, String path) {
+    List<@Nullable Object> arguments = new ArrayList<>();
+    BitSet missing = new BitSet();
+    for (Field field : constructor.parameters()) {
+      missing.set(arguments.size(), !values.containsKey(field.getName()));
+      arguments.add(value(reader, field, values, path));
     }
-    Object object = make();
-    fields.forEach(
-        (name, field) -> {
-          if (values.getOrDefault(name, Value.NULL).kind() != Value.Kind.NULL) {
-            set(field, object, value(field, values, path));
-          }
-        });
+    Object object = constructor.make(arguments, missing);
+    if (constructor.isGuessed()) {
+      requireTaken(object, arguments, missing);
+    }
+    fields.values().stream()
+        .skip(arguments.size())
+        .filter(field -> !values.getOrDefault(field.getName(), Value.NULL).equals(Value.NULL))
+        .forEach(field -> set(field, object, value(reader, field, values, path)));
     return object;
   }
 
-  private static @Nullable Object value(Field field, Map<String, Value> values, String path) {
-    Type wanted = field.getGenericType();
+  /** A wrong guess of the parameters' order would swap two values unnoticed. */
+  private void requireTaken(Object object, List<@Nullable Object> arguments, BitSet missing) {
+    for (int i = 0; i < arguments.size(); i++) {
+      Field field = constructor.parameters().get(i);
+      if (!missing.get(i) && !Objects.deepEquals(get(field, object), arguments.get(i))) {
+        throw new InvalidDocumentException(
+            "parameter "
+                + (i + 1)
+                + " of the constructor of "
+                + type.getName()
+                + " is not its field '"
+                + field.getName()
+                + "'; compile it with the names of parameters: -parameters, in Kotlin"
+                + " -java-parameters");
+      }
+    }
+  }
+
+  private static @Nullable Object value(
+      ObjectReader reader, Field field, Map<String, Value> values, String path) {
     Value value = values.getOrDefault(field.getName(), Value.NULL);
-    return ObjectReader.read(wanted, value, path + field.getName());
+    return reader.read(field.getGenericType(), value, path + field.getName());
   }
 
   private static void set(Field field, Object object, @Nullable Object value) {
@@ -186,22 +231,6 @@ final class ObjectType {
       field.set(object, value);
     } catch (IllegalAccessException e) {
       throw new IllegalStateException("a field that was made accessible", e);
-    }
-  }
-
-  private Object make(@Nullable Object... arguments) {
-    try {
-      return constructor.newInstance(arguments);
-    } catch (InvocationTargetException e) {
-      throw new InvalidDocumentException(
-          "the constructor of "
-              + type.getName()
-              + " refuses "
-              + Arrays.toString(arguments)
-              + ": "
-              + e.getCause());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a constructor that was made accessible", e);
     }
   }
 }

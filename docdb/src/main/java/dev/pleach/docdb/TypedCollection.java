@@ -1,10 +1,10 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.value.JsonText;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A collection whose documents are read as objects of one class, and written from them: a record,
- * or a class with a constructor without parameters. Made by {@link Database#collection(String,
- * Class)}.
+ * A collection whose documents are read as objects of one class, and written from them, as a {@link
+ * Mapping} says. Made by {@link Database#collection(String, Class)} and {@link Collection#as}.
  * <!-- TypedCollectionTest: tasks -->
  *
  * <pre>{@code
@@ -31,34 +30,46 @@ import org.slf4j.LoggerFactory;
  * has beside the fields of the class stays as it is when the object is written again. So versions
  * of a program with different fields can work on the same documents.
  *
+ * <p>Filters, sorts, updates and paths name fields as they are stored, and take values as they are
+ * stored: {@link Mapping#toValue} converts. Ids are converted by the calls that take them.
+ *
  * <p>A document that is no object of the class, since a field holds something of another type or an
  * enum's constant that only a newer version of the program knows, is left out of queries and
  * watches: {@link #misfits} names it, and the first is logged. {@link #findById} throws {@link
- * InvalidDocumentException} for it. Else calls throw what those of {@link Collection} throw. Safe
- * for use by many threads.
+ * InvalidDocumentException} for it. Else calls throw what those of {@link Collection} throw, and
+ * their {@code Async} twins fail with it. Safe for use by many threads.
  *
  * @param <T> the class
  */
 public final class TypedCollection<T> {
   private static final Logger LOG = LoggerFactory.getLogger(TypedCollection.class);
 
-  private static final String ID = "id";
-
   private final Collection documents;
-  private final Class<T> type;
-  private final ObjectType fields;
+  private final Mapping<T> mapping;
+  private final ObjectWrites<T> writes;
   private final AtomicBoolean isMisfitSaid = new AtomicBoolean();
 
   TypedCollection(Collection documents, Class<T> type) {
-    this.documents = documents;
-    this.type = type;
-    this.fields = ObjectType.of(type);
+    this(documents, Mapping.of(type));
   }
 
-  /** Returns the same collection with documents, for all that is not offered here. */
+  TypedCollection(Collection documents, Mapping<T> mapping) {
+    this.documents = documents;
+    this.mapping = mapping;
+    this.writes = new ObjectWrites<>(documents, mapping);
+  }
+
+  /** Returns the same collection with documents as they are stored, for all that is not here. */
   public Collection documents() {
     return documents;
   }
+
+  /** Returns how objects are stored. */
+  public Mapping<T> mapping() {
+    return mapping;
+  }
+
+  // ---------------------------------------------------------------- insert
 
   /**
    * Inserts an object; where its id is null one is made, which the result names.
@@ -66,19 +77,26 @@ public final class TypedCollection<T> {
    * @throws InvalidDocumentException also if it could not be read again
    */
   public InsertOneResult insertOne(T object) {
-    return documents.insertOne(toReadable(object));
+    return documents.write(() -> insertOneAsync(object));
   }
 
-  /** Inserts objects, all or none; as {@link #insertOne}. */
+  /** As {@link #insertOne}. */
+  public CompletionStage<InsertOneResult> insertOneAsync(T object) {
+    return insertManyAsync(List.of(object))
+        .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
+  }
+
+  /** Inserts objects, as {@link #insertOne} and {@link Collection#insertMany} do. */
   public InsertManyResult insertMany(List<T> objects) {
-    return documents.insertMany(objects.stream().map(this::toReadable).toList());
+    return documents.write(() -> insertManyAsync(objects));
   }
 
-  private Document toReadable(T object) {
-    Document document = toDocument(object);
-    T unused = toObject(document);
-    return document;
+  /** As {@link #insertMany}. */
+  public CompletionStage<InsertManyResult> insertManyAsync(List<T> objects) {
+    return Collection.start(() -> writes.insert(objects));
   }
+
+  // ---------------------------------------------------------------- find
 
   /** Returns the query of all objects. */
   public TypedFind<T> find() {
@@ -97,7 +115,7 @@ public final class TypedCollection<T> {
 
   private Optional<Misfit> misfit(Document document) {
     try {
-      T unused = toObject(document);
+      T unused = mapping.toObject(document);
       return Optional.empty();
     } catch (InvalidDocumentException e) {
       return Optional.of(
@@ -107,7 +125,7 @@ public final class TypedCollection<T> {
 
   private Optional<T> toFitting(Document document) {
     try {
-      return Optional.of(toObject(document));
+      return Optional.of(mapping.toObject(document));
     } catch (InvalidDocumentException e) {
       if (!isMisfitSaid.getAndSet(true)) {
         LOG.warn("{}: such documents are left out; misfits() names all", e.getMessage());
@@ -118,64 +136,130 @@ public final class TypedCollection<T> {
 
   /** Returns the object with this id, or empty. */
   public Optional<T> findById(Object id) {
-    return documents.findById(id).map(this::toObject);
+    return documents.findById(stored(id)).map(mapping::toObject);
   }
 
+  /** Returns the first object that matches, in the order of the ids, or empty. */
+  public Optional<T> findOne(Filter filter) {
+    return find(filter).first();
+  }
+
+  private Value stored(Object id) {
+    return mapping.toValue(id);
+  }
+
+  // ---------------------------------------------------------------- update
+
   /**
-   * Writes what somebody has changed in an object: the fields in which the two differ, and of lists
-   * the elements. What was written elsewhere since {@code seen} was read stays.
+   * Writes what somebody has changed in an object: the fields in which the two differ, of lists the
+   * elements, of trees the nodes. What was written elsewhere since {@code seen} was read stays.
    *
    * @param seen the object as it was read
    * @param changed the object as it is to be, with the same id
    */
   public UpdateResult updateOne(T seen, T changed) {
-    Document before = toDocument(seen);
-    Document after = toDocument(changed);
-    Value id = id(before);
-    if (!id.equals(id(after))) {
-      throw new InvalidDocumentException(
-          "an _id never changes, got "
-              + JsonText.shown(id)
-              + " and "
-              + JsonText.shown(id(after))
-              + "; insert the object under its new id and delete the old one");
-    }
-    Stored.requireDocument(after);
-    return update(id, Difference.of(before.toValue(), after.toValue(), fields.sets()));
+    return documents.write(() -> updateOneAsync(seen, changed));
+  }
+
+  /** As {@link #updateOne(Object, Object)}; both objects are read before it returns. */
+  public CompletionStage<UpdateResult> updateOneAsync(T seen, T changed) {
+    return Collection.start(() -> writes.update(seen, changed));
+  }
+
+  /** Updates the first document that matches, a misfit too; the class does not check the result. */
+  public UpdateResult updateOne(Filter filter, Update update) {
+    return documents.updateOne(filter, update);
+  }
+
+  /** As {@link #updateOne(Filter, Update)}. */
+  public CompletionStage<UpdateResult> updateOneAsync(Filter filter, Update update) {
+    return documents.updateOneAsync(filter, update, UpdateOptions.defaults());
+  }
+
+  /** As {@link #updateOne(Filter, Update)}, for all that match, in one atomic commit. */
+  public UpdateResult updateMany(Filter filter, Update update) {
+    return documents.updateMany(filter, update);
+  }
+
+  /** As {@link #updateMany}. */
+  public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
+    return documents.updateManyAsync(filter, update);
   }
 
   /**
    * Makes the document with the object's id what the object says. This also takes back what others
-   * have changed since the object was read; {@link #updateOne} does not.
+   * have changed since the object was read; {@link #updateOne(Object, Object)} does not.
    */
   public UpdateResult replaceOne(T object) {
-    Document after = toDocument(object);
-    Value id = id(after);
-    Stored.requireDocument(after);
-    return documents
-        .findById(id)
-        .map(current -> update(id, Difference.of(known(current), after.toValue(), fields.sets())))
-        .orElseGet(() -> update(id, Update.combine()));
+    return documents.write(() -> replaceOneAsync(object));
   }
 
-  /** Returns what the class knows of a document, of a misfit all in its fields. */
-  private Value.MapValue known(Document document) {
-    Optional<T> object = toFitting(document);
-    Document known = object.map(this::toDocument).orElse(document);
-    for (String field : document.fields().keySet()) {
-      boolean isOurs = field.equals(Document.ID) || fields.hasField(field);
-      known = isOurs ? known : known.without(field);
-    }
-    return known.toValue();
+  /** As {@link #replaceOne}. */
+  public CompletionStage<UpdateResult> replaceOneAsync(T object) {
+    return Collection.start(() -> writes.replace(object));
   }
 
-  private UpdateResult update(Value id, Update update) {
-    return documents.updateOne(Filter.eq(Document.ID, id), update);
-  }
+  // ---------------------------------------------------------------- delete
 
   /** Deletes the object with this id. */
   public DeleteResult deleteById(Object id) {
-    return documents.deleteOne(Filter.eq(Document.ID, id));
+    return documents.write(() -> deleteByIdAsync(id));
+  }
+
+  /** As {@link #deleteById}. */
+  public CompletionStage<DeleteResult> deleteByIdAsync(Object id) {
+    return Collection.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, stored(id))));
+  }
+
+  /** Deletes every document that matches, misfits too, in one atomic commit. */
+  public DeleteResult deleteMany(Filter filter) {
+    return documents.deleteMany(filter);
+  }
+
+  /** As {@link #deleteMany}. */
+  public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
+    return documents.deleteManyAsync(filter);
+  }
+
+  // ---------------------------------------------------------------- history, watch
+
+  /** As {@link Collection#history(Object)}. */
+  public List<Revision> history(Object id) {
+    return documents.history(stored(id));
+  }
+
+  /** As {@link Collection#heads}. */
+  public List<Cid> heads(Object id) {
+    return documents.heads(stored(id));
+  }
+
+  /**
+   * Returns an object as it stood at these commits, as {@link Collection#at} does.
+   *
+   * @throws InvalidDocumentException if it was a misfit then
+   */
+  public Optional<T> at(Object id, List<Cid> heads) {
+    return documents.at(stored(id), heads).map(mapping::toObject);
+  }
+
+  /**
+   * Returns the values that concurrent writes left at a path, the one that is shown first, as
+   * {@link Collection#conflicts(Object, String)} does; without nulls. They are converted, but not
+   * lifted.
+   *
+   * @param type of the field; for a primitive its class, as {@code Integer.class}
+   * @throws InvalidDocumentException if one is not of the type
+   */
+  public <V> List<V> conflicts(Object id, String path, Class<V> type) {
+    return documents.conflicts(stored(id), path).stream()
+        .filter(value -> !value.equals(Value.NULL))
+        .map(value -> type.cast(mapping.reader().read(type, value, path)))
+        .toList();
+  }
+
+  /** As {@link Collection#conflicts(FilterLike)}. */
+  public Stream<Conflict> conflicts(Filter filter) {
+    return documents.conflicts(filter);
   }
 
   /**
@@ -183,7 +267,13 @@ public final class TypedCollection<T> {
    * object is removed when its document ceases to be one of the class.
    */
   public Watch watch(Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
-    return documents.watch(filter, start, event -> typed(event).ifPresent(listener));
+    return documents.await(() -> watchAsync(filter, start, listener));
+  }
+
+  /** As {@link #watch}. */
+  public CompletionStage<Watch> watchAsync(
+      Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
+    return documents.watchAsync(filter, start, event -> typed(event).ifPresent(listener));
   }
 
   private Optional<TypedChangeEvent<T>> typed(ChangeEvent event) {
@@ -194,40 +284,5 @@ public final class TypedCollection<T> {
         : Optional.of(
             new TypedChangeEvent<>(
                 ChangeEvent.kind(before, after), event.id(), before, after, event.isLocal()));
-  }
-
-  private static Value id(Document document) {
-    return document
-        .id()
-        .orElseThrow(
-            () -> new InvalidDocumentException("an object without an id; insert it, or read it"));
-  }
-
-  private boolean isIdRenamed() {
-    return fields.hasField(ID) && !fields.hasField(Document.ID);
-  }
-
-  private Document toDocument(T object) {
-    Document document = Document.merged(Values.ofObject(object));
-    Value id = document.fields().get(ID);
-    return isIdRenamed() && id != null ? document.without(ID).with(Document.ID, id) : document;
-  }
-
-  private T toObject(Document document) {
-    Map<String, Value> values = document.fields();
-    if (isIdRenamed()) {
-      values = document.with(ID, document.id().orElse(Value.NULL)).fields();
-    }
-    try {
-      return type.cast(fields.make(values, ""));
-    } catch (InvalidDocumentException e) {
-      throw new InvalidDocumentException(
-          "document "
-              + JsonText.shown(document.id().orElse(Value.NULL))
-              + " is no "
-              + type.getSimpleName()
-              + ": "
-              + e.getMessage());
-    }
   }
 }

@@ -10,6 +10,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Turns Java objects into values that a document can hold. */
 final class Values {
@@ -32,22 +35,28 @@ final class Values {
    *
    * @param ofClass whether it is in an object that is written by its class; only there plain
    *     classes are fields, since elsewhere they may be a library's, as its dates are
+   * @param converter gives what is stored in the place of an object of a program's own type
    */
-  private record Nesting(int depth, boolean ofClass) {
-    private static final Nesting OF_DOCUMENT = new Nesting(0, false);
+  private record Nesting(int depth, boolean ofClass, UnaryOperator<Object> converter) {
+    private static final Nesting OF_DOCUMENT = new Nesting(0, false, object -> object);
 
     Nesting deeper() {
       if (depth >= Document.NESTING_MAX) {
         throw new InvalidDocumentException(
             "nested deeper than " + Document.NESTING_MAX + " levels; flatten the document");
       }
-      return new Nesting(depth + 1, ofClass);
+      return new Nesting(depth + 1, ofClass, converter);
     }
   }
 
   /** Returns the map of an object's fields. */
-  static Value.MapValue ofObject(Object object) {
-    return (Value.MapValue) ofFields(object, new Nesting(0, true));
+  static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
+    return (Value.MapValue) ofFields(object, new Nesting(0, true, converter));
+  }
+
+  /** Returns the value of what stands in a field of an object. */
+  static Value ofObject(Object object, UnaryOperator<Object> converter) {
+    return of(object, new Nesting(0, true, converter));
   }
 
   /**
@@ -77,10 +86,11 @@ final class Values {
         what + " is given null; write Value.NULL to say null, or leave it out");
   }
 
-  private static Value of(Object object, Nesting nesting) {
-    if (object == null) {
+  private static Value of(Object given, Nesting nesting) {
+    if (given == null) {
       throw isNull("a value");
     }
+    Object object = nesting.converter().apply(given);
     if (object instanceof Value value) {
       return normal(value, nesting);
     }
@@ -140,6 +150,12 @@ final class Values {
     if (object instanceof LocalDate day) {
       return TypedValue.date(day.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
+    if (object instanceof LocalDateTime time) {
+      return TypedValue.date(time.toInstant(ZoneOffset.UTC));
+    }
+    if (object instanceof LocalTime time) {
+      return Value.of(text(time));
+    }
     if (object instanceof BigDecimal decimal) {
       return TypedValue.decimal(decimal);
     }
@@ -162,11 +178,26 @@ final class Values {
         "a document cannot hold a "
             + ObjectType.name(object)
             + "; give text, a number, a truth value, an Instant, a LocalDate, a UUID, bytes, a Cid,"
-            + " a collection, a map, a record or a Value");
+            + " a collection, a map, a record or a Value, or name a converter in a Mapping");
   }
 
   private static Value ofFields(Object object, Nesting nesting) {
     return ofMap(ObjectType.of(object.getClass()).read(object), nesting);
+  }
+
+  /** Always {@code HH:mm:ss.SSS}, so that the texts are in the order of the times. */
+  private static String text(LocalTime time) {
+    return digits(time.getHour(), 100)
+        + ":"
+        + digits(time.getMinute(), 100)
+        + ":"
+        + digits(time.getSecond(), 100)
+        + "."
+        + digits(time.getNano() / 1_000_000, 1_000);
+  }
+
+  private static String digits(int number, int limit) {
+    return Integer.toString(limit + number).substring(1);
   }
 
   /** Returns the text if UTF-8 can hold it. */

@@ -8,8 +8,8 @@
  *   <li>updates: {@link Update}; {@code UpdateParser}, whose table names all operators; {@code
  *       UpdateOperators}, {@code ListOperators} and {@code TreeOperators}, which do them through a
  *       {@code UpdateTarget}
- *   <li>objects of a program's classes: {@link TypedCollection}, {@code ObjectType}, {@code
- *       ObjectReader}
+ *   <li>objects of a program's classes: {@link TypedCollection}, {@link Mapping}, {@code
+ *       ObjectWrites}, {@code ObjectType}, {@code ObjectReader}
  *   <li>writing and reading: {@code Writer}, {@code Query}, {@code CollectionScope}, {@code
  *       DocumentHistory}
  *   <li>live queries: {@link Watch}, {@code Watcher}, {@link ChangeEvent}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.DocumentOrder;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.Arbitrary;
@@ -22,8 +23,8 @@ class DifferenceTest {
   private final Copy bob = new Copy(2);
 
   private static void change(Copy who, Document seen, Document changed) {
-    Update update = Difference.of(seen.toValue(), changed.toValue(), Set.of("set"));
-    who.write(json("{}"), update::apply);
+    Difference difference = new Difference(seen, changed, Set.of("set"), List.of());
+    who.write(json("{}"), (editor, now, stored) -> difference.write(editor, now, stored, stored));
   }
 
   private void meet() {
