@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +59,13 @@ public final class Collection extends CollectionWrites {
   /** Returns the name. */
   public String name() {
     return scope.name();
+  }
+
+  /**
+   * Returns the same collection, in the same transaction if any, with objects for its documents.
+   */
+  public <T> TypedCollection<T> as(Mapping<T> mapping) {
+    return new TypedCollection<>(this, mapping);
   }
 
   // ---------------------------------------------------------------- find
@@ -195,6 +203,9 @@ public final class Collection extends CollectionWrites {
    * Sets what this node asks of each document that it writes here, durably: a JSON Schema, as
    * docs/SCHEMAS.md says; an empty one asks nothing. A write that would leave a document that does
    * not fit throws {@link InvalidDocumentException}; what comes from peers is merged as ever.
+   *
+   * <p>Of a schema with a {@code "version"}, a whole number from 1, peers learn that number if this
+   * device may write. Replacing a document then keeps the fields that the schema does not name.
    */
   public void setSchema(Document schema) {
     await(() -> start(() -> scope.schema().set(schema)));
@@ -203,6 +214,23 @@ public final class Collection extends CollectionWrites {
   /** Returns the schema; empty if none is set. */
   public Document schema() {
     return scope.schema().source();
+  }
+
+  /**
+   * Returns the greatest version of a schema that was set here or, as far as known here, by anybody
+   * who may write; 0 if none was. What peers have learnt is never taken back.
+   */
+  public int newestSchemaVersion() {
+    return new SchemaVersion(scope).newest();
+  }
+
+  /**
+   * Tells a listener when {@link #newestSchemaVersion} is greater than the version of this node's
+   * schema: at once if it is so already, and whenever it grows. Reads and writes go on as before.
+   * The listener is called where those of {@link #watch} are.
+   */
+  public Watch watchNewerSchema(IntConsumer listener) {
+    return await(() -> start(() -> new SchemaVersion(scope).watch(listener)));
   }
 
   /** Returns the documents that do not fit the schema, in the order of their {@code _id}. */

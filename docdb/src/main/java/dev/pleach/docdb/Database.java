@@ -238,11 +238,11 @@ public final class Database {
   }
 
   /**
-   * Returns a collection whose documents are objects of a class: a record, or a class with a
-   * constructor without parameters.
+   * Returns a collection whose documents are objects of a class: one that {@link Mapping#of} takes.
+   * {@link Collection#as} has converters, trees and lifts besides.
    *
    * @throws UnknownCollectionException if the catalogue as known here does not list it
-   * @throws InvalidDocumentException if the class is neither
+   * @throws InvalidDocumentException if the class is none of those
    */
   public <T> TypedCollection<T> collection(String name, Class<T> type) {
     return new TypedCollection<>(collection(name), type);

@@ -29,7 +29,7 @@ final class Updates {
 
   CompletionStage<Writer.Touched> replace(Find find, Document document, UpdateOptions options) {
     Filter filter = find.filter();
-    Writer.Change replacement = Writer.replacement(document);
+    Writer.Change replacement = scope.schema().replacement(document);
     return orElse(
         writer.changeOne(find, replacement),
         options,

@@ -74,7 +74,7 @@ public final class WriteModel {
         collection -> collection.replaceOneAsync(which, document, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, collection -> Writer.replacement(document), false));
+            : named(which, collection -> collection.scope.schema().replacement(document), false));
   }
 
   /** As {@link Collection#deleteOne(Filter)}. */
