@@ -34,7 +34,8 @@ record Difference(Document seen, Document changed, Set<String> sets, List<String
       }
       UpdateTarget place = root.child(name);
       if (trees.contains(name) && place.current().isEmpty()) {
-        TreeDifference.write(place, before, after, Optional.empty());
+        boolean isDefault = before.equals(field(known.toValue(), name));
+        TreeDifference.write(place, isDefault ? Optional.empty() : before, after, Optional.empty());
       } else if (sets.contains(name) && !place.isTree()) {
         ListDifference.writeSet(place, before, after, field(known.toValue(), name));
       } else {
