@@ -265,6 +265,28 @@ public final class Collection extends CollectionWrites {
     return start(() -> scope.watch(filter, start, listener));
   }
 
+  /**
+   * Returns a document with its whole history as bytes, deleted or not, for {@link #merge} on
+   * another device of this database. Attachments are named, without their bytes. Those of a closed
+   * database are sealed; those of an open one can be read by anybody, and give no right.
+   *
+   * @throws IllegalArgumentException if no document here has ever had this {@code _id}
+   */
+  public byte[] save(Object id) {
+    return saved().save(Ids.require(Values.at(Document.ID, id)));
+  }
+
+  /**
+   * Merges a {@linkplain #save saved} document, durably, as if a peer had sent it. Merging twice or
+   * in any order does no harm.
+   *
+   * @return false if all of it was here
+   * @throws InvalidArchiveException if the bytes are damaged, or of another collection or database
+   */
+  public boolean merge(byte[] bytes) {
+    return saved().merge(bytes);
+  }
+
   /** Returns the id by which commits name a document; it says nothing of the document's own. */
   public DocumentId documentId(Object id) {
     return scope.naming().name(Ids.require(Values.at(Document.ID, id))).documentId();
@@ -342,6 +364,14 @@ public final class Collection extends CollectionWrites {
       throw new IllegalStateException("erasing cannot be taken back, so no transaction has it");
     }
     return new Erasing(scope);
+  }
+
+  private SavedDocuments saved() {
+    if (uncommitted.isPresent()) {
+      throw new IllegalStateException(
+          "save and merge are about commits: call them outside a transaction");
+    }
+    return new SavedDocuments(scope);
   }
 
   private Cursors cursors(Object id, String path) {

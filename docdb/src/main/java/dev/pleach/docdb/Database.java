@@ -4,6 +4,9 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.ScopeMembership;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -327,6 +330,31 @@ public final class Database {
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
     engine.lane().await(() -> catalogue().replicate(peer, collections));
+  }
+
+  /**
+   * Writes a backup for {@link Pleach#restore}: the collections that are here, as they all were at
+   * one moment of this call, with their histories and the attachments that are here. Others read,
+   * write and sync meanwhile. The file gets its name, in place of a former one, once it is whole
+   * and on disk.
+   *
+   * <p><b>Whoever has the backup may read and write</b>: in a closed database as a further device
+   * of this one's member. What is set on this device alone is not in it: name, indexes, schemas.
+   *
+   * @throws IOException if the file fails, or the temporary one that holds histories beyond 8 MB
+   */
+  public BackupResult backup(Path file) throws IOException {
+    return WholeFile.write(file, true, this::backup);
+  }
+
+  /** As {@link #backup(Path)}, to a stream, which is flushed and not closed. */
+  public BackupResult backup(OutputStream out) throws IOException {
+    return backup(out, BackupOptions.defaults());
+  }
+
+  /** As {@link #backup(OutputStream)}, with choices. */
+  public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
+    return new Backups(engine).of(this, out, options);
   }
 
   /**

@@ -13,6 +13,11 @@ import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
+import dev.pleach.replica.TransferProgress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -437,6 +442,45 @@ public final class Pleach implements AutoCloseable {
     RemoteStorage storage = RemoteStorageProvider.openAny(address);
     storages.add(storage);
     return replica().via(storage);
+  }
+
+  /** As {@link Database#backup(Path)}, of all databases and all attachments. */
+  public BackupResult backup(Path file) throws IOException {
+    return WholeFile.write(file, true, out -> backup(out, BackupOptions.defaults()));
+  }
+
+  /** As {@link #backup(Path)}, to a stream, which is flushed and not closed. */
+  public BackupResult backup(OutputStream out, BackupOptions choices) throws IOException {
+    return new Backups(engine).ofAll(databases(), out, choices);
+  }
+
+  /**
+   * Merges a backup with what is here, durably, and joins its databases. Its blocks are judged as a
+   * peer's are; collections, watches and peers see them as they come. Nothing is taken back: what
+   * was changed, deleted or erased since stays so. Repeating does no harm.
+   *
+   * @throws InvalidArchiveException if it is damaged or none; what came before the damage stays
+   */
+  public RestoreResult restore(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return restore(in);
+    }
+  }
+
+  /** As {@link #restore(Path)}, from a stream, which is read to its end and not closed. */
+  public RestoreResult restore(InputStream in) throws IOException {
+    return restore(in, (blocks, of) -> {});
+  }
+
+  /** As {@link #restore(InputStream)}, telling now and then how far it has come. */
+  public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
+    return new Backups(engine).restore(in, progress, this::joinRestored);
+  }
+
+  /** The invite comes first, so that a closed database can be read once it is joined. */
+  private Database joinRestored(DatabaseId database, Optional<InviteSecret> secret) {
+    secret.ifPresent(one -> accept(database, one, ""));
+    return joinDatabase(database);
   }
 
   /**

@@ -1,27 +1,19 @@
 package dev.pleach.node;
 
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.car.CarReader;
-import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.docdb.Database;
-import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.RestoreResult;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
-import dev.pleach.port.KeyStore;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.StoreImport;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -90,33 +82,16 @@ final class ImportCommand implements Callable<Integer> {
 
   private int take(InputStream in) throws IOException {
     DataDirectory directory = access.open(data);
-    try (Store store = directory.openStore()) {
-      KeyStore keys = directory.keys();
-      PeerId self = new PeerId(keys.peerKey().publicKey());
-      Decoded<StoreImport.Report> taken =
-          StoreImport.run(store, in, self, new ProgressLine("imported"));
-      refuse(taken.refusal());
-      StoreImport.Report report = taken.orThrow();
-      join(store, keys, report);
+    try (Store store = directory.openStore();
+        Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+      RestoreResult result = pleach.restore(in, new ProgressLine("imported"));
       Json.print(
           Json.object(
-              "blocks", report.blocks(),
-              "added", report.added(),
-              "documents", report.documents(),
-              "databases", report.databases().size()));
+              "blocks", result.blocks(),
+              "added", result.added(),
+              "documents", result.documents(),
+              "databases", result.databases().size()));
       return 0;
-    }
-  }
-
-  private static void join(Store store, KeyStore keys, StoreImport.Report report) {
-    try (Pleach pleach = Pleach.open(PleachOptions.builder(store, keys).build())) {
-      for (DatabaseId id : report.databases()) {
-        Invite invite = new Invite(id, List.of(), List.of(), Optional.empty());
-        Optional<InviteSecret> secret = Optional.ofNullable(report.invites().get(id));
-        Database unused = pleach.join(secret.map(invite::withSecret).orElse(invite));
-      }
-      // The archive may bring erasures of what is here.
-      pleach.replica().erasures().obeyed().toCompletableFuture().join();
     }
   }
 }

@@ -48,9 +48,9 @@ import java.util.concurrent.TimeUnit;
  * it is durable.
  */
 public final class Replica implements AutoCloseable {
-  private final ReplicaPorts ports;
-  private final Lane lane;
-  private final Engine engine;
+  final ReplicaPorts ports;
+  final Lane lane;
+  final Engine engine;
 
   private final FailStop failStop;
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();

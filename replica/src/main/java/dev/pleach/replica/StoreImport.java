@@ -2,28 +2,23 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.Signature;
-import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.car.CarBlock;
 import dev.pleach.dag.car.CarReader;
-import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberLog;
-import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.Bundle;
+import dev.pleach.replica.internal.archive.Piece;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import dev.pleach.replica.internal.intake.AtHand;
@@ -45,7 +40,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -54,18 +48,15 @@ import java.util.TreeMap;
  * form, structure and signatures of all blocks are checked as if a peer had sent them, through the
  * same door. List by list what passed is durable, so whoever was cut off runs it again; blocks that
  * are here already, or are of erased documents, are passed over. No replica may be open on the
- * store.
+ * store: {@link Archives} is for one that is.
  */
 public final class StoreImport {
-  private static final int CHUNK_SECTION_BYTES_MAX = ChunkTable.BYTES_MAX + 8;
-
   private final Store store;
   private final DocumentRows rows;
   private final KeptVouchers vouchers;
   private final Damage damage;
   private final Erased erased;
   private final TransferProgress progress;
-  private final CarReader car;
   private final PeerId sender;
   private final AwaitingParents awaitingParents;
   private final AwaitingSignature awaitingSignature;
@@ -84,19 +75,15 @@ public final class StoreImport {
   /** The blocks of documents some of which lie here in a pack that cannot be read. */
   private final Map<DocumentId, List<SignedBlock>> unreadable = new TreeMap<>();
 
-  private Optional<DocumentId> last = Optional.empty();
-  private long documents;
-  private long read;
   private long added;
   private long known;
 
-  private StoreImport(Store store, CarReader car, PeerId self, TransferProgress progress) {
+  private StoreImport(Store store, PeerId self, TransferProgress progress) {
     ReplicaOptions options = ReplicaOptions.defaults();
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
     this.vouchers = new KeptVouchers(rows);
     this.progress = progress;
-    this.car = car;
     this.sender = self;
     this.awaitingParents = new AwaitingParents(options);
     this.damage = new Damage(store, rows);
@@ -149,9 +136,9 @@ public final class StoreImport {
       return new Decoded.Bad<>(opened.refusal().get());
     }
     LeftOutBlocks.bringBack(store);
-    StoreImport run = new StoreImport(store, opened.orThrow(), self, progress);
+    StoreImport run = new StoreImport(store, self, progress);
     try {
-      return new Decoded.Ok<>(run.run());
+      return new Decoded.Ok<>(run.run(new ArchiveReader(opened.orThrow())));
     } catch (MalformedException e) {
       long kept = run.added + run.known;
       String after = kept == 0 ? "" : " (" + kept + " blocks that came before are kept)";
@@ -159,26 +146,16 @@ public final class StoreImport {
     }
   }
 
-  private Report run() throws IOException {
-    CarBlock root = require("manifest");
-    if (!car.roots().equals(List.of(root.cid()))) {
-      throw new MalformedException("it does not begin with its one root");
-    }
-    Bundle.Manifest manifest = accepted("manifest", Bundle.Manifest.decode(root.bytes()));
+  private Report run(ArchiveReader archive) throws IOException {
+    Bundle.Manifest manifest = archive.manifest();
     manifest.databases().stream().filter(DatabaseId::isClosed).forEach(this::judgeLog);
-    Optional<Cid> previous = Optional.empty();
-    for (long i = 0; i < manifest.lists(); i++) {
-      CarBlock section = require("list");
-      Bundle.Names list = accepted("list", Bundle.Names.decode(section.bytes()));
-      if (!list.previous().equals(previous)) {
-        throw new MalformedException("list " + i + " does not follow the one before");
-      }
-      previous = Optional.of(section.cid());
-      take(list);
-      progress.at(read, manifest.blocks());
+    while (archive.hasList()) {
+      take(archive.nextList());
+      progress.at(archive.blocksRead(), manifest.blocks());
     }
-    finish(manifest, previous);
-    return new Report(read, added, documents, manifest.databases(), manifest.invites());
+    finish(archive);
+    return new Report(
+        manifest.blocks(), added, manifest.documents(), manifest.databases(), manifest.invites());
   }
 
   /** Nobody gets a right from an archive that the members have not given. */
@@ -201,43 +178,18 @@ public final class StoreImport {
         });
   }
 
-  private void finish(Bundle.Manifest manifest, Optional<Cid> end) throws IOException {
-    boolean isAsSaid =
-        end.equals(manifest.last())
-            && read == manifest.blocks()
-            && documents == manifest.documents();
-    if (!isAsSaid) {
-      throw new MalformedException("it holds something else than its manifest says");
-    }
+  private void finish(ArchiveReader archive) throws IOException {
+    long read = archive.blocksRead();
     long lacking = read - added - known - keptOnly.size();
     if (lacking != 0) {
       throw new MalformedException(lacking + " blocks lack a signature or something they stand on");
     }
     unreadable.forEach(this::mend);
-    chunks();
-    progress.at(read, read);
-  }
-
-  /** Pieces of what is too long for documents stand behind all else. */
-  private void chunks() throws IOException {
     ChunkTable table = new ChunkTable(store);
-    List<byte[]> together = new ArrayList<>();
-    for (Optional<CarBlock> next = next(); next.isPresent(); next = next()) {
-      Decoded<Value> section = DagCbor.decode(next.get().bytes(), CHUNK_SECTION_BYTES_MAX);
-      if (!(section.value().orElse(Value.NULL) instanceof Value.ByteString chunk)
-          || chunk.length() > ChunkTable.BYTES_MAX) {
-        throw new MalformedException("it holds something else than its manifest says");
-      }
-      if (together.isEmpty() && store.states().get(ChunkTable.LOOKED).isPresent()) {
-        store.commit(Batch.ofStates(List.of(StateRecord.delete(ChunkTable.LOOKED))));
-      }
-      together.add(chunk.bytes());
-      if (together.size() == ChunkTable.TOGETHER) {
-        table.put(together.stream().map(Digest::sha256).toList(), together);
-        together.clear();
-      }
+    for (List<byte[]> some = archive.nextChunks(); !some.isEmpty(); some = archive.nextChunks()) {
+      table.putUnlooked(some);
     }
-    table.put(together.stream().map(Digest::sha256).toList(), together);
+    progress.at(read, read);
   }
 
   /** Nobody knows which of them are here: what the heads stand on comes back. */
@@ -247,34 +199,15 @@ public final class StoreImport {
     damage.mend(document, blocks, authentic);
   }
 
-  private void take(Bundle.Names list) throws IOException {
-    for (Cid unused : list.passedOver()) {
-      block(unused);
-    }
+  private void take(List<Piece> list) {
     WriteUnit unit = newUnit();
     Set<DocumentId> inUnit = new HashSet<>();
-    long bytes = 0;
-    for (Bundle.Part part : list.parts()) {
-      List<SignedBlock> blocks = new ArrayList<>();
-      for (int i = 0; i < part.links().size(); i++) {
-        if (bytes >= Bundle.BYTES_CLOSING) {
-          throw new MalformedException("a list of too many bytes");
-        }
-        Block block = block(part.links().get(i));
-        if (!block.document().equals(part.name().documentId())) {
-          throw new MalformedException("block " + block.cid() + " is of another document");
-        }
-        bytes += block.length();
-        blocks.add(new SignedBlock(block, Optional.empty()));
-      }
-      sign(blocks, part.signatures());
-      read += blocks.size();
-      countDocument(part.name().documentId());
-      if (!inUnit.add(part.name().documentId())) {
+    for (Piece piece : list) {
+      if (!inUnit.add(piece.document())) {
         commit(unit);
         unit = newUnit();
       }
-      judge(unit, part, blocks);
+      judge(unit, piece.name(), piece.blocks());
     }
     commit(unit);
   }
@@ -299,35 +232,7 @@ public final class StoreImport {
     }
   }
 
-  /** Documents stand in the order of their ids, each in one piece. */
-  private void countDocument(DocumentId document) {
-    int order = last.map(before -> document.compareTo(before)).orElse(1);
-    if (order < 0) {
-      throw new MalformedException("document " + document + " is out of order");
-    }
-    documents += order > 0 ? 1 : 0;
-    last = Optional.of(document);
-  }
-
-  private Block block(Cid named) throws IOException {
-    CarBlock section = require("block");
-    if (!section.cid().equals(named)) {
-      throw new MalformedException(section.cid() + " does not stand where its list names it");
-    }
-    return accepted("block " + section.cid(), Block.decode(section.bytes()));
-  }
-
-  private static void sign(List<SignedBlock> blocks, List<Bundle.Signed> signatures) {
-    Map<Integer, Signature> byPosition = new TreeMap<>();
-    signatures.forEach(signed -> byPosition.put(signed.position(), signed.signature()));
-    byPosition.forEach(
-        (position, signature) ->
-            blocks.set(
-                position, new SignedBlock(blocks.get(position).block(), Optional.of(signature))));
-  }
-
-  private void judge(WriteUnit unit, Bundle.Part part, List<SignedBlock> blocks) {
-    DocumentName name = part.name();
+  private void judge(WriteUnit unit, DocumentName name, List<SignedBlock> blocks) {
     if (erased.isGone(name.scope(), name.documentId())) {
       known += blocks.size();
       return;
@@ -345,25 +250,5 @@ public final class StoreImport {
     rejected.addAll(report.rejected());
     known += report.duplicates();
     blocks.stream().map(b -> b.block().cid()).filter(vouchers::contains).forEach(keptOnly::add);
-  }
-
-  private CarBlock require(String what) throws IOException {
-    return next()
-        .orElseThrow(
-            () -> new MalformedException("it ends early: the next " + what + " is missing"));
-  }
-
-  private Optional<CarBlock> next() throws IOException {
-    return accepted("section", car.next());
-  }
-
-  private static <T> T accepted(String what, Decoded<T> decoded) {
-    decoded
-        .refusal()
-        .ifPresent(
-            reason -> {
-              throw new MalformedException(what + ": " + reason);
-            });
-    return decoded.orThrow();
   }
 }

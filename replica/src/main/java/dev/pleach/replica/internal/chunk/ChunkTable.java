@@ -4,6 +4,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,6 +60,14 @@ public final class ChunkTable {
       rows.addAll(rows(names.get(i), chunks.get(i), ++number));
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
+  }
+
+  /** Writes chunks of documents that may be here already, durably; see {@link #LOOKED}. */
+  public void putUnlooked(List<byte[]> chunks) {
+    if (!chunks.isEmpty() && store.states().get(LOOKED).isPresent()) {
+      store.commit(Batch.ofStates(List.of(StateRecord.delete(LOOKED))));
+    }
+    put(chunks.stream().map(Digest::sha256).toList(), chunks);
   }
 
   /** Returns what writes a chunk that comes at a number. */

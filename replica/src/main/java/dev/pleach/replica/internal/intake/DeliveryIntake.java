@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.intake;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private static final String UNSUPPORTED = "unsupported version";
 
   private final Committer committer;
+  private final Function<ScopeId, Optional<Access>> accessOf;
   private final BlockJudge judge;
   private final AwaitingParents awaitingParents;
   private final AwaitingSignature awaitingSignature;
@@ -51,6 +54,26 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       AwaitingParents awaitingParents,
       AwaitingSignature awaitingSignature,
       KnownInvalid knownInvalid) {
+    this(
+        committer,
+        awaitingParents,
+        awaitingSignature,
+        knownInvalid,
+        scope -> committer.scopes().find(scope).map(joined -> committer.scopes().access(scope)));
+  }
+
+  /**
+   * Makes one that may take blocks of scopes that are not joined.
+   *
+   * @param accessOf who may do what in a scope; empty if its blocks have no place here
+   */
+  public DeliveryIntake(
+      Committer committer,
+      AwaitingParents awaitingParents,
+      AwaitingSignature awaitingSignature,
+      KnownInvalid knownInvalid,
+      Function<ScopeId, Optional<Access>> accessOf) {
+    this.accessOf = accessOf;
     this.committer = committer;
     this.awaitingParents = awaitingParents;
     this.awaitingSignature = awaitingSignature;
@@ -173,7 +196,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
 
   /** Returns nothing for a document that has no place here. */
   private Optional<Judged> judge(Delivery delivery, PeerId from) {
-    Optional<ScopeMembership> membership = committer.scopes().find(delivery.scope());
+    Optional<Access> place = accessOf.apply(delivery.scope());
     Optional<DocumentName> name =
         committer
             .rows()
@@ -181,13 +204,13 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
             .map(DocumentRows.Entry::name)
             .or(delivery::name)
             .filter(known -> known.scope().equals(delivery.scope()));
-    if (membership.isEmpty() || name.isEmpty()) {
+    if (place.isEmpty() || name.isEmpty()) {
       return Optional.empty();
     }
     List<Rejection> malformed = new ArrayList<>();
     List<SignedBlock> received = new ArrayList<>();
     delivery.records().forEach(record -> decode(record, received, malformed));
-    Access access = committer.scopes().access(delivery.scope());
+    Access access = place.get();
     if (!received.stream().allMatch(one -> access.canJudge(one.block(), from.key()))) {
       return Optional.empty(); // it comes again once the member log is here
     }

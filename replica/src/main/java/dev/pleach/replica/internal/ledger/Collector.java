@@ -118,6 +118,12 @@ public final class Collector implements ReplicaEvents.Listener {
     lookSoon();
   }
 
+  @Override
+  public void chunksRestored() {
+    namers.lookAtAll();
+    lookSoon();
+  }
+
   public Hold hold(Digest id, ChunkHold.Purpose purpose) {
     Hold hold = new Hold(id, purpose, ticker);
     holds.add(hold);

@@ -97,6 +97,13 @@ final class Namers {
     hasChunks = true;
   }
 
+  /** Chunks have come of which nobody knows what names them. */
+  void lookAtAll() {
+    hasChunks = true;
+    looked = -1;
+    behind = Optional.of(Ledger.ANY);
+  }
+
   /** True if the ledger is behind the documents, so that nothing may be deleted by it. */
   boolean isBehind() {
     return !due.isEmpty() || hasChunks && behind.isPresent();

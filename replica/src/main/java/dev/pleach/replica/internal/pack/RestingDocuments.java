@@ -121,7 +121,8 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     boolean mayBeLong =
         added.stream().anyMatch(signed -> signed.block().height() >= Packer.BLOCKS_MIN);
-    if (mayBeLong) { // nearly all documents are short, and cost nothing here
+    // Nearly all are short, and cost nothing here. An archive brings some that cannot be read yet.
+    if (mayBeLong && committer.scopes().find(scope).isPresent()) {
       changes(document);
     }
   }

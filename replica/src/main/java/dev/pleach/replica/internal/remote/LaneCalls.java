@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Runs tasks on the engine's lane and waits for them, from a storage's own thread. */
-final class LaneCalls {
+/** Runs tasks on the engine's lane and waits for them, from a thread that may wait. */
+public final class LaneCalls {
   private final Lane lane;
   private final Store store;
   private final DocumentRows rows;
 
-  LaneCalls(Lane lane, Store store, DocumentRows rows) {
+  public LaneCalls(Lane lane, Store store, DocumentRows rows) {
     this.lane = lane;
     this.store = store;
     this.rows = rows;
@@ -31,7 +31,7 @@ final class LaneCalls {
     return rows;
   }
 
-  <T> T call(Supplier<T> task) {
+  public <T> T call(Supplier<T> task) {
     return get(lane.call(task).toCompletableFuture());
   }
 
@@ -59,7 +59,7 @@ final class LaneCalls {
     }
   }
 
-  void run(Runnable task) {
+  public void run(Runnable task) {
     var unused =
         call(
             () -> {

@@ -44,6 +44,9 @@ public final class ReplicaEvents {
     /** A document that waited for the rest of a transaction shows all that it has. */
     default void released(ScopeId scope, DocumentId document) {}
 
+    /** Chunks have come that any document may name. */
+    default void chunksRestored() {}
+
     /** A peer has the same in a scope as this replica. */
     default void agreed(ScopeId scope) {}
 

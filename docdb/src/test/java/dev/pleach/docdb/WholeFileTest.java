@@ -1,4 +1,4 @@
-package dev.pleach.node;
+package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

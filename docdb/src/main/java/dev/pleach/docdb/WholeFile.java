@@ -1,21 +1,26 @@
-package dev.pleach.node;
+package dev.pleach.docdb;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 
-/** Writes files that appear when they are whole: until then they have another name beside it. */
-final class WholeFile {
+/**
+ * Writes files that appear when they are whole and on disk, as backups and exports do: until then
+ * they have another name beside it, which ends in {@code .part}.
+ */
+public final class WholeFile {
   /**
    * Writes what a file is to have.
    *
    * @param <T> what there is to say of it
    */
-  interface Content<T> {
+  public interface Content<T> {
     /** Writes all of it; the stream is closed by whoever opened it. */
     T writeTo(OutputStream out) throws IOException;
   }
@@ -28,13 +33,14 @@ final class WholeFile {
    *
    * @param isReplacing whether one that is there makes way; otherwise it is a failure
    */
-  static <T> T write(Path file, boolean isReplacing, Content<T> content) throws IOException {
+  public static <T> T write(Path file, boolean isReplacing, Content<T> content) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
         return content.writeTo(out);
       }
     }
-    String name = file.getFileName() + "." + ProcessHandle.current().pid() + ".part";
+    String name =
+        file.getFileName() + "." + Long.toHexString(new SecureRandom().nextLong()) + ".part";
     Path part = file.resolveSibling(name);
     part.toFile().deleteOnExit(); // also if somebody interrupts it
     try {
@@ -42,12 +48,28 @@ final class WholeFile {
       try (OutputStream out = Files.newOutputStream(part, StandardOpenOption.CREATE_NEW)) {
         said = content.writeTo(out);
       }
+      try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
+        written.force(true);
+      }
+      // Other ways of replacing delete the former file first, and a power cut would leave none.
       CopyOption[] options =
-          isReplacing ? new CopyOption[] {StandardCopyOption.REPLACE_EXISTING} : new CopyOption[0];
+          isReplacing ? new CopyOption[] {StandardCopyOption.ATOMIC_MOVE} : new CopyOption[0];
       Path unused = Files.move(part, file, options);
+      boolean unusedToo = forceName(file);
       return said;
     } finally {
       boolean unused = Files.deleteIfExists(part);
+    }
+  }
+
+  /** Returns false where folders cannot be forced to disk, as on Windows. */
+  private static boolean forceName(Path file) {
+    Path parent = file.toAbsolutePath().resolveSibling(".");
+    try (FileChannel folder = FileChannel.open(parent, StandardOpenOption.READ)) {
+      folder.force(true);
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 }

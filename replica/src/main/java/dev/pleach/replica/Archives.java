@@ -1,0 +1,220 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.car.CarReader;
+import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.replica.internal.archive.ArchiveIntake;
+import dev.pleach.replica.internal.archive.ArchiveReader;
+import dev.pleach.replica.internal.archive.ArchiveWriter;
+import dev.pleach.replica.internal.archive.Bundle;
+import dev.pleach.replica.internal.archive.Snapshot;
+import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The archives of {@link StoreExport} and {@link StoreImport}, of a replica that runs. Others read,
+ * write and sync meanwhile. Beyond 8 MB, blocks wait in a sealed temporary file.
+ *
+ * <p>For any number of threads. All calls wait, so none is for the engine's lane.
+ */
+public final class Archives {
+  private final Replica replica;
+  private final Committer committer;
+  private final ChunkTable chunks;
+  private final LaneCalls lane;
+
+  /**
+   * What goes into an archive.
+   *
+   * @param databases ids that go along, so that whoever takes it in is in these databases
+   * @param invites secrets of invites to closed ones among them
+   * @param scopes whose documents are written; asked on the engine's lane
+   * @param chunks finds the chunks that go along, as far as they are here; empty for all there are
+   */
+  public record Content(
+      List<DatabaseId> databases,
+      Map<DatabaseId, InviteSecret> invites,
+      Predicate<ScopeId> scopes,
+      Optional<ChunkSet.Finder> chunks) {
+    /** Copies list and map. */
+    public Content {
+      databases = List.copyOf(databases);
+      invites = Map.copyOf(invites);
+    }
+  }
+
+  /** Makes those of a replica. */
+  public Archives(Replica replica) {
+    this.replica = replica;
+    this.committer = replica.engine.committer();
+    this.chunks = replica.engine.chunks();
+    this.lane = new LaneCalls(replica.lane, committer.store(), committer.rows());
+  }
+
+  /**
+   * Writes documents as they all were at one moment during this call, and flushes.
+   *
+   * @throws IOException if the stream or the temporary file fails
+   */
+  public StoreExport.Report write(Content content, OutputStream out, TransferProgress progress)
+      throws IOException {
+    try (Snapshot snapshot = new Snapshot(replica.ports.entropy())) {
+      snapshot.takeScopes(
+          lane, committer, content.scopes(), content.chunks().orElse(bytes -> List.of()));
+      boolean hasAll = content.chunks().isEmpty();
+      List<ChunkSet> sets = snapshot.sets();
+      Bundle.Manifest written =
+          new ArchiveWriter(snapshot, progress)
+              .write(
+                  content.databases(),
+                  content.invites(),
+                  hasAll ? this::visitAll : to -> sets.forEach(set -> visit(set.top(), to)),
+                  snapshot.blocks(),
+                  hasAll
+                      ? chunks.last()
+                      : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
+                  out);
+      return new StoreExport.Report(written.blocks(), written.documents());
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void visitAll(Consumer<byte[]> visitor) {
+    byte[] from = new byte[0];
+    for (var page = chunks.page(from); !page.isEmpty(); page = chunks.page(from)) {
+      for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
+        visitor.accept(chunk.getValue());
+        byte[] name = chunk.getKey().bytes();
+        from = Arrays.copyOf(name, name.length + 1);
+      }
+    }
+  }
+
+  /** A chunk comes behind those that it names: once it is somewhere, they are. */
+  private void visit(ChunkSet.Part part, Consumer<byte[]> visitor) {
+    Optional<byte[]> chunk = chunks.find(part.name());
+    chunk
+        .filter(any -> !part.isLeaf())
+        .flatMap(part::open)
+        .ifPresent(below -> below.forEach(one -> visit(one, visitor)));
+    chunk.ifPresent(visitor);
+  }
+
+  /**
+   * Returns an archive of some documents, as far as they are here, without databases and chunks.
+   *
+   * @throws UncheckedIOException if the temporary file fails
+   */
+  public byte[] save(List<DocumentName> documents) {
+    try (Snapshot snapshot = new Snapshot(replica.ports.entropy())) {
+      snapshot.takeDocuments(lane, committer, List.copyOf(documents));
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      var unused =
+          new ArchiveWriter(snapshot, (at, of) -> {})
+              .write(List.of(), Map.of(), none -> {}, 0, 0, out);
+      return out.toByteArray();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Reads an archive to its end without taking anything in.
+   *
+   * @return the documents that it has, or why its hashes or its form are refused
+   */
+  public static Decoded<Set<DocumentName>> documents(byte[] archive) {
+    try {
+      ArchiveReader reader = open(new ByteArrayInputStream(archive));
+      Set<DocumentName> names = new LinkedHashSet<>();
+      while (reader.hasList()) {
+        reader.nextList().forEach(piece -> names.add(piece.name()));
+      }
+      for (List<byte[]> some = reader.nextChunks(); !some.isEmpty(); ) {
+        some = reader.nextChunks();
+      }
+      return new Decoded.Ok<>(names);
+    } catch (MalformedException | IOException e) {
+      return new Decoded.Bad<>(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ArchiveReader open(InputStream in) throws IOException {
+    Decoded<CarReader> opened = CarReader.open(in);
+    if (opened.refusal().isPresent()) {
+      throw new MalformedException(opened.refusal().get());
+    }
+    return new ArchiveReader(opened.orThrow());
+  }
+
+  /**
+   * Takes an archive in, durably: its blocks are judged, merged, told and passed on as a peer's
+   * are. Those of scopes that are not joined are kept until they are. Repeating does no harm.
+   *
+   * @return what was taken in, or why the archive is refused; what came before that stays
+   * @throws IOException if the stream or the temporary file fails
+   */
+  public Decoded<StoreImport.Report> take(InputStream in, TransferProgress progress)
+      throws IOException {
+    try {
+      return new Decoded.Ok<>(take(open(in), progress));
+    } catch (MalformedException e) {
+      return new Decoded.Bad<>(String.valueOf(e.getMessage()));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
+      throws IOException {
+    Bundle.Manifest said = reader.manifest();
+    try (ArchiveIntake intake =
+        new ArchiveIntake(
+            lane, committer, replica.peerId(), replica.ports.entropy(), said.databases())) {
+      while (reader.hasList()) {
+        intake.take(reader.nextList());
+        progress.at(reader.blocksRead(), said.blocks());
+      }
+      intake.finish();
+      takeChunks(reader);
+      progress.at(said.blocks(), said.blocks());
+      return new StoreImport.Report(
+          said.blocks(), intake.added(), said.documents(), said.databases(), said.invites());
+    }
+  }
+
+  private void takeChunks(ArchiveReader reader) throws IOException {
+    boolean isAny = false;
+    for (List<byte[]> some = reader.nextChunks(); !some.isEmpty(); some = reader.nextChunks()) {
+      List<byte[]> fresh =
+          some.stream().filter(one -> chunks.find(Digest.sha256(one)).isEmpty()).toList();
+      lane.run(() -> chunks.putUnlooked(fresh));
+      isAny |= !fresh.isEmpty();
+    }
+    if (isAny) {
+      lane.run(() -> committer.events().tell(ReplicaEvents.Listener::chunksRestored));
+    }
+  }
+}

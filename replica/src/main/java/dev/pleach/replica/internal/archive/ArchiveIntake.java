@@ -1,0 +1,222 @@
+package dev.pleach.replica.internal.archive;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.codec.Decoded;
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.intake.AwaitingParents;
+import dev.pleach.replica.internal.intake.AwaitingSignature;
+import dev.pleach.replica.internal.intake.DeliveryIntake;
+import dev.pleach.replica.internal.intake.KnownInvalid;
+import dev.pleach.replica.internal.remote.LaneCalls;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Gives the blocks of one archive to a running replica, through an intake like that of peers. A
+ * scope that is not joined takes them too, and shows them once it is. Throws a {@link
+ * MalformedException} for blocks that are refused. For one thread, which is not the engine's.
+ */
+public final class ArchiveIntake implements AutoCloseable {
+  private static final int BLOCKS_PER_TURN = 128;
+
+  private final LaneCalls lane;
+  private final Committer committer;
+  private final PeerId self;
+  private final DeliveryIntake intake;
+  private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
+
+  /** Blocks that a member log has to judge, which may stand behind them in the archive. */
+  private final Spool later;
+
+  /** Of the documents that are under way: blocks that wait for others, or for a signature. */
+  private final Map<DocumentName, List<Cid>> waiting = new HashMap<>();
+
+  private final List<Piece> turn = new ArrayList<>();
+  private int blocksOfTurn;
+  private Optional<DocumentId> last = Optional.empty();
+  private boolean isLastLater;
+  private long added;
+
+  /**
+   * Begins.
+   *
+   * @param databases those of the archive: nobody gets a right that their members have not given
+   */
+  public ArchiveIntake(
+      LaneCalls lane,
+      Committer committer,
+      PeerId self,
+      Entropy entropy,
+      List<DatabaseId> databases) {
+    this.lane = lane;
+    this.committer = committer;
+    this.self = self;
+    this.later = new Spool(entropy);
+    databases.stream()
+        .filter(DatabaseId::isClosed)
+        .map(ScopeMembership::memberLog)
+        .forEach(log -> logs.put(log.scopeId(), log));
+    ReplicaOptions options = ReplicaOptions.defaults();
+    intake =
+        new DeliveryIntake(
+            committer,
+            new AwaitingParents(options),
+            AwaitingSignature.ofOneSource(options, committer.blocks()::contains),
+            new KnownInvalid(options.rejectedMax()),
+            scope -> Optional.of(access(scope)));
+  }
+
+  private Access access(ScopeId scope) {
+    ScopeMembership log = logs.get(scope);
+    return log == null || committer.scopes().find(scope).isPresent()
+        ? committer.scopes().access(scope)
+        : committer.scopes().logs().of(log);
+  }
+
+  /** Returns how many blocks were not here. */
+  public long added() {
+    return added;
+  }
+
+  /** Takes the pieces of a list. */
+  public void take(List<Piece> pieces) {
+    Set<ScopeId> judgedByLog = lane.call(() -> judgedByLog(pieces));
+    for (Piece piece : pieces) {
+      if (!last.equals(Optional.of(piece.document()))) {
+        last = Optional.of(piece.document());
+        isLastLater = judgedByLog.contains(piece.name().scope());
+      }
+      if (isLastLater) {
+        later.add(piece);
+      } else {
+        add(piece);
+      }
+    }
+    flush();
+  }
+
+  private Set<ScopeId> judgedByLog(List<Piece> pieces) {
+    return pieces.stream()
+        .flatMap(piece -> committer.scopes().find(piece.name().scope()).stream())
+        .filter(scope -> scope.closedDatabase().isPresent() && !scope.isMemberLog())
+        .map(ScopeMembership::scopeId)
+        .collect(Collectors.toSet());
+  }
+
+  /** Takes what was left for the end; then all is durable. */
+  public void finish() {
+    for (long place = 0; place < later.end(); ) {
+      place = later.read(place, this::add);
+    }
+    flush();
+    lane.run(() -> requireWhole(Set.of()));
+  }
+
+  private void add(Piece piece) {
+    List<SignedBlock> blocks = piece.blocks();
+    for (int at = 0; at < blocks.size(); at += BLOCKS_PER_TURN) {
+      List<SignedBlock> some = blocks.subList(at, Math.min(blocks.size(), at + BLOCKS_PER_TURN));
+      turn.add(new Piece(piece.name(), some));
+      blocksOfTurn += some.size();
+      if (blocksOfTurn >= BLOCKS_PER_TURN) {
+        flush();
+      }
+    }
+  }
+
+  private void flush() {
+    if (!turn.isEmpty()) {
+      List<Piece> pieces = List.copyOf(turn);
+      turn.clear();
+      blocksOfTurn = 0;
+      lane.run(() -> deliver(pieces));
+    }
+  }
+
+  private void deliver(List<Piece> pieces) {
+    List<Delivery> deliveries = new ArrayList<>();
+    pieces.forEach(piece -> deliveries.add(delivery(deliveries.size(), piece)));
+    for (DeliveryResult result : intake.take(deliveries, self)) {
+      added += result.added();
+      if (result.isRefused()) {
+        throw new StoreException(
+            "the store has not taken blocks of the archive, and the log says why; what came"
+                + " before is kept, and repeating goes on there");
+      }
+      if (!result.rejections().isEmpty()) {
+        throw new MalformedException(result.rejections().get(0).reason());
+      }
+    }
+    for (Piece piece : pieces) {
+      List<Cid> cids = waiting.computeIfAbsent(piece.name(), any -> new ArrayList<>());
+      piece.blocks().stream()
+          .map(one -> one.block().cid())
+          .filter(cid -> isLacking(piece.name(), cid))
+          .forEach(cids::add);
+    }
+    requireWhole(Set.of(pieces.get(pieces.size() - 1).name()));
+  }
+
+  private Delivery delivery(int number, Piece piece) {
+    Access access = access(piece.name().scope());
+    if (!piece.blocks().stream().allMatch(one -> access.canJudge(one.block(), self.key()))) {
+      throw new MalformedException("its blocks name members that neither it nor this device has");
+    }
+    return new Delivery(
+        number,
+        piece.name().scope(),
+        piece.document(),
+        Optional.of(piece.name()),
+        Delivery.Origin.EXCHANGE,
+        piece.blocks().stream()
+            .map(one -> new PackRecord(new Decoded.Ok<>(one.block()), one.signature()))
+            .toList());
+  }
+
+  private boolean isLacking(DocumentName name, Cid cid) {
+    DocumentId document = name.documentId();
+    return !committer.erased().isGone(name.scope(), document)
+        && !committer.damage().isDamaged(document)
+        && !committer.blocks().contains(document, cid);
+  }
+
+  /** Nothing more comes of a document once another has followed it. */
+  private void requireWhole(Set<DocumentName> unfinished) {
+    long lacking = 0;
+    for (Map.Entry<DocumentName, List<Cid>> one : waiting.entrySet()) {
+      if (!unfinished.contains(one.getKey())) {
+        lacking += one.getValue().stream().filter(cid -> isLacking(one.getKey(), cid)).count();
+      }
+    }
+    waiting.keySet().retainAll(unfinished);
+    if (lacking > 0) {
+      throw new MalformedException(lacking + " blocks lack a signature or something they stand on");
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    later.close();
+  }
+}

@@ -1,0 +1,160 @@
+package dev.pleach.replica.internal.archive;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.car.CarWriter;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.replica.TransferProgress;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Writes an archive. It begins with its root, and the root names everything, so the documents are
+ * walked twice and nothing is kept but one list. For one thread and one archive.
+ */
+public final class ArchiveWriter {
+  /** Blocks that are the same each time they are walked. */
+  public interface Documents {
+    /** Visits documents in the order of their ids, and their blocks ancestors first. */
+    void forEach(BiConsumer<DocumentName, SignedBlock> visitor);
+  }
+
+  private final Documents source;
+  private final TransferProgress progress;
+
+  public ArchiveWriter(Documents source, TransferProgress progress) {
+    this.source = source;
+    this.progress = progress;
+  }
+
+  /**
+   * Writes all of it and flushes.
+   *
+   * @param chunks hands each chunk to a visitor
+   * @param blocksExpected about how many blocks there are, for the progress
+   * @param chunksExpected the same of chunks
+   */
+  public Bundle.Manifest write(
+      List<DatabaseId> databases,
+      Map<DatabaseId, InviteSecret> invites,
+      Consumer<Consumer<byte[]>> chunks,
+      long blocksExpected,
+      long chunksExpected,
+      OutputStream out)
+      throws IOException {
+    try {
+      Pass survey = new Pass(Optional.empty(), 0, blocksExpected + chunksExpected);
+      survey.run();
+      Bundle.Manifest manifest =
+          new Bundle.Manifest(
+              survey.previous, survey.blocks, survey.lists, databases, survey.documents, invites);
+      byte[] root = manifest.encode();
+      CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
+      car.add(Cid.ofDagCbor(root), root);
+      long total = survey.blocks + chunksExpected;
+      new Pass(Optional.of(car), survey.blocks, total).run();
+      AtomicLong written = new AtomicLong(survey.blocks);
+      chunks.accept(
+          bytes -> { // each is a section of its own behind all else: a string of bytes
+            byte[] section = DagCbor.encode(Value.of(bytes));
+            write(car, Cid.ofDagCbor(section), section);
+            progress.at(Math.min(total, written.incrementAndGet()), total);
+          });
+      out.flush();
+      progress.at(total, total);
+      return manifest;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static void write(CarWriter car, Cid cid, byte[] section) {
+    try {
+      car.add(cid, section);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** One walk over all documents, which writes lists or only names them: half of the work. */
+  private final class Pass {
+    private final Optional<CarWriter> car;
+    private final long before;
+    private final long total;
+    private final List<Bundle.Part> parts = new ArrayList<>();
+    private final List<SignedBlock> ofPart = new ArrayList<>();
+    private final List<SignedBlock> ofList = new ArrayList<>();
+    private long bytes;
+    private long blocks;
+    private long lists;
+    private long documents;
+    private Optional<DocumentName> current = Optional.empty();
+    private Optional<Cid> previous = Optional.empty();
+
+    Pass(Optional<CarWriter> car, long before, long total) {
+      this.car = car;
+      this.before = before;
+      this.total = total;
+    }
+
+    void run() {
+      source.forEach(this::add);
+      current.ifPresent(this::closePart);
+      closeList();
+    }
+
+    private void add(DocumentName name, SignedBlock block) {
+      if (!current.equals(Optional.of(name))) {
+        current.ifPresent(this::closePart);
+        current = Optional.of(name);
+        documents++;
+      }
+      ofPart.add(block);
+      bytes += block.block().length();
+      blocks++;
+      if (ofList.size() + ofPart.size() == Bundle.BLOCKS_MAX || bytes >= Bundle.BYTES_CLOSING) {
+        closePart(name);
+        closeList();
+      }
+    }
+
+    private void closePart(DocumentName name) {
+      if (!ofPart.isEmpty()) {
+        parts.add(Bundle.Part.of(name, ofPart));
+        ofList.addAll(ofPart);
+        ofPart.clear();
+      }
+    }
+
+    private void closeList() {
+      if (parts.isEmpty()) {
+        return;
+      }
+      byte[] list = new Bundle.Names(parts, previous).encode();
+      Cid cid = Cid.ofDagCbor(list);
+      car.ifPresent(
+          writer -> {
+            write(writer, cid, list);
+            ofList.forEach(one -> write(writer, one.block().cid(), one.block().bytes()));
+          });
+      progress.at(Math.min(total, (before + blocks) / 2), total);
+      previous = Optional.of(cid);
+      lists++;
+      parts.clear();
+      ofList.clear();
+      bytes = 0;
+    }
+  }
+}

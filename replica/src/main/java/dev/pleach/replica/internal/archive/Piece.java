@@ -1,0 +1,22 @@
+package dev.pleach.replica.internal.archive;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.block.SignedBlock;
+import java.util.List;
+
+/** Blocks of one document that follow each other, ancestors first. */
+public record Piece(DocumentName name, List<SignedBlock> blocks) {
+  public Piece {
+    blocks = List.copyOf(blocks);
+  }
+
+  /** Returns the id of the document. */
+  public DocumentId document() {
+    return name.documentId();
+  }
+
+  long bytes() {
+    return blocks.stream().mapToLong(one -> one.block().length()).sum();
+  }
+}

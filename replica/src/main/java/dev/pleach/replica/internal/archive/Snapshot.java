@@ -1,0 +1,117 @@
+package dev.pleach.replica.internal.archive;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.remote.LaneCalls;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Documents of a running replica as they were at one moment, put aside to be written. For one
+ * thread, which is not the engine's.
+ */
+public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
+  private final Spool first;
+  private final Spool again;
+
+  /** The places of the pieces that stand for all that was read of a document at first. */
+  private final TreeMap<DocumentId, List<Long>> replaced = new TreeMap<>();
+
+  private final Map<Digest, ChunkSet> sets = new LinkedHashMap<>();
+  private long blocks;
+
+  public Snapshot(Entropy entropy) {
+    first = new Spool(entropy);
+    again = new Spool(entropy);
+  }
+
+  /** Takes all documents of some scopes, and notes the chunks that they name. */
+  public void takeScopes(
+      LaneCalls lane, Committer committer, Predicate<ScopeId> scopes, ChunkSet.Finder finder) {
+    take(lane, committer, SnapshotWalk.ofScopes(committer, scopes, finder));
+  }
+
+  /** Takes some documents, as far as they are here. */
+  public void takeDocuments(LaneCalls lane, Committer committer, List<DocumentName> names) {
+    take(lane, committer, SnapshotWalk.ofDocuments(committer, names));
+  }
+
+  private void take(LaneCalls lane, Committer committer, SnapshotWalk walk) {
+    committer.events().listen(walk);
+    try {
+      SnapshotWalk.Slice slice;
+      do {
+        slice = lane.call(walk::next);
+        for (Piece piece : slice.first()) {
+          first.add(piece);
+          blocks += piece.blocks().size();
+        }
+        slice.again().forEach(this::replace);
+        slice.sets().forEach(set -> sets.putIfAbsent(set.id(), set));
+      } while (!slice.isLast());
+    } finally {
+      committer.events().ignore(walk);
+    }
+  }
+
+  private void replace(Piece piece) {
+    if (piece.blocks().isEmpty()) {
+      replaced.put(piece.document(), new ArrayList<>());
+    } else {
+      replaced.computeIfAbsent(piece.document(), any -> new ArrayList<>()).add(again.end());
+      again.add(piece);
+    }
+  }
+
+  /** Returns about how many blocks it has. */
+  public long blocks() {
+    return blocks;
+  }
+
+  public List<ChunkSet> sets() {
+    return List.copyOf(sets.values());
+  }
+
+  @Override
+  public void forEach(BiConsumer<DocumentName, SignedBlock> visitor) {
+    Consumer<Piece> visit = piece -> piece.blocks().forEach(b -> visitor.accept(piece.name(), b));
+    TreeMap<DocumentId, List<Long>> left = new TreeMap<>(replaced);
+    for (long place = 0; place < first.end(); ) {
+      place =
+          first.read(
+              place,
+              piece -> {
+                visitAll(left.headMap(piece.document(), true), visit);
+                if (!replaced.containsKey(piece.document())) {
+                  visit.accept(piece);
+                }
+              });
+    }
+    visitAll(left, visit);
+  }
+
+  private void visitAll(Map<DocumentId, List<Long>> documents, Consumer<Piece> visit) {
+    documents.values().forEach(places -> places.forEach(place -> again.read(place, visit)));
+    documents.clear();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (again) {
+      first.close();
+    }
+  }
+}

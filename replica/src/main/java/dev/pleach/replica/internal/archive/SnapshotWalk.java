@@ -1,0 +1,196 @@
+package dev.pleach.replica.internal.archive;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.block.Tip;
+import dev.pleach.dag.sync.DocumentBlocks;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.StoredDocument;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Reads documents of a running replica, a slice at a turn, so that in the end they are those of one
+ * moment: first all in the order of their ids, then round by round those that have moved meanwhile,
+ * until a turn leaves none. Slices grow with the rounds, so that no writer keeps it going for ever.
+ * For the engine's lane alone.
+ */
+final class SnapshotWalk implements ReplicaEvents.Listener {
+  private static final int BLOCKS_PER_SLICE = 256;
+  private static final int ENTRIES_PER_PAGE = 1_024;
+
+  /**
+   * What a turn has read.
+   *
+   * @param first pieces of the walk in order
+   * @param again later pieces; one without blocks takes back all of its document that came before
+   * @param sets the chunks that these blocks name
+   */
+  record Slice(List<Piece> first, List<Piece> again, List<ChunkSet> sets, boolean isLast) {}
+
+  private record Reading(DocumentName name, Iterator<SignedBlock> blocks) {}
+
+  private final Committer committer;
+  private final Predicate<DocumentName> isWanted;
+  private final Predicate<ScopeId> scopes;
+  private final ChunkSet.Finder finder;
+  private final Deque<DocumentId> due = new ArrayDeque<>();
+  private final List<Piece> takenBack = new ArrayList<>();
+  private final Set<DocumentId> moved = new HashSet<>();
+
+  /** Of documents that were read again: up to where. */
+  private final Map<DocumentId, List<Cid>> tips = new HashMap<>();
+
+  private Optional<byte[]> from;
+  private Optional<Reading> reading = Optional.empty();
+  private int round;
+
+  private SnapshotWalk(
+      Committer committer,
+      Predicate<ScopeId> scopes,
+      Predicate<DocumentName> isWanted,
+      ChunkSet.Finder finder,
+      Optional<byte[]> from) {
+    this.committer = committer;
+    this.scopes = scopes;
+    this.isWanted = isWanted;
+    this.finder = finder;
+    this.from = from;
+  }
+
+  static SnapshotWalk ofScopes(
+      Committer committer, Predicate<ScopeId> scopes, ChunkSet.Finder finder) {
+    return new SnapshotWalk(committer, scopes, name -> true, finder, Optional.of(new byte[0]));
+  }
+
+  static SnapshotWalk ofDocuments(Committer committer, List<DocumentName> names) {
+    SnapshotWalk walk =
+        new SnapshotWalk(
+            committer,
+            scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
+            names::contains,
+            bytes -> List.of(),
+            Optional.empty());
+    names.stream().map(DocumentName::documentId).sorted().forEach(walk.due::add);
+    return walk;
+  }
+
+  @Override
+  public void committed(
+      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> sender) {
+    if (scopes.test(scope)) {
+      moved.add(document);
+    }
+  }
+
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    if (scopes.test(scope)) {
+      documents.stream().filter(isWanted).forEach(this::takeBack);
+    }
+  }
+
+  private void takeBack(DocumentName name) {
+    takenBack.add(new Piece(name, List.of()));
+    tips.remove(name.documentId());
+    reading = reading.filter(one -> !one.name().equals(name));
+  }
+
+  Slice next() {
+    Slice slice =
+        new Slice(new ArrayList<>(), new ArrayList<>(takenBack), new ArrayList<>(), false);
+    takenBack.clear();
+    long left = (long) BLOCKS_PER_SLICE << Math.min(round, Integer.SIZE);
+    while (left > 0) {
+      if (reading.isPresent()) {
+        left -= 1 + read(reading.get(), slice);
+      } else if (!due.isEmpty()) {
+        begin(due.remove(), slice);
+        left--;
+      } else if (from.isPresent()) {
+        page(from.get());
+        left -= BLOCKS_PER_SLICE / 2;
+      } else if (moved.isEmpty()) {
+        return new Slice(slice.first(), slice.again(), slice.sets(), true);
+      } else {
+        due.addAll(moved);
+        moved.clear();
+        round++;
+      }
+    }
+    return slice;
+  }
+
+  private void page(byte[] start) {
+    List<DocumentId> seen = new ArrayList<>();
+    committer
+        .rows()
+        .forEachEntry(
+            start,
+            (document, entry) -> {
+              if (scopes.test(entry.name().scope())) {
+                due.add(document);
+              }
+              return seen.add(document) && seen.size() < ENTRIES_PER_PAGE;
+            });
+    from =
+        Optional.of(seen)
+            .filter(full -> full.size() == ENTRIES_PER_PAGE)
+            .map(full -> full.get(full.size() - 1).bytes())
+            .map(last -> Arrays.copyOf(last, last.length + 1));
+  }
+
+  private void begin(DocumentId id, Slice slice) {
+    Optional<DocumentRows.Entry> entry =
+        committer.rows().entry(id).filter(found -> isWanted.test(found.name()));
+    if (entry.isEmpty()) {
+      return;
+    }
+    DocumentName name = entry.get().name();
+    StoredDocument view =
+        new StoredDocument(
+            committer.store(), committer.rows(), committer.vouchers(), id, entry.get());
+    List<Cid> known = tips.getOrDefault(id, List.of());
+    moved.remove(id);
+    if (round > 0 && tips.put(id, view.tips().stream().map(Tip::cid).toList()) == null) {
+      slice.again().add(new Piece(name, List.of()));
+    }
+    reading = Optional.of(new Reading(name, DocumentBlocks.above(view, known)));
+  }
+
+  /** Returns how much work it was, in blocks of a usual length. */
+  private long read(Reading document, Slice slice) {
+    List<SignedBlock> blocks = new ArrayList<>();
+    Access access = committer.scopes().access(document.name().scope());
+    long work = 0;
+    while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
+      SignedBlock next = document.blocks().next();
+      blocks.add(next);
+      slice.sets().addAll(finder.in(access.opened(next.block()).payload()));
+      work += 1 + next.block().length() / (Bundle.BYTES_CLOSING / BLOCKS_PER_SLICE);
+    }
+    if (!blocks.isEmpty()) {
+      (round == 0 ? slice.first() : slice.again()).add(new Piece(document.name(), blocks));
+    }
+    reading = reading.filter(one -> one.blocks().hasNext());
+    return work;
+  }
+}
