@@ -207,7 +207,7 @@ public final class StoreImport {
         commit(unit);
         unit = newUnit();
       }
-      judge(unit, piece.name(), piece.blocks());
+      judge(unit, piece.name(), new ArrayList<>(piece.blocks())); // bad signatures are struck
     }
     commit(unit);
   }
