@@ -52,6 +52,7 @@
     <module>adapters-s3</module>
     <module>adapters-ipfs</module>
     <module>docdb</module>
+    <module>files</module>
     <module>starter</module>
     <module>browser</module>
     <module>node</module>
@@ -236,6 +237,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-mvds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach-files</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-inmem</artifactId>
     </dependency>
     <dependency>
@@ -94,10 +98,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-csv</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +29,8 @@ final class DatabaseCommands extends CommandGroup {
 
   @Command(name = "create", description = "Creates a database and prints its address.")
   void create(
+      @Parameters(paramLabel = "DATABASE", arity = "0..1", description = JoinCommand.NAME_HELP)
+          @Nullable String databaseName,
       @Option(
               names = "--closed",
               description = "Only invited members can read or write, each according to a role.")
@@ -43,12 +46,16 @@ final class DatabaseCommands extends CommandGroup {
               description = "With --closed: your own name as its owner.")
           @Nullable String name) {
     if (name != null && !isClosed) {
-      throw new Failures.BadInputException("--name needs --closed; add it");
+      throw new Failures.BadInputException(
+          "--name needs --closed, for it names the owner; a database is named by 'database create "
+              + name
+              + "'");
     }
     if (hasKeyPerCollection && !isClosed) {
       throw new Failures.BadInputException("--key-per-collection needs --closed; add it");
     }
     ObjectNode arguments = isClosed ? Json.node("closed", true) : Json.node();
+    Optional.ofNullable(databaseName).ifPresent(given -> arguments.put("databaseName", given));
     if (hasKeyPerCollection) {
       arguments.put("keyPerCollection", true);
     }
@@ -70,8 +77,11 @@ final class DatabaseCommands extends CommandGroup {
       @Parameters(paramLabel = "LINK", arity = "1..*", description = JoinCommand.LINK_HELP)
           List<String> link,
       @Option(names = "--collection", paramLabel = "PATTERN", description = JoinCommand.KEEP_HELP)
-          @Nullable List<String> patterns) {
+          @Nullable List<String> patterns,
+      @Option(names = "--name", paramLabel = "NAME", description = JoinCommand.NAME_HELP)
+          @Nullable String name) {
     ObjectNode arguments = Json.node("address", JoinCommand.text(link));
+    Optional.ofNullable(name).ifPresent(given -> arguments.put("databaseName", given));
     call(
         "database/join",
         patterns == null ? arguments : arguments.setAll(Json.node("patterns", patterns)));
@@ -237,6 +247,11 @@ final class DatabaseCommands extends CommandGroup {
         "database/revoke",
         member == null ? "device" : "member",
         Objects.requireNonNullElse(member, device));
+  }
+
+  @Command(name = "rename", description = "Gives a database a name on this node, or another one.")
+  void rename(@Parameters(paramLabel = "NAME", description = JoinCommand.NAME_HELP) String name) {
+    call("database/rename", "databaseName", name);
   }
 
   @Command(name = "address", description = "Prints the address with which others can join.")

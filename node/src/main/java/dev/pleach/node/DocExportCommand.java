@@ -3,22 +3,18 @@ package dev.pleach.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Document;
-import dev.pleach.node.internal.docfile.CsvWriter;
-import dev.pleach.node.internal.docfile.DocumentForm;
-import dev.pleach.node.internal.docfile.DocumentWriter;
-import dev.pleach.node.internal.docfile.JsonWriter;
+import dev.pleach.docdb.WholeFile;
+import dev.pleach.files.DocumentFiles;
+import dev.pleach.files.DocumentForm;
+import dev.pleach.files.ExportOptions;
+import dev.pleach.files.ExportResult;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.internal.text.TextDecoder;
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -89,29 +85,35 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
     return 0;
   }
 
-  private long write(OutputStream to) throws IOException {
-    Writer out = new BufferedWriter(new OutputStreamWriter(to, StandardCharsets.UTF_8));
-    if (hasMark) {
-      out.write('\ufeff');
-    }
+  private long write(OutputStream to) {
     JsonNode wanted = GivenJson.filter(filter);
     if (isUncounted) {
       wanted = Json.node("$and", List.of(wanted, uncounted(client())));
     }
     ObjectNode call = Json.node("collection", collection, "filter", wanted);
-    InlineAttachments attachments = new InlineAttachments(client(), isInline);
-    long[] count = {0};
-    try (DocumentWriter writer = writer(out)) {
-      client().stream(
-          "doc/find",
-          call,
-          found -> {
-            write(writer, attachments, Document.parse(found.toString()));
-            count[0]++;
-          });
+    ExportResult result;
+    try {
+      result =
+          DocumentFiles.exportTo(
+              visitor ->
+                  client().stream(
+                      "doc/find", call, found -> visitor.accept(Document.parse(found.toString()))),
+              new NodeTarget(client(), collection),
+              to,
+              options());
+    } catch (IOException e) {
+      throw new Failures.FailedException("cannot write the documents: " + e.getMessage());
     }
-    attachments.say();
-    return count[0];
+    if (result.attachmentsNamed() > 0) {
+      System.err.println(
+          "pleach: the bytes of "
+              + result.attachmentsNamed()
+              + " attachments are not written: "
+              + (isInline
+                  ? "each has more than 16777216 bytes, and 'doc save' writes it as a file"
+                  : "--inline-attachments writes them too"));
+    }
+    return result.documents();
   }
 
   private JsonNode uncounted(NodeClient node) {
@@ -121,28 +123,15 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
     return Json.node(Document.ID, Json.node("$in", ids));
   }
 
-  private static void write(
-      DocumentWriter writer, InlineAttachments attachments, Document document) {
-    try {
-      writer.write(attachments.written(document));
-    } catch (IOException e) {
-      throw new Failures.FailedException("cannot write the documents: " + e.getMessage());
+  private ExportOptions options() {
+    ExportOptions options =
+        ExportOptions.of(file == null ? "" : file)
+            .withDecimal(DocImportCommand.decimal(decimal))
+            .withBom(hasMark)
+            .withInlineAttachments(isInline);
+    if (separator != null) {
+      options = options.withSeparator(DocImportCommand.separator(separator));
     }
-  }
-
-  private DocumentWriter writer(Writer out) throws IOException {
-    DocumentForm known =
-        Optional.ofNullable(form)
-            .or(() -> Optional.ofNullable(file).flatMap(DocumentForm::of))
-            .orElse(DocumentForm.JSONL);
-    if (known != DocumentForm.CSV) {
-      return new JsonWriter(out, known == DocumentForm.JSON, isInline);
-    }
-    boolean isTabs = file != null && file.matches("(?i).*\\.(tsv|tab)");
-    char usual = isTabs ? '\t' : decimal.equals(",") ? ';' : ',';
-    return new CsvWriter(
-        out,
-        separator == null ? usual : DocImportCommand.separator(separator),
-        DocImportCommand.decimal(decimal));
+    return form == null ? options : options.withFormat(form);
   }
 }

@@ -1,18 +1,16 @@
 package dev.pleach.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.docfile.CsvOptions;
-import dev.pleach.node.internal.docfile.Dates;
-import dev.pleach.node.internal.docfile.DocumentFile;
-import dev.pleach.node.internal.docfile.DocumentForm;
-import dev.pleach.node.internal.docfile.DocumentSource;
+import dev.pleach.files.DocumentFiles;
+import dev.pleach.files.DocumentForm;
+import dev.pleach.files.Existing;
+import dev.pleach.files.ImportOptions;
+import dev.pleach.files.ImportResult;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.time.format.DateTimeFormatter;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,34 +107,34 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
     if (isReplacing && isSkipping) {
       throw new Failures.BadInputException("--replace and --skip exclude each other: give one");
     }
-    ObjectNode call =
-        Json.node(
-            "collection",
-            collection,
-            "existing",
-            isReplacing ? "replace" : isSkipping ? "skip" : "refuse");
-    CsvOptions csv =
-        new CsvOptions(
-            Optional.ofNullable(separator).map(DocImportCommand::separator),
-            Optional.ofNullable(decimal).map(DocImportCommand::decimal),
-            Optional.ofNullable(header),
-            columns == null ? List.of() : columns,
-            texts == null ? Set.of() : texts,
-            dateForms());
-    try (DocumentFile opened = DocumentFile.of(file, charset())) {
-      DocImport run = new DocImport(client(), call, opened, Optional.ofNullable(id));
-      ObjectNode result = run.run(DocumentSource.of(opened, Optional.ofNullable(form), csv));
-      Json.print(result);
-      return result.path("refused").asLong() > 0 ? PARTLY : 0;
+    NodeTarget target = new NodeTarget(client(), collection);
+    ImportOptions options = options().listener(target).build();
+    ImportResult result;
+    try {
+      result =
+          file.equals("-")
+              ? DocumentFiles.importTo(System.in, "standard input", target, options)
+              : DocumentFiles.importTo(TextDecoder.readable(file), target, options);
+    } catch (RuntimeException | IOException e) {
+      target.stopped();
+      throw e;
     }
+    Json.print(target.ended(result));
+    return result.refused().isEmpty() ? 0 : PARTLY;
   }
 
-  private Map<String, DateTimeFormatter> dateForms() {
-    Map<String, DateTimeFormatter> forms = new HashMap<>();
-    if (dates != null) {
-      dates.forEach((column, form) -> forms.put(column, Dates.form(form)));
-    }
-    return forms;
+  private ImportOptions.Builder options() {
+    ImportOptions.Builder options = ImportOptions.builder().encoding(charset());
+    options.existing(isReplacing ? Existing.REPLACE : isSkipping ? Existing.SKIP : Existing.REFUSE);
+    Optional.ofNullable(form).ifPresent(options::format);
+    Optional.ofNullable(id).ifPresent(options::id);
+    Optional.ofNullable(separator).map(DocImportCommand::separator).ifPresent(options::separator);
+    Optional.ofNullable(decimal).map(DocImportCommand::decimal).ifPresent(options::decimal);
+    Optional.ofNullable(header).ifPresent(options::header);
+    Optional.ofNullable(columns).ifPresent(options::columns);
+    Optional.ofNullable(texts).ifPresent(all -> all.forEach(options::text));
+    Optional.ofNullable(dates).ifPresent(all -> all.forEach(options::date));
+    return options;
   }
 
   private Charset charset() {
@@ -150,9 +148,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
 
   static char separator(String given) {
     String sign = given.equals("tab") || given.equals("\\t") ? "\t" : given;
-    if (sign.length() != 1
-        || "\"'\r\n.".contains(sign)
-        || Character.isLetterOrDigit(sign.charAt(0))) {
+    if (sign.length() != 1) {
       throw new Failures.BadInputException(
           "--separator takes one sign, such as ; or tab, got '" + given + "'");
     }
@@ -160,7 +156,7 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   }
 
   static char decimal(String given) {
-    if (!given.equals(".") && !given.equals(",")) {
+    if (given.length() != 1) {
       throw new Failures.BadInputException("--decimal takes . or , and got '" + given + "'");
     }
     return given.charAt(0);

@@ -1,12 +1,12 @@
 package dev.pleach.node;
 
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.BackupOptions;
 import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.WholeFile;
 import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.Store;
 import java.io.IOException;
@@ -40,7 +40,10 @@ final class ExportCommand implements Callable<Integer> {
 
   @Mixin private PasswordOptions access = new PasswordOptions();
 
-  @Option(names = "--database", paramLabel = "ADDRESS", description = "Only this database (all).")
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "Only the database of this name or address (all).")
   private @Nullable String address;
 
   @Option(
@@ -75,7 +78,7 @@ final class ExportCommand implements Callable<Integer> {
     try {
       return address == null
           ? pleach.backup(out, options)
-          : pleach.database(DatabaseId.parse(address)).backup(out, options);
+          : NamedDatabases.find(pleach, address).backup(out, options);
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

@@ -31,6 +31,9 @@ final class JoinCommand extends StartCommand {
           + " be given several times, and is remembered; 'client database keep' changes it. Others"
           + " come when they are asked for.";
 
+  static final String NAME_HELP =
+      "What this node calls the database; --database takes it in place of the address.";
+
   /** Far more than any link has, with whatever a mail puts around it. */
   private static final int LINK_BYTES_MAX = 1 << 20;
 
@@ -39,6 +42,14 @@ final class JoinCommand extends StartCommand {
 
   @Option(names = "--collection", paramLabel = "PATTERN", description = KEEP_HELP)
   private @Nullable List<String> patterns;
+
+  @Option(names = "--name", paramLabel = "NAME", description = NAME_HELP)
+  private @Nullable String name;
+
+  @Override
+  Optional<String> databaseName() {
+    return Optional.ofNullable(name);
+  }
 
   @Override
   Optional<List<String>> kept() {

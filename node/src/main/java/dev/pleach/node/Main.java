@@ -56,7 +56,8 @@ public final class Main implements Runnable {
     try {
       String[] arguments = GivenJson.withOwnFiles(TextDecoder.arguments(args));
       TextDecoder.requirePlainFiles(arguments);
-      return commandLine(arguments).execute(arguments);
+      String[] all = SettingsFile.addTo(arguments, Main::commandLine);
+      return commandLine(all).execute(all);
     } catch (Failures.BadInputException e) {
       return Failures.badInput(e);
     }

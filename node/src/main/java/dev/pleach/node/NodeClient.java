@@ -43,8 +43,8 @@ final class NodeClient {
   @Option(
       names = "--database",
       scope = ScopeType.INHERIT,
-      paramLabel = "ADDRESS",
-      description = "Which database, if the node has several.")
+      paramLabel = "NAME",
+      description = "The name or address of the database, if the node has several.")
   private @Nullable String database;
 
   @Option(

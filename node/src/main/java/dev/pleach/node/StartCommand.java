@@ -6,6 +6,7 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.node.internal.http.AdminApi;
 import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
@@ -52,6 +53,15 @@ class StartCommand implements Callable<Integer> {
           "The data directory: keys, blocks, everything. Created if needed; by"
               + " default 'pleach' where programs of this user keep their data.")
   private @Nullable Path data;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "Settings, a line each: an option without its dashes, =, and the value. Options that are"
+              + " given here overrule them. By default pleach.properties in the data directory.")
+  @SuppressWarnings("UnusedVariable") // SettingsFile has read it
+  private @Nullable Path config;
 
   @Mixin private EncryptOptions encryption = new EncryptOptions();
 
@@ -392,8 +402,14 @@ class StartCommand implements Callable<Integer> {
     return Optional.empty();
   }
 
+  /** Returns what the database that is joined is to be called. */
+  Optional<String> databaseName() {
+    return Optional.empty();
+  }
+
   private void join(NodeRuntime node, Invite invite) {
-    Database database = node.join(invite, kept());
+    Database database =
+        NamedDatabases.join(node.pleach(), databaseName(), invite, () -> node.join(invite, kept()));
     System.err.println(
         (database.isClosed() ? "pleach: looking" : "pleach: joined, and looking")
             + " for the others; the data is in '"

@@ -62,10 +62,12 @@ final class HouseRules {
     mayUse.put("mvds", new String[] {"dag", "port"});
     mayUse.put("replica", new String[] {"dag", "crdt", "port"});
     mayUse.put("docdb", new String[] {"dag", "crdt", "port", "replica"});
+    mayUse.put("files", new String[] {"dag", "crdt", "docdb"});
     mayUse.put("starter", new String[] {"dag", "port", "adapter", "docdb"});
     mayUse.put("simulator", new String[] {"dag", "crdt", "port", "replica"});
     mayUse.put(
-        "node", new String[] {"dag", "crdt", "port", "adapter", "replica", "docdb", "simulator"});
+        "node",
+        new String[] {"dag", "crdt", "port", "adapter", "replica", "docdb", "files", "simulator"});
     var rule = layeredArchitecture().consideringOnlyDependenciesInLayers();
     for (String layer : mayUse.keySet()) {
       rule = rule.optionalLayer(layer).definedBy(in(layer));
@@ -191,6 +193,7 @@ final class HouseRules {
             in("mvds"),
             in("replica"),
             in("docdb"),
+            in("files"),
             in("simulator"))
         .should(new NamesOnly(resideInAnyPackage("java..", root + "..")))
         .as("5. public signatures name the JDK and our own types only");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.StateRoot;
 import dev.pleach.docdb.Database;
+import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -63,7 +64,8 @@ public final class AdminApi {
 
   Map<String, AdminServer.Handler> handlers() {
     Map<String, AdminServer.Handler> handlers = new HashMap<>(documents.handlers());
-    handlers.putAll(new DocumentApi(documents::collection).handlers());
+    handlers.putAll(
+        new DocumentApi(DocumentFiles.of(node.pleach()), documents::collection).handlers());
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(new CollectionApi(node, documents::database).handlers());
     handlers.putAll(attachments.handlers());

@@ -3,7 +3,6 @@ package dev.pleach.node.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
@@ -18,6 +17,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
+import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -42,6 +42,9 @@ final class DocApi {
 
   private static final long WATCH_BEAT_SECONDS = 15;
 
+  /** What this node calls a database; "name" is that of a member. */
+  private static final String NAME = "databaseName";
+
   private final NodeRuntime node;
   private final Pleach pleach;
 
@@ -52,7 +55,10 @@ final class DocApi {
 
   Map<String, AdminServer.Handler> handlers() {
     return Map.ofEntries(
-        Map.entry("database/create", (in, out) -> out.send(shown(MembersApi.create(pleach, in)))),
+        Map.entry("database/create", this::create),
+        Map.entry(
+            "database/rename",
+            (in, out) -> out.send(shown(database(in).setName(AdminApi.text(in, NAME))))),
         Map.entry("database/join", this::join),
         Map.entry("database/share", this::share),
         Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
@@ -72,24 +78,32 @@ final class DocApi {
   }
 
   private ObjectNode shown(Database database) {
-    return MembersApi.shown(pleach.replica(), database);
+    ObjectNode shown = MembersApi.shown(pleach.replica(), database);
+    database.name().ifPresent(name -> shown.put(NAME, name));
+    return shown;
   }
 
-  private static DatabaseId address(JsonNode in, String name) {
-    return DatabaseId.parse(AdminApi.text(in, name));
+  private static Optional<String> name(JsonNode in) {
+    return in.hasNonNull(NAME) ? Optional.of(AdminApi.text(in, NAME)) : Optional.empty();
+  }
+
+  private void create(JsonNode in, AdminServer.Lines out) throws IOException {
+    out.send(shown(NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in))));
   }
 
   /** Returns the database that is named, or else the only one there is. */
   Database database(JsonNode in) {
     if (in.hasNonNull("database")) {
-      return pleach.database(address(in, "database"));
+      return NamedDatabases.find(pleach, AdminApi.text(in, "database"));
     }
     List<Database> all = pleach.databases();
     if (all.size() != 1) {
       throw new Failures.BadInputException(
           all.isEmpty()
               ? "the node has no database: create or join one"
-              : "the node has " + all.size() + " databases: name one by its address (--database)");
+              : "the node has "
+                  + all.size()
+                  + " databases: name one by its name or address (--database)");
     }
     return all.get(0);
   }
@@ -151,7 +165,8 @@ final class DocApi {
   private void join(JsonNode in, AdminServer.Lines out) throws IOException {
     Optional<List<String>> kept =
         in.has("patterns") ? Optional.of(AdminApi.texts(in, "patterns")) : Optional.empty();
-    out.send(shown(node.join(Invite.parse(AdminApi.text(in, "address")), kept)));
+    Invite invite = Invite.parse(AdminApi.text(in, "address"));
+    out.send(shown(NamedDatabases.join(pleach, name(in), invite, () -> node.join(invite, kept))));
   }
 
   private void share(JsonNode in, AdminServer.Lines out) throws IOException {

@@ -12,6 +12,7 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
+import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
@@ -26,7 +27,10 @@ final class DocumentApi {
   private final Function<JsonNode, Collection> collections;
 
   /** Takes what finds the collection that a call names. */
-  DocumentApi(Function<JsonNode, Collection> collections) {
+  private final DocumentFiles files;
+
+  DocumentApi(DocumentFiles files, Function<JsonNode, Collection> collections) {
+    this.files = files;
     this.collections = collections;
   }
 
@@ -86,8 +90,9 @@ final class DocumentApi {
     if (!documents.isArray()) {
       throw new Failures.BadInputException("'documents' is needed, as a JSON array");
     }
-    Importer importer = new Importer(collection(in), in.path("existing").asText("refuse"));
-    out.send(importer.take(documents));
+    out.send(
+        ImportCall.take(
+            files.target(collection(in)), in.path("existing").asText("refuse"), documents));
   }
 
   private void find(JsonNode in, AdminServer.Lines out) throws IOException {

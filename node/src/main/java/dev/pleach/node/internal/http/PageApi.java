@@ -74,6 +74,7 @@ final class PageApi {
     ArrayNode databases = all.putArray("databases");
     for (Database database : node.pleach().databases()) {
       ObjectNode one = databases.addObject().put("key", key(database));
+      database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isClosed()) {
         one.setAll(MembersApi.standing(replica, database));
       }

@@ -2,10 +2,10 @@ package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.MessageTopic;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Watch;
+import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.PeerId;
@@ -41,7 +41,7 @@ final class PubsubApi {
     String name = AdminApi.text(in, "topic");
     MessageTopic topic =
         in.hasNonNull("database")
-            ? pleach.database(DatabaseId.parse(AdminApi.text(in, "database"))).topic(name)
+            ? NamedDatabases.find(pleach, AdminApi.text(in, "database")).topic(name)
             : pleach.topic(name);
     if (!topic.isCarried()) {
       throw new Failures.BadInputException(

@@ -5,6 +5,7 @@ import dev.pleach.docdb.DuplicateIdException;
 import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnknownDatabaseException;
+import dev.pleach.files.InvalidFileException;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.WrongPasswordException;
@@ -116,6 +117,7 @@ public final class Failures {
   public static boolean isInput(Throwable cause) {
     return isRefusal(cause)
         || cause instanceof BadInputException
+        || cause instanceof InvalidFileException
         || cause instanceof WrongPasswordException
         || cause instanceof IllegalArgumentException
         || cause instanceof DuplicateIdException

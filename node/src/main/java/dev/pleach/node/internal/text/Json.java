@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.files.JsonFault;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -77,11 +77,8 @@ public final class Json {
         throw new Failures.BadInputException(what + " is empty, JSON is needed");
       }
       return node;
-    } catch (MismatchedInputException e) {
-      throw new Failures.BadInputException(
-          what + " is not JSON: more comes after the first value; put several into an array");
     } catch (JsonProcessingException e) {
-      throw new Failures.BadInputException(what + " is not JSON" + JsonFault.of(text, e));
+      throw new Failures.BadInputException(what + " is not JSON" + JsonFault.of(text).orElse(""));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.text;
 
+import dev.pleach.files.ByteOrderMark;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -70,10 +71,10 @@ public final class TextDecoder {
    * As {@link #decode(String, byte[])}, in a declared charset unless a byte-order mark is there.
    */
   public static String decode(String what, byte[] bytes, Charset declared) {
-    Optional<Mark> mark = Mark.of(bytes);
-    Charset charset = mark.map(Mark::charset).orElse(declared);
+    Optional<ByteOrderMark> mark = ByteOrderMark.of(bytes);
+    Charset charset = mark.map(ByteOrderMark::charset).orElse(declared);
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    in.position(mark.map(Mark::length).orElse(0));
+    in.position(mark.map(ByteOrderMark::length).orElse(0));
     CharBuffer out = CharBuffer.allocate(bytes.length + 1);
     CoderResult result = charset.newDecoder().decode(in, out, true);
     String text = out.flip().toString();
@@ -95,43 +96,18 @@ public final class TextDecoder {
     return "line " + line + ", column " + column;
   }
 
-  /** What the first bytes of a text may say of it. */
-  record Mark(Charset charset, int length) {
-    static final int LENGTH_MAX = 3;
-
-    static Optional<Mark> of(byte[] bytes) {
-      if (begins(bytes, 0xef, 0xbb, 0xbf)) {
-        return Optional.of(new Mark(StandardCharsets.UTF_8, 3));
-      }
-      if (begins(bytes, 0xff, 0xfe)) {
-        return Optional.of(new Mark(StandardCharsets.UTF_16LE, 2));
-      }
-      return begins(bytes, 0xfe, 0xff)
-          ? Optional.of(new Mark(StandardCharsets.UTF_16BE, 2))
-          : Optional.empty();
-    }
-
-    private static boolean begins(byte[] bytes, int... mark) {
-      for (int i = 0; i < mark.length; i++) {
-        if (i >= bytes.length || (bytes[i] & 0xff) != mark[i]) {
-          return false;
-        }
-      }
-      return true;
-    }
-  }
-
   /**
    * Reads lines as they come, for who judges each by itself: a byte that is no text becomes U+FFFD.
    */
   public static BufferedReader lines(InputStream in) throws IOException {
-    PushbackInputStream stream = new PushbackInputStream(in, Mark.LENGTH_MAX);
-    byte[] first = stream.readNBytes(Mark.LENGTH_MAX);
-    Optional<Mark> mark = Mark.of(first);
-    int marked = mark.map(Mark::length).orElse(0);
+    PushbackInputStream stream = new PushbackInputStream(in, ByteOrderMark.LENGTH_MAX);
+    byte[] first = stream.readNBytes(ByteOrderMark.LENGTH_MAX);
+    Optional<ByteOrderMark> mark = ByteOrderMark.of(first);
+    int marked = mark.map(ByteOrderMark::length).orElse(0);
     stream.unread(first, marked, first.length - marked);
     return new BufferedReader(
-        new InputStreamReader(stream, mark.map(Mark::charset).orElse(StandardCharsets.UTF_8)));
+        new InputStreamReader(
+            stream, mark.map(ByteOrderMark::charset).orElse(StandardCharsets.UTF_8)));
   }
 
   /**
@@ -169,7 +145,7 @@ public final class TextDecoder {
       byte[] bytes = Files.readAllBytes(file.toPath());
       String text = decode("'" + name + "'", bytes);
       boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8);
-      if (Mark.of(bytes).isPresent() || !(isUtf8 || isAscii(text))) {
+      if (ByteOrderMark.of(bytes).isPresent() || !(isUtf8 || isAscii(text))) {
         throw new Failures.BadInputException(
             "'" + name + "' must be UTF-8 without a byte-order mark; " + LOCALE_REMEDY);
       }

@@ -144,7 +144,7 @@ function listOf(database, isNamed) {
   }));
   if (!database.collections.length) list.append(make('li', { className: 'quiet', textContent: 'No collection yet.' }));
   const title = [];
-  if (isNamed) title.push('Database ' + database.key);
+  if (isNamed || database.databaseName) title.push('Database ' + (database.databaseName ?? database.key));
   if (database.closed) title.push(database.role ? `closed, role of this device: ${database.role}` : 'closed: ' + database.waiting);
   for (const [collection, documents] of Object.entries(database.uncounted ?? {})) {
     title.push(`nobody else accepts the changes of this device in ${many(documents, 'document')} of '${collection}'`);

@@ -1,0 +1,34 @@
+package dev.pleach.files;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Pleach;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** A collection in this process as the target of imports. */
+record CollectionTarget(Pleach pleach, Collection collection) implements ImportTarget {
+  @Override
+  public ImportResult take(List<Document> documents, Existing existing) {
+    return new Importer(collection, existing).take(documents);
+  }
+
+  @Override
+  public Optional<Document> findById(Value id) {
+    return collection.findById(id);
+  }
+
+  @Override
+  public Attachment attach(byte[] bytes, String mediaType) throws IOException {
+    return pleach.attachments().put(new ByteArrayInputStream(bytes), mediaType);
+  }
+
+  @Override
+  public byte[] read(Attachment attachment) throws IOException {
+    return AttachmentReader.of(pleach).read(attachment);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.pleach.files;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The rows of a CSV text, one by one, without those in which nothing stands. */
+final class CsvRows implements AutoCloseable {
+  /** Longest cell; a quote that is never closed ends there. */
+  private static final int CELL_CHARS_MAX = 4_194_304;
+
+  /** Stands around a table that was copied from a chat or a page in Markdown. */
+  static final String FENCE = "```";
+
+  private static final CsvFactory FACTORY =
+      CsvFactory.builder()
+          .enable(CsvParser.Feature.TRIM_SPACES)
+          .enable(CsvParser.Feature.SKIP_EMPTY_LINES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(CELL_CHARS_MAX).build())
+          .build();
+
+  /**
+   * A row.
+   *
+   * @param line where it begins, counted from 1
+   * @param cells without the spaces around those that are not in quotes
+   */
+  record Row(long line, List<String> cells) {
+    /** Returns how many cells have something in them. */
+    long filled() {
+      return cells.stream().filter(cell -> !cell.isBlank()).count();
+    }
+
+    private boolean isFence() {
+      return cells.get(0).startsWith(FENCE) && filled() == 1;
+    }
+  }
+
+  private final String what;
+  private final CsvParser parser;
+
+  CsvRows(String what, Reader in, char separator) throws IOException {
+    this.what = what;
+    this.parser = FACTORY.createParser(in);
+    parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+  }
+
+  /** Returns the next row, or empty at the end. */
+  Optional<Row> next() throws IOException {
+    try {
+      while (parser.nextToken() != null) { // the beginning of a row
+        List<String> cells = new ArrayList<>();
+        long line = 0;
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          line = line == 0 ? parser.currentTokenLocation().getLineNr() : line;
+          cells.add(parser.getText());
+        }
+        Row row = new Row(line, cells);
+        if (row.filled() > 0 && !row.isFence()) {
+          return Optional.of(row);
+        }
+      }
+      return Optional.empty();
+    } catch (JsonProcessingException e) {
+      throw new InvalidFileException(
+          ("%s: the quote that opens a cell in line %s is not closed where the cell ends;"
+                  + " within a cell in quotes a quote is written"
+                  + " twice")
+              .formatted(what, parser.currentTokenLocation().getLineNr()));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    parser.close();
+  }
+}

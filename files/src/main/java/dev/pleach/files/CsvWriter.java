@@ -1,0 +1,157 @@
+package dev.pleach.files;
+
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Writes a table: a column for each field that some document has, fields of fields as {@code
+ * address.city}. The columns are known once all documents are, so these wait in a file until then.
+ */
+final class CsvWriter implements DocumentWriter {
+  /** As many as spreadsheets show. */
+  static final int COLUMNS_MAX = 16_384;
+
+  private static final CsvFactory FACTORY =
+      CsvFactory.builder()
+          .enable(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS)
+          .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+          .build();
+
+  private final Writer out;
+  private final char separator;
+  private final NumberStyle style;
+  private final Path waiting = Files.createTempFile("pleach-export-", ".tmp"); // for its owner only
+  private final Writer waitingOut = Files.newBufferedWriter(waiting);
+  private final Set<String> columns = new LinkedHashSet<>(List.of(Document.ID));
+
+  /**
+   * Begins a table.
+   *
+   * @param decimal what begins the decimals of numbers
+   */
+  public CsvWriter(Writer out, char separator, char decimal) throws IOException {
+    waiting.toFile().deleteOnExit(); // also if somebody interrupts it
+    this.out = out;
+    this.separator = separator;
+    this.style = decimal == ',' ? NumberStyle.COMMA : NumberStyle.POINT;
+  }
+
+  @Override
+  public void write(Document document) throws IOException {
+    columns.addAll(cells(document).keySet());
+    if (columns.size() > COLUMNS_MAX) {
+      throw new InvalidFileException(
+          "these documents have more than "
+              + COLUMNS_MAX
+              + " different fields, too many for a table: export them as JSON lines, to a name that"
+              + " ends with .jsonl");
+    }
+    waitingOut.write(document.toJson());
+    waitingOut.write('\n');
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (waitingOut) {
+      waitingOut.flush();
+      writeTable();
+    } finally {
+      Files.delete(waiting);
+    }
+  }
+
+  private void writeTable() throws IOException {
+    CsvSchema schema =
+        CsvSchema.emptySchema().withColumnSeparator(separator).withLineSeparator("\r\n");
+    try (BufferedReader in = Files.newBufferedReader(waiting);
+        CsvGenerator table = FACTORY.createGenerator(out)) {
+      table.setSchema(schema);
+      table.writeStartArray();
+      for (String column : columns) {
+        table.writeString(Cells.writeName(column));
+      }
+      table.writeEndArray();
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        writeRow(table, cells(Document.parse(line)));
+      }
+    }
+    out.flush();
+  }
+
+  private void writeRow(CsvGenerator table, Map<String, Value> cells) throws IOException {
+    table.writeStartArray();
+    for (String column : columns) {
+      Value value = cells.get(column);
+      if (value == null) {
+        table.writeRawValue("");
+      } else if (value instanceof Value.Text text) {
+        table.writeString(Cells.write(text.value()));
+      } else if (value instanceof Value.Float64) {
+        writeNumber(table, Json.write(value));
+      } else {
+        write(table, Json.write(value));
+      }
+    }
+    table.writeEndArray();
+  }
+
+  private void writeNumber(CsvGenerator table, String number) throws IOException {
+    boolean isPlain = separator == ',' && style == NumberStyle.POINT;
+    String written = isPlain ? number : style.write(number);
+    if (written.indexOf(separator) >= 0) {
+      table.writeString(written);
+    } else {
+      table.writeRawValue(written);
+    }
+  }
+
+  /** What has more than one word to it stands in quotes. */
+  private static void write(CsvGenerator table, String json) throws IOException {
+    if (json.startsWith("{") || json.startsWith("[")) {
+      table.writeString(json);
+    } else {
+      table.writeRawValue(json);
+    }
+  }
+
+  private static Map<String, Value> cells(Document document) {
+    Map<String, Value> cells = new LinkedHashMap<>();
+    document
+        .fields()
+        .forEach(
+            (name, value) -> {
+              if (CsvColumn.isPart(name)) {
+                put(cells, name, value);
+              } else {
+                cells.put(name, value);
+              }
+            });
+    return cells;
+  }
+
+  /** A map whose names can stand in a path takes a column for each of them. */
+  private static void put(Map<String, Value> cells, String path, Value value) {
+    if (value instanceof Value.MapValue map
+        && !map.entries().isEmpty()
+        && map.entries().keySet().stream().allMatch(CsvColumn::isPart)) {
+      map.entries().forEach((name, below) -> put(cells, path + "." + name, below));
+    } else {
+      cells.put(path, value);
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package dev.pleach.files;
+
+import dev.pleach.crdt.EditException;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.DuplicateIdException;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Json;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.UpdateResult;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Takes documents into a collection, each by itself: one that is there already, with the same
+ * fields, is left alone, so that the same documents may be taken in again.
+ */
+final class Importer {
+  /** Documents that are inserted in one commit, which takes some milliseconds. */
+  private static final int TOGETHER = 50;
+
+  private final Collection collection;
+  private final Existing existing;
+  private long inserted;
+  private long unchanged;
+  private long replaced;
+  private long skipped;
+  private final List<ImportResult.Refusal> refused = new ArrayList<>();
+
+  Importer(Collection collection, Existing existing) {
+    this.collection = collection;
+    this.existing = existing;
+  }
+
+  private record Item(int index, Document document) {}
+
+  ImportResult take(List<Document> documents) {
+    List<Item> left = new ArrayList<>();
+    for (Document document : documents) {
+      left.add(new Item(left.size(), document));
+    }
+    while (!left.isEmpty()) {
+      left = takeFirstOfEachId(left);
+    }
+    return new ImportResult(inserted, unchanged, replaced, skipped, refused);
+  }
+
+  /** Returns those whose {@code _id} another one has too: they come when that is in. */
+  private List<Item> takeFirstOfEachId(List<Item> items) {
+    Set<Value> ids = new HashSet<>();
+    List<Item> later = new ArrayList<>();
+    List<Item> fresh = new ArrayList<>();
+    List<Item> changed = new ArrayList<>();
+    for (Item item : items) {
+      Optional<Value> id = item.document().id();
+      Optional<Document> there = id.flatMap(collection::findById);
+      if (id.isPresent() && !ids.add(id.get())) {
+        later.add(item);
+      } else if (there.isEmpty()) {
+        fresh.add(item);
+      } else if (there.get().equals(item.document())) {
+        unchanged++;
+      } else {
+        changed.add(item);
+      }
+    }
+    insert(fresh);
+    changed(changed);
+    return later;
+  }
+
+  /** Some at a time, so that other calls come between. */
+  private void insert(List<Item> items) {
+    for (int at = 0; at < items.size(); at += TOGETHER) {
+      insertTogether(items.subList(at, Math.min(items.size(), at + TOGETHER)));
+    }
+  }
+
+  /** All at once, which is fast; one by one if that is refused, to find out which one it is. */
+  private void insertTogether(List<Item> items) {
+    try {
+      inserted +=
+          collection.insertMany(items.stream().map(Item::document).toList()).insertedIds().size();
+    } catch (RuntimeException e) {
+      requireInput(e);
+      if (items.size() == 1) {
+        refuse(items.get(0).index(), e);
+      } else {
+        items.forEach(item -> insertTogether(List.of(item)));
+      }
+    }
+  }
+
+  private void changed(List<Item> items) {
+    switch (existing) {
+      case SKIP -> skipped += items.size();
+      case REPLACE -> replace(items);
+      case REFUSE ->
+          items.forEach(
+              item ->
+                  refuse(
+                      item.index(),
+                      new InvalidFileException(
+                          "there is another document with the _id "
+                              + Json.write(item.document().id().orElseThrow())
+                              + "; --replace puts this one in its place, --skip leaves it")));
+    }
+  }
+
+  /** Begins them all before it waits, so that they share what a commit costs. */
+  private void replace(List<Item> items) {
+    List<CompletionStage<UpdateResult>> begun =
+        items.stream()
+            .map(
+                item ->
+                    collection.replaceOneAsync(
+                        Filter.eq(Document.ID, item.document().id().orElseThrow()),
+                        item.document(),
+                        UpdateOptions.upsert()))
+            .toList();
+    for (int i = 0; i < begun.size(); i++) {
+      try {
+        UpdateResult unused = begun.get(i).toCompletableFuture().join();
+        replaced++;
+      } catch (RuntimeException e) {
+        requireInput(e);
+        refuse(items.get(i).index(), e);
+      }
+    }
+  }
+
+  /** A full disk or a missing right are nothing that the next document could do without. */
+  private static void requireInput(RuntimeException e) {
+    Throwable cause = cause(e);
+    if (!(cause instanceof IllegalArgumentException
+        || cause instanceof DuplicateIdException
+        || cause instanceof EditException)) {
+      throw e;
+    }
+  }
+
+  private static Throwable cause(Throwable e) {
+    return Stream.iterate(e, cause -> cause != null, Throwable::getCause)
+        .filter(cause -> !(cause instanceof CompletionException))
+        .findFirst()
+        .orElse(e);
+  }
+
+  private void refuse(int index, RuntimeException e) {
+    refused.add(new ImportResult.Refusal(index, String.valueOf(cause(e).getMessage())));
+  }
+}

@@ -1,0 +1,160 @@
+package dev.pleach.files;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidJsonException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Documents as JSON: one a line, one after the other over several lines, as tools print them for
+ * people, or in one array. Outside an array a document that is broken spoils no other.
+ */
+final class JsonFile implements DocumentSource {
+  /** Longest text of one document that is read. */
+  private static final int CHARS_MAX = dev.pleach.docdb.Json.CHARS_MAX;
+
+  private static final ObjectReader ELEMENT =
+      JsonFault.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private final DocumentFile file;
+  private final boolean isArray;
+
+  JsonFile(DocumentFile file, boolean isArray) {
+    this.file = file;
+    this.isArray = isArray;
+  }
+
+  @Override
+  public List<String> check() throws IOException {
+    try (Reader in = file.open()) {
+      if (isArray) {
+        readArray(in, (line, parser) -> parser.skipChildren());
+      } else {
+        long unused = in.transferTo(Writer.nullWriter());
+      }
+    }
+    return List.of();
+  }
+
+  @Override
+  public void read(Taker taker) throws IOException {
+    try (Reader in = file.open()) {
+      if (isArray) {
+        readArray(in, (line, parser) -> take(line, ELEMENT.readTree(parser).toString(), taker));
+      } else {
+        readLines(new BufferedReader(in), taker);
+      }
+    }
+  }
+
+  private interface Element {
+    void read(long line, JsonParser parser) throws IOException;
+  }
+
+  private void readArray(Reader in, Element element) throws IOException {
+    try (JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
+      JsonToken unused = parser.nextToken(); // the bracket by which it was known
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        element.read(parser.currentTokenLocation().getLineNr(), parser);
+      }
+      if (parser.nextToken() != null) {
+        throw new InvalidFileException(
+            file.name()
+                + " has more behind its array, in line "
+                + parser.currentTokenLocation().getLineNr()
+                + ": put all documents into one, or each on a line of its own");
+      }
+    } catch (JsonProcessingException e) {
+      throw new InvalidFileException(file.name() + " is not JSON" + JsonFault.of(e));
+    }
+  }
+
+  /** A document ends with its line, or with the line that begins with its closing brace. */
+  private static void readLines(BufferedReader in, Taker taker) throws IOException {
+    StringBuilder begun = new StringBuilder();
+    long begunAt = 0;
+    long number = 0;
+    for (Optional<String> next = line(in); next.isPresent(); next = line(in)) {
+      String line = next.get().startsWith(CsvRows.FENCE) ? "" : next.get();
+      number++;
+      boolean isNew = line.startsWith("{") || begun.isEmpty();
+      if (isNew && !begun.isEmpty()) {
+        take(begunAt, begun.toString(), taker);
+        begun.setLength(0);
+      }
+      if (isNew && (line.isBlank() || !isOpen(line))) {
+        if (!line.isBlank()) {
+          take(number, line, taker);
+        }
+        continue;
+      }
+      begunAt = isNew ? number : begunAt;
+      begun.append(line).append('\n');
+      if (line.startsWith("}") || begun.length() > CHARS_MAX) {
+        take(begunAt, begun.toString(), taker);
+        begun.setLength(0);
+      }
+    }
+    if (!begun.isEmpty()) {
+      take(begunAt, begun.toString(), taker);
+    }
+  }
+
+  /** Reads a line, of one that is too long for a document as much as shows it. */
+  private static Optional<String> line(BufferedReader in) throws IOException {
+    StringBuilder line = new StringBuilder();
+    int next = in.read();
+    if (next < 0) {
+      return Optional.empty();
+    }
+    while (next >= 0 && next != '\n' && next != '\r') {
+      if (line.length() <= CHARS_MAX) {
+        line.append((char) next);
+      }
+      next = in.read();
+    }
+    if (next == '\r') {
+      in.mark(1);
+      if (in.read() != '\n') {
+        in.reset();
+      }
+    }
+    return Optional.of(line.toString());
+  }
+
+  /** True of the first line of a document that has several. */
+  private static boolean isOpen(String line) {
+    String text = line.strip();
+    return text.startsWith("{") && !text.endsWith("}");
+  }
+
+  private static void take(long line, String text, Taker taker) {
+    try {
+      taker.document(line, Document.parse(text));
+    } catch (InvalidJsonException e) {
+      taker.refused(line, why(text, e));
+    } catch (IllegalArgumentException e) {
+      taker.refused(line, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The place is within the document, so only its column means anything, if it has one line. */
+  private static String why(String text, InvalidJsonException e) {
+    Optional<String> fault = JsonFault.of(text);
+    if (fault.isPresent()) {
+      return "it is not JSON" + fault.get().replace(" at line 1, column ", " at column ");
+    }
+    return text.strip().startsWith("{")
+        ? String.valueOf(e.getMessage()).replaceAll(" \\(line \\d+, column \\d+\\)$", "")
+        : "it is not a document: {...}";
+  }
+}

@@ -1,0 +1,102 @@
+package dev.pleach.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.util.Optional;
+
+/**
+ * Reads a long text piece by piece: in a declared charset unless a byte-order mark says otherwise,
+ * and never repaired. What is no text ends it with {@link InvalidFileException}, which names the
+ * line.
+ */
+final class TextReader extends Reader {
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  private final String what;
+  private final InputStream in;
+  private final CharsetDecoder decoder;
+  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES);
+  private final CharBuffer chars = CharBuffer.allocate(BUFFER_BYTES);
+  private long bytesRead;
+  private long line = 1;
+  private boolean isAtEnd;
+
+  /**
+   * Begins to read.
+   *
+   * @param what names the text in messages
+   */
+  public TextReader(String what, InputStream in, Charset declared) throws IOException {
+    this.what = what;
+    this.in = in;
+    byte[] first = in.readNBytes(ByteOrderMark.LENGTH_MAX);
+    Optional<ByteOrderMark> mark = ByteOrderMark.of(first);
+    int marked = mark.map(ByteOrderMark::length).orElse(0);
+    this.bytesRead = first.length;
+    bytes.put(first, marked, first.length - marked).flip();
+    chars.flip();
+    this.decoder = mark.map(ByteOrderMark::charset).orElse(declared).newDecoder();
+  }
+
+  /** Returns how many bytes have been taken so far. */
+  public long bytesRead() {
+    return bytesRead;
+  }
+
+  @Override
+  public int read(char[] target, int from, int length) throws IOException {
+    while (!chars.hasRemaining()) {
+      if (isAtEnd) {
+        return -1;
+      }
+      fill();
+    }
+    int count = Math.min(length, chars.remaining());
+    chars.get(target, from, count);
+    return count;
+  }
+
+  private void fill() throws IOException {
+    bytes.compact();
+    int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
+    isAtEnd = count < 0;
+    if (count > 0) {
+      bytesRead += count;
+      bytes.position(bytes.position() + count);
+    }
+    bytes.flip();
+    chars.clear();
+    CoderResult result = decoder.decode(bytes, chars, isAtEnd);
+    chars.flip();
+    for (int i = 0; i < chars.length(); i++) {
+      char next = chars.charAt(i);
+      if (next == '\0') { // no text of ours has one, but UTF-16 without its mark has many
+        throw refused("byte 0x00", "UTF-16LE or UTF-16BE if every second byte is 0");
+      }
+      line += next == '\n' ? 1 : 0;
+    }
+    if (result.isError()) {
+      throw refused(
+          String.format("byte 0x%02x", bytes.get(bytes.position())),
+          "windows-1252 for Western Windows, windows-1250 for Central European");
+    }
+  }
+
+  private InvalidFileException refused(String wrong, String encodings) {
+    return new InvalidFileException(
+        ("%s is not %s: %s in line %s; save it as UTF-8, or say what it is by --encoding, as"
+                + " %s")
+            .formatted(what, decoder.charset(), wrong, line, encodings));
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

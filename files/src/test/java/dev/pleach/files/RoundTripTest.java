@@ -1,0 +1,187 @@
+package dev.pleach.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AfterProperty;
+
+/** What is exported goes in again unchanged, in every form, and without being told how it is. */
+class RoundTripTest {
+  private static final List<String> TELLING =
+      List.of(
+          "",
+          " ",
+          "'",
+          "''7",
+          "7",
+          "007",
+          "1,5",
+          "1.5",
+          "1.234",
+          "1,234.5",
+          "1e5",
+          ".5",
+          "true",
+          "TRUE",
+          "null",
+          "=1+1",
+          "+49 30",
+          "-",
+          "@x",
+          "\t",
+          " x ",
+          "{}",
+          "[1]",
+          "[draft]",
+          "a;b",
+          "a,b",
+          "say \"hi\"",
+          "two\r\nlines",
+          "\u3000indented",
+          "\ufeff",
+          "sep=;",
+          "192.168.100.200",
+          "24.12.2026",
+          "'=1",
+          "```",
+          "#");
+
+  private final Path file = temporary();
+
+  private static Path temporary() {
+    try {
+      return Files.createTempFile("round-trip-", ".txt");
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @AfterProperty
+  void delete() throws IOException {
+    Files.delete(file);
+  }
+
+  @Provide
+  Arbitrary<List<Document>> documents() {
+    Arbitrary<String> text =
+        Arbitraries.oneOf(
+            Arbitraries.of(TELLING),
+            Arbitraries.strings().withCharRange(' ', '~').ofMaxLength(6),
+            Arbitraries.strings()
+                .ofMaxLength(4)
+                .filter(
+                    one -> one.indexOf('\0') < 0 && one.chars().noneMatch(RoundTripTest::isHalf)));
+    Arbitrary<Value> scalar =
+        Arbitraries.oneOf(
+            text.map(RoundTripTest::value),
+            Arbitraries.longs().map(RoundTripTest::value),
+            Arbitraries.doubles().map(RoundTripTest::value),
+            Arbitraries.of(1.234, -12.345, 1e300, 0.001, 5.0, 1234.5678).map(RoundTripTest::value),
+            Arbitraries.of(value(true), value(false), Value.NULL, value(new byte[] {1, -1})));
+    Arbitrary<String> name =
+        Arbitraries.of(
+            "a", "b", "Name", "two words", " a ", "=x", "'=x", "7", "grün", "sep=,", "a;b");
+    Arbitrary<Value> value =
+        Arbitraries.oneOf(
+            scalar,
+            scalar,
+            scalar.list().ofMaxSize(2).map(RoundTripTest::value),
+            Arbitraries.maps(name, scalar).ofMaxSize(2).map(RoundTripTest::value));
+    Arbitrary<Map<String, Value>> fields = Arbitraries.maps(name, value).ofMaxSize(4);
+    return fields
+        .list()
+        .ofMaxSize(5)
+        .map(
+            all -> {
+              List<Document> documents = new ArrayList<>();
+              all.forEach(one -> documents.add(Document.of(one).with("_id", documents.size())));
+              return documents;
+            });
+  }
+
+  private static Value value(Object object) {
+    return Document.of("value", object).get("value").orElseThrow();
+  }
+
+  private static boolean isHalf(int unit) {
+    return Character.isSurrogate((char) unit);
+  }
+
+  private interface Form {
+    DocumentWriter to(Writer out) throws IOException;
+  }
+
+  private void assertComesBack(List<Document> documents, DocumentForm form, Form writer)
+      throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8);
+    try (DocumentWriter to = writer.to(out)) {
+      for (Document document : documents) {
+        to.write(document);
+      }
+    }
+    Files.write(file, bytes.toByteArray());
+    assertThat(read(file, form)).as(bytes.toString(StandardCharsets.UTF_8)).isEqualTo(documents);
+  }
+
+  private static List<Document> read(Path file, DocumentForm form) throws IOException {
+    List<Document> documents = new ArrayList<>();
+    try (DocumentFile opened = DocumentFile.of(file, StandardCharsets.UTF_8)) {
+      DocumentSource source = DocumentSource.of(opened, Optional.of(form), CsvOptions.NONE);
+      assertThat(source.check())
+          .allMatch(note -> note.contains("decimal comma") || note.contains("has numbers, as"));
+      source.read(
+          new DocumentSource.Taker() {
+            @Override
+            public void document(long line, Document document) {
+              documents.add(document);
+            }
+
+            @Override
+            public void refused(long line, String why) {
+              throw new AssertionError("line " + line + ": " + why);
+            }
+          });
+    }
+    return documents;
+  }
+
+  @Property(tries = 300)
+  void json(@ForAll("documents") List<Document> documents) throws IOException {
+    assertComesBack(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
+    assertComesBack(documents, DocumentForm.JSON, out -> new JsonWriter(out, true, true));
+  }
+
+  @Example
+  void tablesOfIdsAlone() throws IOException {
+    List<Document> documents =
+        TELLING.stream().filter(id -> !id.isEmpty()).map(id -> Document.of("_id", id)).toList();
+    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
+    assertComesBack(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
+  }
+
+  @Property(tries = 1000)
+  void tables(@ForAll("documents") List<Document> documents) throws IOException {
+    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
+    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ';', ','));
+    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, '\t', '.'));
+  }
+}

@@ -1,0 +1,467 @@
+package dev.pleach.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Document;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files as people, spreadsheets and other programs save them. */
+class SavedFilesTest {
+  private static final String CLEAN =
+      "_id,title,price,done\nhedge,\"mow, then rake\",1.5,true\nJörg,\"says \"\"hi\"\"\",30,false\n";
+  private static final List<String> DOCUMENTS =
+      List.of(
+          "{\"_id\": \"hedge\", \"title\": \"mow, then rake\", \"price\": 1.5, \"done\": true}",
+          "{\"_id\": \"Jörg\", \"title\": \"says \\\"hi\\\"\", \"price\": 30, \"done\": false}");
+
+  @TempDir private Path folder;
+
+  /** What was read of a file. */
+  private record Reading(List<Document> documents, List<String> notes, List<String> refused) {}
+
+  private Reading read(String name, byte[] bytes, Charset charset, CsvOptions options) {
+    Reading reading = new Reading(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    try {
+      Path path = Files.write(folder.resolve(name), bytes);
+      try (DocumentFile file = DocumentFile.of(path, charset)) {
+        DocumentSource source = DocumentSource.of(file, Optional.empty(), options);
+        reading.notes().addAll(source.check());
+        source.read(
+            new DocumentSource.Taker() {
+              @Override
+              public void document(long line, Document document) {
+                reading.documents().add(document);
+              }
+
+              @Override
+              public void refused(long line, String why) {
+                reading.refused().add(line + ": " + why);
+              }
+            });
+      }
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+    return reading;
+  }
+
+  private Reading read(String name, String text) {
+    return read(
+        name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, CsvOptions.NONE);
+  }
+
+  private static List<Document> clean() {
+    return DOCUMENTS.stream().map(Document::parse).toList();
+  }
+
+  private static void assertRefuses(Runnable reading, String... parts) {
+    assertThatThrownBy(reading::run)
+        .isInstanceOf(InvalidFileException.class)
+        .hasMessageContainingAll(parts);
+  }
+
+  @Test
+  void table_savedInAnotherWay_isTheSame() {
+    String semicolons = "_id;title;price;done\nhedge;mow, then rake;1,5;TRUE\n";
+    String last = "Jörg;\"says \"\"hi\"\"\";30;FALSE\n";
+    for (String same :
+        List.of(
+            CLEAN,
+            "\ufeff" + CLEAN,
+            CLEAN.replace("\n", "\r\n"),
+            CLEAN.replace("\n", "\r"),
+            "sep=,\n" + CLEAN,
+            "Garden 2026,,,\n,,,\n" + CLEAN,
+            "# exported: today\n# by: alice\n\n" + CLEAN,
+            "Who,,What,\n" + CLEAN,
+            "```csv\n" + CLEAN + "```\n",
+            "```\n" + semicolons + last + "```",
+            CLEAN.replace("\n", "\n\n") + ",,,\n,,,\n",
+            CLEAN.replace("\n", ",\n"),
+            CLEAN.replace("_id", "_ID").replace("1.5", "  1.5E+00 "),
+            semicolons + last,
+            (semicolons + last).replace(';', '\t'))) {
+      assertThat(read("a.csv", same).documents()).as(same).isEqualTo(clean());
+    }
+  }
+
+  @Test
+  void tableOfFewColumns_hasItsHeaderFirst() {
+    for (String few :
+        List.of(
+            "name\nrose\nlily, white\n", "name,\nrose,\n", ",name\n0,rose\n", "name;n\nrose;\n")) {
+      Reading read = read("a.csv", few);
+      assertThat(read.notes()).as(few).isEmpty();
+      assertThat(read.documents().get(0).text("name")).as(few).hasValue("rose");
+    }
+  }
+
+  private Reading readText(String text, String... columns) {
+    CsvOptions options =
+        new CsvOptions(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Set.of(columns),
+            Map.of());
+    return read("a.csv", text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
+  }
+
+  @Test
+  void separator_isTheOneThatPartsTheHeaderToo() {
+    for (String row : List.of("", "Frey, Eva\n", "Frey, Eva;1.2.1990;x\n")) {
+      Reading names =
+          read("a.csv", "Name, Vorname;Geb.\nMüller, Hans;1.2.1990\nBerg, Ute;3.4.1991\n" + row);
+      assertThat(names.documents().get(0).text("Name, Vorname")).as(row).hasValue("Müller, Hans");
+    }
+    for (String row : List.of("", "3,e;f,g\n")) {
+      Reading tags = read("a.csv", "n,tags\n1,a;b\n2,c;d\n" + row + "4,g;h\n");
+      assertThat(tags.documents().get(0).text("tags")).as(row).hasValue("a;b");
+    }
+    String decimals = "plant;price\nrose;1,5\nlily;2,5\n";
+    for (String title : List.of("", "Prices, 2026\n", "Prices\n\n")) {
+      Reading prices = read("a.csv", title + decimals);
+      assertThat(prices.documents())
+          .as(title)
+          .containsExactly(
+              Document.of("plant", "rose").with("price", 1.5),
+              Document.of("plant", "lily").with("price", 2.5));
+    }
+  }
+
+  @Test
+  void raggedRows_areRefused_andHideNoSeparator() {
+    for (String separator : List.of(";", "\t", "|", ",")) {
+      Reading read = read("a.csv", "a;b\n1;2\n3;4;5\n6\n7;8\n".replace(";", separator));
+      assertThat(read.documents())
+          .containsExactly(
+              Document.of("a", 1).with("b", 2),
+              Document.of("a", 6),
+              Document.of("a", 7).with("b", 8));
+      assertThat(read.refused())
+          .singleElement()
+          .asString()
+          .startsWith("3: ")
+          .contains("more cells");
+    }
+  }
+
+  @Test
+  void fileWithoutHeader_losesNoRow() {
+    String text = "1,rose\n2,lily\n";
+    assertRefuses(() -> read("a.csv", text), "line 1", "'1'", "--header 1", "--columns");
+    CsvOptions named =
+        new CsvOptions(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of("_id", "name"),
+            Set.of(),
+            Map.of());
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    assertThat(read("a.csv", bytes, StandardCharsets.UTF_8, named).documents())
+        .containsExactly(
+            Document.of("_id", 1).with("name", "rose"), Document.of("_id", 2).with("name", "lily"));
+    CsvOptions years =
+        new CsvOptions(
+            Optional.empty(), Optional.empty(), Optional.of(1L), List.of(), Set.of(), Map.of());
+    byte[] table = "land,2025\nChad,3\n".getBytes(StandardCharsets.UTF_8);
+    assertThat(read("a.csv", table, StandardCharsets.UTF_8, years).documents())
+        .containsExactly(Document.of("land", "Chad").with("2025", 3));
+  }
+
+  @Test
+  void encodings_areObeyed_orAskedFor() {
+    byte[] utf16 = ("\ufeff" + CLEAN).getBytes(StandardCharsets.UTF_16LE);
+    Charset windows = Charset.forName("windows-1252");
+    assertThat(read("a.csv", utf16, StandardCharsets.UTF_8, CsvOptions.NONE).documents())
+        .isEqualTo(clean());
+    assertThat(read("a.csv", CLEAN.getBytes(windows), windows, CsvOptions.NONE).documents())
+        .isEqualTo(clean());
+    assertRefuses(
+        () -> read("a.csv", CLEAN.getBytes(windows), StandardCharsets.UTF_8, CsvOptions.NONE),
+        "0xf6",
+        "line 3",
+        "--encoding",
+        "windows-1252");
+  }
+
+  @Test
+  void numbersThatMeanTwoThings_areAskedFor() {
+    String doubt = "_id;price\n1;1.234\n";
+    assertRefuses(() -> read("a.csv", doubt), "'1.234' in line 2, 'price'", "--decimal");
+    assertThat(priceIn(doubt, '.')).isEqualTo("1.234");
+    assertThat(priceIn(doubt, ',')).isEqualTo("1234");
+    assertRefuses(() -> read("a.csv", "a;b\n1,5;1.5\n"), "both kinds", "'1.5'", "'1,5'");
+    Reading german = read("a.csv", "_id;price\n1;1.234\n2;0,5\n");
+    assertThat(german.documents().get(0).int64("price")).hasValue(1234);
+    assertThat(german.notes().toString()).contains("decimal comma", "thousands");
+    assertThat(read("a.csv", "_id,price\n1,1.234\n").notes()).isEmpty();
+    assertThat(readText("_id,zip\n1,70173\n", "zip").documents().get(0).text("zip"))
+        .hasValue("70173");
+  }
+
+  private String priceIn(String text, char decimal) {
+    CsvOptions options =
+        new CsvOptions(
+            Optional.empty(),
+            Optional.of(decimal),
+            Optional.empty(),
+            List.of(),
+            Set.of(),
+            Map.of());
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    Reading read = read("a.csv", bytes, StandardCharsets.UTF_8, options);
+    assertThat(read.notes()).isEmpty();
+    return read.documents().get(0).get("price").map(dev.pleach.docdb.Json::write).orElse("");
+  }
+
+  @Test
+  void textsThatLookLikeNumbers_stayTexts() {
+    Document read =
+        read("a.csv", "zip,phone,host,day,no.\n01234,+49 30,192.168.100.200,24.12.2026,007\n")
+            .documents()
+            .get(0);
+    assertThat(read.fields().values()).allMatch(dev.pleach.dag.Value.Text.class::isInstance);
+    assertThat(read.text("no")).hasValue("007");
+  }
+
+  @Test
+  void articlesWithAnE_areNoNumbers() {
+    Reading articles = read("a.csv", "nr;n\n7E2;1\n12e4;1E+3\n700;1E-5\n8;1,5E10\n9;7,00E+02\n");
+    assertThat(articles.documents())
+        .containsExactly(
+            Document.of("nr", "7E2").with("n", 1),
+            Document.of("nr", "12e4").with("n", 1000.0),
+            Document.of("nr", "700").with("n", 1e-5),
+            Document.of("nr", "8").with("n", 1.5e10),
+            Document.of("nr", "9").with("n", 700.0));
+    assertThat(articles.notes()).anyMatch(note -> note.contains("'7E2' in line 2, 'nr'"));
+    assertThat(read("a.csv", "nr\n'7E2\n").documents()).containsExactly(Document.of("nr", "7E2"));
+  }
+
+  @Test
+  void columnOfCodes_isTextThroughout() {
+    Reading read = read("a.csv", "zip,n\n80331,1\n01067,2\n");
+    assertThat(read.documents().get(0).text("zip")).hasValue("80331");
+    assertThat(read.documents().get(1).text("zip")).hasValue("01067");
+    assertThat(read.documents().get(1).int64("n")).hasValue(2);
+    assertThat(read.notes()).hasSize(1);
+    assertThat(read.notes().get(0)).contains("'01067' in line 3, 'zip'");
+  }
+
+  @Test
+  void columnWithNumbersAndOtherDigits_isNamed() {
+    for (String cells :
+        List.of(
+            "700 B7",
+            "B7 700",
+            "9.30 10:00",
+            "04.03.25 9,30",
+            "9300120111410471677 4",
+            "n/a 5 3kg")) {
+      String text = "_id;a b\nx;" + cells.replace(" ", "\ny;") + "\n";
+      Reading read = read("a.csv", text);
+      assertThat(read.notes()).as(cells).anyMatch(note -> note.contains("--text 'a b'"));
+      Reading kept = readText(text, "a b");
+      assertThat(kept.notes()).isEmpty();
+      assertThat(kept.documents().stream().map(one -> one.text("a b").orElseThrow()))
+          .containsExactly(cells.split(" "));
+    }
+    for (String cells : List.of("7 n/a", "7 [7]", "7 '8", "B7 C8", "7 true")) {
+      assertThat(read("a.csv", "_id;a\nx;" + cells.replace(" ", "\ny;")).notes())
+          .as(cells)
+          .isEmpty();
+    }
+    assertThat(priceIn("price\n9.30\n10:00\n", ',')).isEqualTo("\"9.30\"");
+  }
+
+  @Test
+  void namesThatNoFieldCanHave_areChangedAloud_andStillTaken() {
+    String text = "Art.-Nr.;Nr.;Name, Vorname;at.x\n7;8;9;10\n";
+    Reading read = read("a.csv", text);
+    assertThat(read.notes())
+        .singleElement()
+        .asString()
+        .contains("'Art.-Nr.' is called 'Art-Nr', 'Nr.' is called 'Nr'")
+        .doesNotContain("Vorname", "at.x");
+    assertThat(read.documents().get(0).int64("Art-Nr")).hasValue(7);
+    for (String[] texts :
+        List.of(
+            new String[] {"Art.-Nr.,Nr.", "Name, Vorname", "at.x"},
+            new String[] {"Art-Nr", "Nr,at.x", "Name, Vorname"})) {
+      Document all = readText(text, texts).documents().get(0);
+      assertThat(List.of("Art-Nr", "Nr", "Name, Vorname", "at.x"))
+          .allMatch(field -> all.text(field).isPresent());
+    }
+    assertRefuses(() -> readText(text, "Nr.,Ort"), "no column 'Ort'", "Art.-Nr.");
+  }
+
+  @Test
+  void rowThatIsNoDocument_keepsNoOtherOut() {
+    Reading read = read("a.csv", "_id,n\n1,1\n,2\n3,3,3\n4,4\n");
+    assertThat(read.documents()).hasSize(2);
+    assertThat(read.refused()).hasSize(2);
+    assertThat(read.refused().get(0)).startsWith("3: ").contains("no _id");
+    assertThat(read.refused().get(1)).startsWith("4: ").contains("more cells");
+  }
+
+  @Test
+  void tableThatCannotBeRead_isRefusedWhole() {
+    assertRefuses(() -> read("a.csv", "a,b\n1,\"x\n2,y\n"), "quote", "line 2");
+    assertRefuses(() -> read("a.csv", "a,b,a\n1,2,3\n"), "columns 1 and 3", "'a'");
+    assertRefuses(() -> read("a.csv", ""), "names its columns");
+  }
+
+  @Test
+  void workbook_isToBeSavedAsCsv() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (ZipOutputStream workbook = new ZipOutputStream(bytes)) {
+      workbook.putNextEntry(new ZipEntry("xl/workbook.xml"));
+    }
+    for (String name : List.of("a.xlsx", "a.ods", "a.csv", "a")) {
+      assertRefuses(
+          () -> read(name, bytes.toByteArray(), StandardCharsets.UTF_8, CsvOptions.NONE),
+          name,
+          "workbook",
+          "save it as CSV");
+    }
+    assertThat(read("a.csv", "PK\nx\n").documents()).containsExactly(Document.of("PK", "x"));
+  }
+
+  @Test
+  void json_isReadInEachOfItsForms() {
+    String lines = String.join("\n", DOCUMENTS);
+    String spread = lines.replace("{", "{\n  ").replace("}", "\n}");
+    for (String same :
+        List.of(
+            lines,
+            "\ufeff" + lines.replace("\n", "\r\n\r\n"),
+            spread,
+            "```json\n" + lines + "\n```",
+            "[" + String.join(",\n", DOCUMENTS) + "]\n",
+            "[\n" + spread.replace("}\n{", "},\n{") + "\n]")) {
+      Reading read = read("a.json", same);
+      assertThat(read.refused()).as(same).isEmpty();
+      assertThat(read.documents()).as(same).isEqualTo(clean());
+      assertThat(read("a", same).documents()).as(same).isEqualTo(clean());
+    }
+  }
+
+  @Test
+  void brokenJson_spoilsItsLineAlone_orAnArrayWhole() {
+    Reading read = read("a.jsonl", "{\"a\": 1}\n{\"a\": \n{\"a\": NaN}\n7\n{\"a\": 2}");
+    assertThat(read.documents()).hasSize(2);
+    assertThat(read.refused()).hasSize(3);
+    assertThat(read.refused().get(0)).startsWith("2: ").contains("ends too early");
+    assertThat(read.refused().get(1)).startsWith("3: ").contains("'NaN'");
+    assertThat(read.refused().get(2)).startsWith("4: ").contains("not a document");
+    assertRefuses(() -> read("a.json", "[{\"a\": 1},\n{\"a\" 2}]"), "line 2");
+    assertRefuses(() -> read("a.json", "[{\"a\": 1},\n"), "ends too early");
+  }
+
+  @Test
+  void numbersThatWouldLoseAZero_areText_unlessSaidOtherwise() {
+    String versions = "_id,version\n1,1.9\n2,1.10\n3,1.11\n";
+    for (String text : List.of(versions, "_id,version\n2,1.10\n1,1.9\n")) {
+      Reading read = read("a.csv", text);
+      assertThat(read.documents()).contains(Document.of("_id", 2).with("version", "1.10"));
+      assertThat(read.notes()).singleElement().asString().contains("'version'", "'1.10'", "'1.9'");
+    }
+    assertThat(read("a.csv", "_id,price\n1,1.90\n2,1.10\n3,20\n").documents())
+        .contains(Document.of("_id", 2).with("price", 1.1));
+    assertThat(
+            read(
+                    "a.csv",
+                    versions.getBytes(StandardCharsets.UTF_8),
+                    StandardCharsets.UTF_8,
+                    new CsvOptions(
+                        Optional.empty(),
+                        Optional.of('.'),
+                        Optional.empty(),
+                        List.of(),
+                        Set.of(),
+                        Map.of()))
+                .documents())
+        .contains(Document.of("_id", 2).with("version", 1.1));
+  }
+
+  @Test
+  void wordsThatMayBeNames_areNamesBesideNames() {
+    assertThat(read("a.csv", "_id,surname\n1,True\n2,Frey\n3,FALSE\n").documents())
+        .extracting(document -> document.text("surname").orElse("?"))
+        .containsExactly("True", "Frey", "FALSE");
+    assertThat(read("a.csv", "_id,done\n1,True\n2,\n3,FALSE\n").documents())
+        .extracting(document -> document.bool("done"))
+        .containsExactly(Optional.of(true), Optional.empty(), Optional.of(false));
+  }
+
+  @Test
+  void negativeNumbersOfAccountants_areNumbersBesideNumbers() {
+    String sums = "_id;sum\n1;(3.00)\n2;3.00-\n3;1,234.50\n4;(1,234.50)\n5;4.00\n";
+    for (String text : List.of(sums, sums.replace(',', 'x').replace('.', ',').replace('x', '.'))) {
+      assertThat(read("a.csv", text).documents())
+          .as(text)
+          .extracting(document -> document.number("sum").orElse(0))
+          .containsExactly(-3.0, -3.0, 1234.5, -1234.5, 4.0);
+    }
+    assertThat(
+            read("a.csv", "_id;sum\n1;\u22123,50\n2;1\u00a0234,50\n3;(1\u202f234,50)\n")
+                .documents())
+        .extracting(document -> document.number("sum").orElse(0))
+        .containsExactly(-3.5, 1234.5, -1234.5);
+    assertThat(read("a.csv", "_id,note\n1,(3.00)\n2,see above\n").documents().get(0).text("note"))
+        .hasValue("(3.00)");
+  }
+
+  private Reading readDates(String text, String form) {
+    CsvOptions options =
+        new CsvOptions(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Set.of(),
+            Map.of("due", Dates.form(form)));
+    return read("a.csv", text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
+  }
+
+  @Test
+  void datesOfAForm_areDates_andOthersAreRefusedByLine() {
+    Reading read = readDates("_id,due\n1,24.12.2026\n2,\n3,31.02.2026\n", "dd.MM.yyyy");
+    assertThat(read.documents())
+        .extracting(document -> document.instant("due"))
+        .containsExactly(Optional.of(Instant.parse("2026-12-24T00:00:00Z")), Optional.empty());
+    assertThat(read.refused()).singleElement().asString().startsWith("4: '31.02.2026' in 'due'");
+    assertThat(readDates("_id,due\n1,\"Dec 4, 2026 5:06 PM\"\n", "MMM d, yyyy h:mm a").documents())
+        .extracting(document -> document.instant("due"))
+        .containsExactly(Optional.of(Instant.parse("2026-12-04T17:06:00Z")));
+    assertRefuses(() -> Dates.form("T.M.J"), "'T.M.J'", "dd.MM.yyyy");
+    assertRefuses(
+        () -> readDates("_id,when\n1,24.12.2026\n", "dd.MM.yyyy"), "no column 'due'", "when");
+  }
+
+  @Test
+  void emptyFileOfJson_isNamed_andAnEmptyListIsNot() {
+    assertRefuses(() -> read("a.json", " \n"), "a.json", "is empty");
+    assertThat(read("a.json", "[]").documents()).isEmpty();
+    assertThat(read("a.jsonl", "").documents()).isEmpty();
+  }
+}

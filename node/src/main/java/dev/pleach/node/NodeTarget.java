@@ -1,0 +1,132 @@
+package dev.pleach.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import dev.pleach.files.Existing;
+import dev.pleach.files.ImportListener;
+import dev.pleach.files.ImportResult;
+import dev.pleach.files.ImportTarget;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.Terminal;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** A collection of a running node as the target of an import; says how that goes. */
+final class NodeTarget implements ImportTarget, ImportListener {
+  private static final List<String> COUNTS =
+      List.of("inserted", "unchanged", "replaced", "skipped");
+
+  private final NodeClient node;
+  private final String collection;
+  private final boolean isWatched = Terminal.isThere();
+  private final ObjectNode total = Json.node();
+  private boolean hasBegun;
+
+  NodeTarget(NodeClient node, String collection) {
+    this.node = node;
+    this.collection = collection;
+    COUNTS.forEach(count -> total.put(count, 0L));
+  }
+
+  @Override
+  public ImportResult take(List<Document> documents, Existing existing) {
+    ObjectNode call =
+        Json.node("collection", collection, "existing", existing.name().toLowerCase(Locale.ROOT));
+    ArrayNode sent = call.putArray("documents");
+    documents.forEach(document -> sent.addRawValue(new RawValue(document.toJson())));
+    hasBegun |= !documents.isEmpty();
+    ObjectNode answer = Json.node();
+    node.stream("doc/import", call, said -> answer.setAll((ObjectNode) said));
+    COUNTS.forEach(
+        count -> total.put(count, total.path(count).asLong() + answer.path(count).asLong()));
+    List<ImportResult.Refusal> refused = new ArrayList<>();
+    for (JsonNode one : answer.path("refused")) {
+      refused.add(new ImportResult.Refusal(one.path("index").asInt(), one.path("why").asText()));
+    }
+    return new ImportResult(
+        answer.path("inserted").asLong(),
+        answer.path("unchanged").asLong(),
+        answer.path("replaced").asLong(),
+        answer.path("skipped").asLong(),
+        refused);
+  }
+
+  @Override
+  public Optional<Document> findById(Value id) {
+    var byId = Json.parse("an _id", Document.of(Document.ID, id).toJson());
+    return node.find(collection, byId.path(Document.ID));
+  }
+
+  @Override
+  public Attachment attach(byte[] bytes, String mediaType) {
+    var held =
+        node.connected().putAttachment(new ByteArrayInputStream(bytes), bytes.length, mediaType);
+    return Attachment.of(dev.pleach.docdb.Json.parse(held.toString())).orElseThrow();
+  }
+
+  @Override
+  public byte[] read(Attachment attachment) throws IOException {
+    Value held = Document.of("it", attachment).get("it").orElseThrow();
+    try (InputStream in = node.connected().getAttachment(held)) {
+      return in.readAllBytes();
+    } catch (Failures.FailedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void note(String note) {
+    System.err.println("pleach: " + note);
+  }
+
+  @Override
+  public void refused(ImportResult.Refusal refusal) {
+    System.err.println(
+        (isWatched ? "\r" : "") + "pleach: line " + refusal.line() + ": " + refusal.why());
+  }
+
+  @Override
+  public void progress(long percent) {
+    if (isWatched) {
+      System.err.print("\r" + percent + " %, " + total.path("inserted").asLong() + " inserted ");
+    }
+  }
+
+  /** Says what is in, after a failure. */
+  void stopped() {
+    if (hasBegun) {
+      System.err.println("pleach: stopped; what was imported before stays: " + total);
+    }
+  }
+
+  /** Says what the user should know, and returns the answer of the command. */
+  ObjectNode ended(ImportResult result) {
+    if (isWatched) {
+      System.err.println();
+    }
+    if (result.withoutId() > 0) {
+      note(
+          result.withoutId()
+              + " documents had no _id and got one: the same file would add them again; --id FIELD"
+              + " takes it from a field");
+    }
+    if (result.attached() > 0) {
+      note(
+          result.attached()
+              + " texts and bytes are too long for documents and became attachments: 'doc save'"
+              + " writes them as files, 'doc export --inline-attachments' as they were");
+    }
+    return total.put("refused", result.refused().size()).put("attached", result.attached());
+  }
+}

@@ -1,0 +1,171 @@
+package dev.pleach.node;
+
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.TextDecoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The settings of a node: options of {@code start} as lines of {@code key = value}. They become
+ * arguments, so both are read by the same rules. Java's properties are no help here: they drop the
+ * backslashes of Windows paths, repeated keys and the numbers of lines.
+ */
+final class SettingsFile {
+  private static final String NAME = "pleach.properties";
+  private static final int BYTES_MAX = 1 << 20;
+  private static final Set<String> NO_KEYS = Set.of("--config", "--help", "--version");
+
+  private final Path file;
+  private final boolean isInData;
+  private final ParseResult given;
+  private final CommandLine start;
+  private final Map<String, Integer> lines = new LinkedHashMap<>();
+  private final List<String> arguments = new ArrayList<>();
+
+  private SettingsFile(Path file, boolean isInData, ParseResult given, CommandLine start) {
+    this.start = start;
+    this.file = file;
+    this.isInData = isInData;
+    this.given = given;
+  }
+
+  /**
+   * Returns the arguments of a command, with the settings that they do not overrule.
+   *
+   * @throws Failures.BadInputException naming file, line and remedy
+   */
+  static String[] addTo(String[] arguments, Function<String[], CommandLine> parser) {
+    if (arguments.length == 0 || !Set.of("start", "join").contains(arguments[0])) {
+      return arguments;
+    }
+    ParseResult given;
+    try {
+      given = parser.apply(arguments).parseArgs(arguments).subcommand();
+    } catch (ParameterException e) {
+      return arguments; // running them says what is wrong
+    }
+    if (given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
+      return arguments;
+    }
+    Optional<Path> named = path(given, "--config");
+    Path file =
+        named.orElseGet(() -> path(given, "--data").orElseGet(DataDirectory::usual).resolve(NAME));
+    if (named.isEmpty() && !Files.exists(file)) {
+      return arguments;
+    }
+    List<String> all = new ArrayList<>(List.of(arguments));
+    CommandLine start = parser.apply(new String[] {"start"});
+    all.addAll(1, new SettingsFile(file, named.isEmpty(), given, start).read());
+    return all.toArray(String[]::new);
+  }
+
+  private static Optional<Path> path(ParseResult given, String option) {
+    return Optional.ofNullable(given.matchedOption(option)).map(found -> found.<Path>getValue());
+  }
+
+  private List<String> read() {
+    List<String> all = text().lines().map(String::strip).toList();
+    for (int i = 0; i < all.size(); i++) {
+      if (!all.get(i).isEmpty() && !all.get(i).startsWith("#")) {
+        take(i + 1, all.get(i));
+      }
+    }
+    // Addresses and stores are refused by whoever opens them, who knows no lines.
+    String taken =
+        lines.entrySet().stream()
+            .filter(key -> !given.hasMatchedOption("--" + key.getKey()))
+            .map(key -> key.getKey() + " (line " + key.getValue() + ")")
+            .collect(Collectors.joining(", "));
+    if (!taken.isEmpty()) {
+      System.err.println("pleach: '" + file + "' sets " + taken);
+    }
+    return arguments;
+  }
+
+  private String text() {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
+        throw new Failures.BadInputException(
+            "'" + file + "' has more than " + BYTES_MAX + " bytes: is it the file of settings?");
+      }
+      return TextDecoder.decode("'" + file + "'", bytes);
+    } catch (IOException e) {
+      throw new Failures.BadInputException(
+          "no settings can be read from '" + file + "': see to its name and permissions");
+    }
+  }
+
+  private void take(int line, String text) {
+    String[] parts = text.split("=", 2);
+    String key = parts[0].strip().replaceFirst("^--", "");
+    if (key.matches(".*[\\s:].*")) {
+      throw refused(line, "a setting is written as key = value, such as http = 127.0.0.1:8001");
+    }
+    OptionSpec option = option(line, key);
+    Integer before = lines.putIfAbsent(key, line);
+    if (before != null && !option.isMultiValue()) {
+      throw refused(line, "'" + key + "' is set in line " + before + " already: keep one of them");
+    }
+    String value = parts.length == 1 ? "" : parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
+    if (option.typeInfo().isBoolean() && !value.matches("(?i)true|false")) {
+      throw refused(line, "'" + key + "' is a switch: write " + key + " = true, or false");
+    }
+    if (value.isEmpty()) {
+      throw refused(line, "write " + key + " = " + option.paramLabel() + ", or delete the line");
+    }
+    try {
+      if (option.type() == Path.class) {
+        value = file.resolveSibling(TextDecoder.path(value)).toString();
+      }
+      ParseResult unused = start.parseArgs("start", "--" + key + "=" + value);
+    } catch (ParameterException | CommandLine.TypeConversionException e) {
+      throw refused(line, e.getMessage() + "; see 'pleach start --help'");
+    }
+    if (!given.hasMatchedOption("--" + key)) {
+      arguments.add("--" + key + "=" + value);
+    }
+  }
+
+  private CommandSpec spec() {
+    return Objects.requireNonNull(start.getSubcommands().get("start")).getCommandSpec();
+  }
+
+  private OptionSpec option(int line, String key) {
+    List<String> keys =
+        spec().options().stream()
+            .map(OptionSpec::longestName)
+            .filter(name -> !NO_KEYS.contains(name))
+            .map(name -> name.substring(2))
+            .sorted()
+            .toList();
+    if (!keys.contains(key)) {
+      throw refused(line, "there is no setting '" + key + "', only: " + String.join(", ", keys));
+    }
+    if (isInData && key.equals("data")) {
+      throw refused(line, "'data' is for a file that --config names: delete the line");
+    }
+    return spec().findOption("--" + key);
+  }
+
+  private Failures.BadInputException refused(int line, String why) {
+    return new Failures.BadInputException("'" + file + "', line " + line + ": " + why);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.pleach.node.internal.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Document;
+import dev.pleach.files.Existing;
+import dev.pleach.files.ImportResult;
+import dev.pleach.files.ImportTarget;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The call {@code doc/import}: some documents of a file. */
+final class ImportCall {
+  private static final List<String> CHOICES = List.of("refuse", "skip", "replace");
+
+  private ImportCall() {}
+
+  /**
+   * Takes them all, and returns how many went in, and which did not: {@code index} and {@code why}.
+   *
+   * @param existing what becomes of one whose {@code _id} is there, with other fields
+   */
+  static ObjectNode take(ImportTarget target, String existing, JsonNode given) {
+    if (!CHOICES.contains(existing)) {
+      throw new Failures.BadInputException(
+          "'existing' must be one of " + String.join(", ", CHOICES) + ", got '" + existing + "'");
+    }
+    ArrayNode refused = Json.MAPPER.createArrayNode();
+    List<Document> documents = new ArrayList<>();
+    List<Integer> indexes = new ArrayList<>();
+    for (int i = 0; i < given.size(); i++) {
+      try {
+        documents.add(Document.parse(given.get(i).toString()));
+        indexes.add(i);
+      } catch (IllegalArgumentException e) {
+        refused.add(Json.node("index", i, "why", String.valueOf(e.getMessage())));
+      }
+    }
+    ImportResult taken =
+        target.take(documents, Existing.valueOf(existing.toUpperCase(Locale.ROOT)));
+    for (ImportResult.Refusal one : taken.refused()) {
+      refused.add(Json.node("index", indexes.get((int) one.line()), "why", one.why()));
+    }
+    ObjectNode answer =
+        Json.node(
+            "inserted", taken.inserted(),
+            "unchanged", taken.unchanged(),
+            "replaced", taken.replaced(),
+            "skipped", taken.skipped());
+    answer.set("refused", refused);
+    return answer;
+  }
+}

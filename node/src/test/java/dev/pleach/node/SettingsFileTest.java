@@ -1,0 +1,78 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.ParseResult;
+
+class SettingsFileTest {
+  @TempDir private Path folder;
+
+  private static ParseResult parsed(String... arguments) {
+    String[] all = SettingsFile.addTo(arguments, Main::commandLine);
+    return Main.commandLine(all).parseArgs(all).subcommand();
+  }
+
+  @Test
+  void fileAsNotepadSavesIt_isRead_andFlagsOverruleIt() throws IOException {
+    String text =
+        """
+        \ufeff# mine
+        via = folder:C:\\Users\\Jörg\\new #1
+        via = "folder:D:\\"
+
+        listen=/ip4/127.0.0.1/tcp/1
+        listen=/ip4/127.0.0.1/tcp/2
+        topic = one
+        room = 2 GB
+        relay = true
+        no-pubsub = TRUE
+        no-p2p = false
+        """;
+    Files.writeString(folder.resolve("pleach.properties"), text.replace("\n", "\r\n"));
+    ParseResult all =
+        parsed("join", "link", "--data", folder.toString(), "--topic", "two", "--relay=false");
+    assertThat(all.matchedOptionValue("--via", List.<String>of()))
+        .containsExactly("folder:C:\\Users\\Jörg\\new #1", "folder:D:\\");
+    assertThat(all.matchedOptionValue("--listen", List.<String>of())).hasSize(2);
+    assertThat(all.matchedOptionValue("--topic", List.<String>of())).containsExactly("two");
+    assertThat(all.commandSpec().findOption("--room").<Long>getValue()).isEqualTo(2_000_000_000L);
+    assertThat(all.matchedOptionValue("--relay", true)).isFalse();
+    assertThat(all.matchedOptionValue("--no-pubsub", false)).isTrue();
+    assertThat(all.matchedOptionValue("--no-p2p", false)).isFalse();
+  }
+
+  @Test
+  void paths_areRelativeToTheFile() throws IOException {
+    Path file = Files.writeString(folder.resolve("node.conf"), "data = here");
+    assertThat(parsed("start", "--config", file.toString()).matchedOptionValue("--data", folder))
+        .isEqualTo(folder.resolve("here"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "lisen = x | only: attachments",
+        "room = much | --room",
+        "http = 80:80:x | --http",
+        "relay = yes | true, or false",
+        "http = | HOST:PORT",
+        "http: 127.0.0.1:1 | key = value",
+        "store = rocksdb | line 1 already",
+        "data = x | --config"
+      })
+  void badLine_isRefusedWithItsPlace(String line, String remedy) throws IOException {
+    Path file = Files.writeString(folder.resolve("pleach.properties"), "store = memory\n" + line);
+    Run run = Run.of("start", "--data", folder.toString());
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.ownLines()).singleElement().asString().contains(file + "', line 2: ", remedy);
+  }
+}
