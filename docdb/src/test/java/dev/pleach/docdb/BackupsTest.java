@@ -117,6 +117,35 @@ class BackupsTest {
         .isZero();
   }
 
+  /** Forgetting gives a document another id, which the walk may have passed. */
+  @Test
+  void backup_whileHistoriesAreForgotten_missesNoDocument_andHasALongOneWhole() throws IOException {
+    Database database = create(true);
+    Collection todos = database.collection("todos");
+    IntStream.range(0, 700)
+        .mapToObj(
+            i -> todos.updateOneAsync(Filter.all(), Update.inc("n", 1), UpdateOptions.upsert()))
+        .toList()
+        .forEach(done -> done.toCompletableFuture().join());
+    todos.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("_id", i)).toList());
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < 200 && !isOver.get(); i++) {
+                todos.forgetHistory(Filter.eq("_id", i));
+              }
+            });
+    try {
+      database.backup(folder.resolve("backup.car"));
+    } finally {
+      isOver.set(true);
+      writer.join();
+    }
+    Database restored = other.restore(folder.resolve("backup.car")).databases().get(0);
+    assertThat(restored.collection("todos").find().toList()).isEqualTo(todos.find().toList());
+  }
+
   @Test
   void restoring_bringsADroppedCollection_andNothingThatWasErased() throws IOException {
     Database database = create(false);

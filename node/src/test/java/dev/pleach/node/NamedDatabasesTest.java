@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DatabaseNamesTest {
+class NamedDatabasesTest {
   @TempDir private Path folder;
 
   private static Run run(NodeProcess node, String... args) {
