@@ -455,9 +455,9 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Merges a backup with what is here, durably, and joins its databases. Its blocks are judged as a
-   * peer's are; collections, watches and peers see them as they come. Nothing is taken back: what
-   * was changed, deleted or erased since stays so. Repeating does no harm.
+   * Merges a backup with what is here, durably, and joins its databases. Hashes and signatures are
+   * checked; collections, watches and peers see the documents as they come. Nothing is taken back:
+   * what was changed, deleted or erased since stays so. Repeating does no harm.
    *
    * @throws InvalidArchiveException if it is damaged or none; what came before the damage stays
    */

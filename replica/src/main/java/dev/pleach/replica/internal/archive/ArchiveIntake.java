@@ -11,6 +11,7 @@ import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.PackRecord;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
@@ -26,6 +27,7 @@ import dev.pleach.replica.internal.remote.LaneCalls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,9 @@ public final class ArchiveIntake implements AutoCloseable {
 
   /** Of the documents that are under way: blocks that wait for others, or for a signature. */
   private final Map<DocumentName, List<Cid>> waiting = new HashMap<>();
+
+  /** Of documents that lie here in a pack that cannot be read: mending takes all at once. */
+  private final Map<DocumentName, List<SignedBlock>> unreadable = new LinkedHashMap<>();
 
   private final List<Piece> turn = new ArrayList<>();
   private int blocksOfTurn;
@@ -130,6 +135,7 @@ public final class ArchiveIntake implements AutoCloseable {
       place = later.read(place, this::add);
     }
     flush();
+    unreadable.forEach((name, all) -> lane.run(() -> deliver(List.of(new Piece(name, all)))));
     lane.run(() -> requireWhole(Set.of()));
   }
 
@@ -150,11 +156,23 @@ public final class ArchiveIntake implements AutoCloseable {
       List<Piece> pieces = List.copyOf(turn);
       turn.clear();
       blocksOfTurn = 0;
-      lane.run(() -> deliver(pieces));
+      lane.run(() -> deliver(pieces.stream().filter(piece -> !setAside(piece)).toList()));
     }
   }
 
+  private boolean setAside(Piece piece) {
+    if (committer.rows().packs().of(piece.document()).isWhole()) {
+      return false;
+    }
+    committer.damage().suspect(piece.document(), new CorruptDataException("a pack is unreadable"));
+    unreadable.computeIfAbsent(piece.name(), any -> new ArrayList<>()).addAll(piece.blocks());
+    return true;
+  }
+
   private void deliver(List<Piece> pieces) {
+    if (pieces.isEmpty()) {
+      return;
+    }
     List<Delivery> deliveries = new ArrayList<>();
     pieces.forEach(piece -> deliveries.add(delivery(deliveries.size(), piece)));
     for (DeliveryResult result : intake.take(deliveries, self)) {
@@ -198,6 +216,7 @@ public final class ArchiveIntake implements AutoCloseable {
     DocumentId document = name.documentId();
     return !committer.erased().isGone(name.scope(), document)
         && !committer.damage().isDamaged(document)
+        && !committer.vouchers().contains(cid) // it lacks something where it comes from, too
         && !committer.blocks().contains(document, cid);
   }
 

@@ -2,12 +2,14 @@ package dev.pleach.replica.internal.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.RunningImport;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoresMeetTest;
@@ -55,6 +57,13 @@ class PassedOnTest {
         .isEmpty();
     assertThat(restored.counting()).isEqualTo(side.counting());
     assertThat(restored.findings()).isEmpty();
+
+    IntakeSide running = new IntakeSide();
+    assertThat(
+            RunningImport.run(running.store, InMemKeyStore.create(), archive.toByteArray())
+                .refusal())
+        .isEmpty();
+    assertThat(running.heads()).isEqualTo(side.heads());
   }
 
   @Test

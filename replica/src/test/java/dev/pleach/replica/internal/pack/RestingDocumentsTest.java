@@ -22,6 +22,7 @@ import dev.pleach.replica.HandTurnedLane;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.RunningImport;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
@@ -351,6 +352,18 @@ class RestingDocumentsTest {
     PeerId self = new PeerId(alice.keys.peerKey().publicKey());
     ByteArrayInputStream in = new ByteArrayInputStream(archive.toByteArray());
     StoreImport.run(alice.store, in, self, (done, of) -> {}).orThrow();
+    alice.assertSound();
+    alice.open();
+    assertThat(alice.history()).isEqualTo(all);
+  }
+
+  @Test
+  void damagedPack_comesBackFromAnArchive_whileTheReplicaRuns() throws IOException {
+    List<Block> all = damageAlice();
+    bob.close();
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
+    RunningImport.run(alice.store, alice.keys, archive.toByteArray()).orThrow();
     alice.assertSound();
     alice.open();
     assertThat(alice.history()).isEqualTo(all);

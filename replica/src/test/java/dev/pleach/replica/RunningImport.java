@@ -1,0 +1,42 @@
+package dev.pleach.replica;
+
+import dev.pleach.dag.codec.Decoded;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Store;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Gives an archive to a replica that runs on a store, on a thread of its own. */
+public final class RunningImport implements Scheduler {
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+
+  private RunningImport() {}
+
+  public static Decoded<StoreImport.Report> run(Store store, KeyStore keys, byte[] archive)
+      throws IOException {
+    RunningImport lane = new RunningImport();
+    ReplicaPorts ports =
+        new ReplicaPorts(store, keys, lane, () -> 0, () -> 0, new Random(1)::nextBytes, List.of());
+    try (Replica replica = Replica.open(ports, ReplicaOptions.defaults())) {
+      return new Archives(replica).take(new ByteArrayInputStream(archive), (done, all) -> {});
+    } finally {
+      lane.thread.shutdownNow();
+    }
+  }
+
+  @Override
+  public void run(Runnable task) {
+    thread.execute(task);
+  }
+
+  @Override
+  public Cancellation runAfter(Duration delay, Runnable task) {
+    return () -> {};
+  }
+}
