@@ -111,6 +111,32 @@ public final class Find {
         : matching(source::read).count();
   }
 
+  /**
+   * Tells a listener the result, and again whenever local or remote commits change it, until the
+   * watch is closed. Returns at once, on any thread; the first call has the first result, even an
+   * empty one.
+   *
+   * <p>Each list is the result as it was between two commits, so the documents of a transaction
+   * come in one call. Commits that are made while the listener is busy are joined into the next.
+   * The watch holds the documents up to the limit, the skipped ones too, and as many to spare, at
+   * least 32. The query is run again only when those are used up.
+   *
+   * @throws IllegalStateException if the query is of a transaction
+   * @throws UnknownCollectionException if the collection was dropped
+   */
+  public Watch watch(ResultListener listener) {
+    if (source.uncommitted().isPresent()) {
+      throw new IllegalStateException(
+          "a watch outlives a transaction: take its collection from the database");
+    }
+    return LiveResult.begin(
+        source.scope(),
+        filter,
+        count -> new Find(source, filter, sort, 0, count, Projection.ALL).toList(),
+        new ResultWindow(sort, skip, limit, projection),
+        listener);
+  }
+
   Filter filter() {
     return filter;
   }
