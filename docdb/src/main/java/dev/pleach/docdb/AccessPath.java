@@ -144,7 +144,7 @@ record AccessPath(
     if (!full.containsAll(ID)) {
       full.addAll(ID);
     }
-    return isOneWay && (order().isEmpty() || order().equals(full)) && others.isEmpty();
+    return sort.isOfKeys() && isOneWay && (order().isEmpty() || order().equals(full)) && others.isEmpty();
   }
 
   /**

@@ -376,7 +376,11 @@ final class Catalogue {
 
   /** Opens a collection, which is here from now on. */
   CompletionStage<Collection> open(String name) {
-    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name))).thenApply(Collection::new);
+    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name))).thenApply(scope -> new Collection(scope, Optional.empty(), this::await));
+  }
+
+  private Collection await(String name) {
+    return engine.lane().await(() -> open(name));
   }
 
   private CompletionStage<CollectionScope> ask(String name) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
@@ -43,12 +44,12 @@ import java.util.stream.Stream;
  * IllegalStateException}.
  */
 public final class Collection extends CollectionWrites {
-  Collection(CollectionScope scope) {
-    this(scope, Optional.empty());
-  }
+  /** Returns the collections of the database, or of the transaction, by their names. */
+  private final Function<String, Collection> others;
 
-  Collection(CollectionScope scope, Optional<Uncommitted> uncommitted) {
+  Collection(CollectionScope scope, Optional<Uncommitted> uncommitted, Function<String, Collection> others) {
     super(scope, uncommitted);
+    this.others = others;
   }
 
   @Override
@@ -137,6 +138,32 @@ public final class Collection extends CollectionWrites {
   /** As {@link #distinct(String, Filter)}, over all documents. */
   public List<Value> distinct(String path) {
     return distinct(path, Filter.all());
+  }
+
+  /**
+   * Returns what stages make of the documents: groups, sums, documents of other collections. See
+   * docs/QUERIES.md.
+   *
+   * @throws InvalidQueryException naming an unknown stage or operator
+   */
+  public Aggregation aggregate(List<? extends StageLike> stages) {
+    return Aggregation.of(this, others, stages);
+  }
+
+  /** As {@link #aggregate(List)}. */
+  public Aggregation aggregate(StageLike... stages) {
+    return aggregate(List.of(stages));
+  }
+
+  /**
+   * Returns a new {@code _id} that sorts behind all that this method has made for the documents that
+   * are here, on whichever device, and behind those that it has returned since the start. So a query
+   * without a sort has such documents in the order in which they were written, alike on all devices:
+   * an answer behind what its writer had, whatever the clocks say, and else by the clocks. It is text
+   * of 35 characters, and tells whoever reads it about when it was made. Writes nothing.
+   */
+  public String nextId() {
+    return scope.orderedIds().next(scope);
   }
 
   // ---------------------------------------------------------------- erase

@@ -41,6 +41,7 @@ final class CollectionScope {
   private final Shown shown;
   private final Documents documents;
   private final Indexes indexes;
+  private final OrderedIds orderedIds = new OrderedIds();
   private final CollectionSchema schema;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private volatile @Nullable CollectionView view;
@@ -82,6 +83,10 @@ final class CollectionScope {
   /** Returns the scope in whose list erasures are written: the catalogue's, which all have. */
   ScopeId erasureList() {
     return list;
+  }
+
+  OrderedIds orderedIds() {
+    return orderedIds;
   }
 
   Indexes indexes() {
@@ -329,7 +334,7 @@ final class CollectionScope {
   /** Begins a watch between two commits. */
   CompletionStage<Watch> watch(Filter filter, WatchStart start, ChangeListener listener) {
     requireOpen();
-    Watcher watcher = new Watcher(filter, listener, engine.events());
+    Watcher watcher = new Watcher(indexes.bound(filter), listener, engine.events());
     CompletionStage<Observation> begun =
         start == WatchStart.EXISTING
             ? observeAll(watcher::changed)

@@ -31,6 +31,16 @@ interface Condition {
     return List.of();
   }
 
+  /** Returns the searches for words, of all that must hold. */
+  default List<WordSearch> wordSearches() {
+    return List.of();
+  }
+
+  /** Returns this with each search for words in it looking at these paths. */
+  default Condition searching(List<FieldPath> paths) {
+    return this;
+  }
+
   /** A question that what is at a path, or an element of a list on the way or there, answers. */
   record Search(FieldPath path, OfField field) {
     /** True if it goes through the elements of a list. */
@@ -127,6 +137,16 @@ interface Condition {
       }
 
       @Override
+      public List<WordSearch> wordSearches() {
+        return conditions.stream().flatMap(one -> one.wordSearches().stream()).toList();
+      }
+
+      @Override
+      public Condition searching(List<FieldPath> paths) {
+        return and(conditions.stream().map(one -> one.searching(paths)).toList());
+      }
+
+      @Override
       public Map<FieldPath, List<List<KeyRange>>> ranges() {
         Map<FieldPath, List<List<KeyRange>>> all = new LinkedHashMap<>();
         for (Condition condition : conditions) {
@@ -141,11 +161,31 @@ interface Condition {
   }
 
   static Condition or(List<Condition> conditions) {
-    return root -> conditions.stream().anyMatch(condition -> condition.matches(root));
+    return new Condition() {
+      @Override
+      public boolean matches(Value root) {
+        return conditions.stream().anyMatch(condition -> condition.matches(root));
+      }
+
+      @Override
+      public Condition searching(List<FieldPath> paths) {
+        return or(conditions.stream().map(one -> one.searching(paths)).toList());
+      }
+    };
   }
 
   static Condition not(Condition condition) {
-    return root -> !condition.matches(root);
+    return new Condition() {
+      @Override
+      public boolean matches(Value root) {
+        return !condition.matches(root);
+      }
+
+      @Override
+      public Condition searching(List<FieldPath> paths) {
+        return Condition.not(condition.searching(paths));
+      }
+    };
   }
 
   static OfField all(List<OfField> fields) {

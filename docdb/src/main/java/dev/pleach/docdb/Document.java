@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Null is written {@link Value#NULL}; a Java null is refused wherever a value is taken.
  */
-public final class Document implements FilterLike, UpdateLike {
+public final class Document implements FilterLike, UpdateLike, StageLike {
   /** Deepest nesting of maps and lists, the document itself not counted. */
   public static final int NESTING_MAX = FieldPath.PARTS_MAX;
 

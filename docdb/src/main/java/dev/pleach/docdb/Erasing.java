@@ -60,7 +60,7 @@ final class Erasing {
         .filter(
             id ->
                 lane.await(new DocumentHistory(scope, id)::last)
-                    .filter(filter::matches)
+                    .filter(scope.indexes().bound(filter)::matches)
                     .isPresent())
         .toList();
   }

@@ -154,6 +154,20 @@ public final class Filter implements FilterLike {
     return at(path, Condition.anyOf(TextPattern.of(path, pattern, options)));
   }
 
+  /**
+   * Matches where all the words of a search are, whatever their case and accents: {@code damp wall}.
+   * {@code wal*} is any word that begins so, {@code "damp wall"} these words one after the other,
+   * and {@code -roof} must not be there. A search without a word to find matches nothing.
+   *
+   * <p>It looks at the paths of the collection's {@linkplain Index#text text index}. Without one,
+   * and in {@link #matches}, it looks at all texts of a document but the {@code _id}.
+   *
+   * @param search at most 1,024 characters, as somebody has typed them
+   */
+  public static Filter text(String search) {
+    return new Filter(WordSearch.parse(search), Set.of(), 1, 1);
+  }
+
   /** Matches where all do; without filters, everywhere. */
   public static Filter and(Filter... filters) {
     return join(Arrays.asList(filters), Condition::and);
@@ -192,6 +206,16 @@ public final class Filter implements FilterLike {
   /** Returns what it asks of elements of lists. */
   List<Condition.Search> searches() {
     return condition.searches();
+  }
+
+  /** Returns what it asks of the words of a document, as far as all of that must hold. */
+  List<WordSearch> wordSearches() {
+    return condition.wordSearches();
+  }
+
+  /** Returns this filter with its searches for words looking at these paths. */
+  Filter searching(List<FieldPath> paths) {
+    return this == ALL ? this : new Filter(condition.searching(paths), fields, nesting, conditions);
   }
 
   /** Returns the fields of the document that it speaks of. */

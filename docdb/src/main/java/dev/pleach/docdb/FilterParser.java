@@ -24,7 +24,7 @@ final class FilterParser {
           + " $not";
 
   /** What may stand beside a path. */
-  static final String OUTER_OPERATORS = "$and $or $nor $comment";
+  static final String OUTER_OPERATORS = "$and $or $nor $text $comment";
 
   /** Says something to whoever reads the filter, and asks nothing. */
   private static final String COMMENT = "$comment";
@@ -69,6 +69,7 @@ final class FilterParser {
       case "$and" -> Filter.join(filters(key, operand, depth), Condition::and);
       case "$or" -> Filter.join(filters(key, operand, depth), Condition::or);
       case "$nor" -> Filter.not(Filter.join(filters(key, operand, depth), Condition::or));
+      case "$text" -> words(map(key, operand).entries());
       default -> {
         if (key.startsWith("$")) {
           throw new InvalidQueryException(
@@ -81,6 +82,15 @@ final class FilterParser {
         yield Filter.at(key, field(key, operand, depth));
       }
     };
+  }
+
+  private static Filter words(Map<String, Value> options) {
+    Value search = options.get("$search");
+    if (search == null || options.size() > 1) {
+      throw new InvalidQueryException(
+          "$text takes {\"$search\": \"words\"} and nothing else, got " + options.keySet());
+    }
+    return Filter.text(text("$search", search));
   }
 
   private static List<Filter> filters(String operator, Value operand, int depth) {

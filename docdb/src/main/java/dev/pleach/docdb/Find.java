@@ -38,7 +38,7 @@ public final class Find {
   }
 
   static Find in(FindSource source, Filter filter) {
-    return new Find(source, filter, Sort.BY_ID, 0, Long.MAX_VALUE, Projection.ALL);
+    return new Find(source, source.scope().indexes().bound(filter), Sort.BY_ID, 0, Long.MAX_VALUE, Projection.ALL);
   }
 
   /**
@@ -139,6 +139,13 @@ public final class Find {
 
   Filter filter() {
     return filter;
+  }
+
+  /** Returns all that matches, whole, and without the memory that an order may take. */
+  Stream<Document> inAnyOrder() {
+    return source.uncommitted().isEmpty() && filter.requiredId().isEmpty()
+        ? Query.in(source.scope(), filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder()
+        : stream();
   }
 
   Optional<Value> firstId() {

@@ -21,8 +21,10 @@ public final class Index {
   public static final int PATHS_MAX = 8;
 
   private final List<FieldPath> paths;
+  private final boolean isText;
 
-  private Index(List<FieldPath> paths) {
+  private Index(List<FieldPath> paths, boolean isText) {
+    this.isText = isText;
     this.paths = List.copyOf(paths);
     if (paths.size() > PATHS_MAX) {
       throw new InvalidQueryException("an index has at most " + PATHS_MAX + " paths");
@@ -30,21 +32,32 @@ public final class Index {
     if (new HashSet<>(paths).size() < paths.size()) {
       throw new InvalidQueryException("an index names each path once, got " + this);
     }
-    if (paths.get(0).equals(FieldPath.parse(Document.ID))) {
+    if (!isText && paths.get(0).equals(FieldPath.parse(Document.ID))) {
       throw new InvalidQueryException("there is always an index on _id; leave it out");
     }
   }
 
   /** Returns the index by a path. */
   public static Index ascending(String path) {
-    return new Index(List.of(FieldPath.parse(path)));
+    return new Index(List.of(FieldPath.parse(path)), false);
   }
 
-  /** Returns this index with what is equal so far ordered by another path. */
+  /**
+   * Returns the index of the words in the texts at these paths, and in the lists and maps there. It
+   * serves {@link Filter#text} alone, and says where that looks. A collection has at most one.
+   *
+   * @throws InvalidQueryException if there are no paths or too many, if one is none or stands there
+   *     twice
+   */
+  public static Index text(String... paths) {
+    return of(List.of(paths), true);
+  }
+
+  /** Returns this index with what is equal so far ordered by another path; a text index with the words there too. */
   public Index then(String path) {
     List<FieldPath> longer = new ArrayList<>(paths);
     longer.add(FieldPath.parse(path));
-    return new Index(longer);
+    return new Index(longer, isText);
   }
 
   /**
@@ -54,15 +67,24 @@ public final class Index {
    *     twice, or if the first is {@code _id}
    */
   public static Index of(List<String> paths) {
+    return of(paths, false);
+  }
+
+  private static Index of(List<String> paths, boolean isText) {
     if (paths.isEmpty()) {
       throw new InvalidQueryException("an index needs a path, such as 'city'");
     }
-    return new Index(paths.stream().map(FieldPath::parse).toList());
+    return new Index(paths.stream().map(FieldPath::parse).toList(), isText);
   }
 
   /** Returns the paths. */
   public List<String> paths() {
     return paths.stream().map(FieldPath::toString).toList();
+  }
+
+  /** Returns true if it is an index of {@linkplain #text words}. */
+  public boolean isText() {
+    return isText;
   }
 
   List<FieldPath> fieldPaths() {
@@ -71,7 +93,7 @@ public final class Index {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Index that && paths.equals(that.paths);
+    return other instanceof Index that && paths.equals(that.paths) && isText == that.isText;
   }
 
   @Override
@@ -79,9 +101,9 @@ public final class Index {
     return paths.hashCode();
   }
 
-  /** Returns the paths, as {@code city, age}. */
+  /** Returns the paths, as {@code city, age} or {@code the words of title, notes}. */
   @Override
   public String toString() {
-    return String.join(", ", paths());
+    return (isText ? "the words of " : "") + String.join(", ", paths());
   }
 }

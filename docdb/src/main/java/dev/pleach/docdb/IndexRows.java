@@ -29,6 +29,8 @@ import java.util.function.Supplier;
  *   <li>{@link #MANY}: the part of the {@code _id} alone, for documents with more elements than
  *       {@value #ELEMENTS_MAX}: every query looks at these.
  * </ul>
+ *
+ * <p>Those of a text index are as {@link WordIndex} says.
  */
 final class IndexRows implements ViewFunction {
   static final byte SINGLE = 1;
@@ -86,6 +88,11 @@ final class IndexRows implements ViewFunction {
   }
 
   private void put(Shown.One found, Rows rows) {
+    if (index.isText()) {
+      byte[] id = found.value().upTo(0);
+      WordIndex.keys(index, found.document().toValue()).forEach(key -> rows.put(key, id));
+      return;
+    }
     byte[] value = found.value().upTo(VALUE_BYTES_MAX);
     for (byte[] key : keys(found.document().toValue(), OrderedKey.of(found.id()))) {
       rows.put(key, value);

@@ -5,7 +5,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
-import dev.pleach.port.StateRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Indexes {
   private static final Logger LOG = LoggerFactory.getLogger(Indexes.class);
+
+  private static final String TEXT = "$text";
 
   private final CollectionScope scope;
   private final Shown shown;
@@ -46,11 +48,19 @@ final class Indexes {
   }
 
   private CompletionStage<List<Index>> stored() {
+    return stored(record(false))
+        .thenCompose(
+            plain ->
+                stored(record(true))
+                    .thenApply(text -> Stream.concat(plain.stream(), text.stream()).toList()));
+  }
+
+  private CompletionStage<List<Index>> stored(String record) {
     return scope
         .engine()
         .replica()
-        .state(record())
-        .thenApply(value -> value.map(bytes -> Records.indexes(record(), bytes)).orElse(List.of()));
+        .state(record)
+        .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
   }
 
   /** Returns whether there are any, also where they are not open. */
@@ -58,13 +68,18 @@ final class Indexes {
     return stored().thenApply(indexes -> !indexes.isEmpty());
   }
 
-  private String record() {
-    return Records.indexes(scope.id());
+  private String record(boolean isText) {
+    return isText ? Records.words(scope.id()) : Records.indexes(scope.id());
+  }
+
+  /** The one text index has a name that no path has. */
+  private static String name(Index index) {
+    return index.isText() ? TEXT : index.toString();
   }
 
   private Own begin(Index index) {
     return all.computeIfAbsent(
-        index.toString(),
+        name(index),
         name -> {
           IndexRows rows = new IndexRows(shown, index);
           CompletableFuture<CollectionView> view =
@@ -89,29 +104,34 @@ final class Indexes {
 
   private static String viewOf(Index index) {
     Value paths = Value.of(index.paths().stream().map(Value::of).toList());
-    return "index/" + Digest.sha256(DagCbor.encode(paths)).hex();
+    return (index.isText() ? "words/" : "index/") + Digest.sha256(DagCbor.encode(paths)).hex();
   }
 
   /** Creates an index, durably; completes once it is ready. */
   CompletionStage<Void> create(Index index) {
     scope.requireOpen();
     Own own = begin(index);
-    return store().thenCompose(done -> own.view()).thenAccept(ready -> {});
+    if (index.isText() && !own.index().equals(index)) {
+      throw new InvalidQueryException(
+          "a collection has one text index, and there is that on " + own.index() + "; drop it first");
+    }
+    return store(index.isText()).thenCompose(done -> own.view()).thenAccept(ready -> {});
   }
 
   /** Deletes an index; completes with false if there is none. */
   CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
-    return all.remove(index.toString()) == null
+    Own own = all.get(name(index));
+    return own == null || (index.isText() && !own.index().equals(index)) || !all.remove(name(index), own)
         ? CompletableFuture.completedFuture(false)
-        : store()
+        : store(index.isText())
             .thenCompose(done -> scope.engine().replica().dropView(scope.id(), viewOf(index)))
             .thenApply(done -> true);
   }
 
-  private CompletionStage<Void> store() {
-    List<Index> now = all.values().stream().map(Own::index).toList();
-    return scope.engine().replica().putState(Records.indexes(record(), now));
+  private CompletionStage<Void> store(boolean isText) {
+    List<Index> now = all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
+    return scope.engine().replica().putState(Records.indexes(record(isText), now));
   }
 
   /** Deletes all, also those that were never opened since the start. */
@@ -129,12 +149,8 @@ final class Indexes {
                         .dropView(scope.id(), viewOf(index))
                         .toCompletableFuture());
               }
-              gone.add(
-                  scope
-                      .engine()
-                      .replica()
-                      .putState(StateRecord.delete(record()))
-                      .toCompletableFuture());
+              gone.add(store(false).toCompletableFuture());
+              gone.add(store(true).toCompletableFuture());
               return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new));
             });
   }
@@ -157,11 +173,25 @@ final class Indexes {
                     .toList());
   }
 
+  /** Returns a filter whose searches for words look where the text index does, ready or not. */
+  Filter bound(Filter filter) {
+    Own text = all.get(TEXT);
+    return text == null ? filter : filter.searching(text.index().fieldPaths());
+  }
+
+  /** Returns the text index, if it is ready and of these paths. */
+  Optional<WordIndex> words(List<FieldPath> paths) {
+    return Optional.ofNullable(all.get(TEXT))
+        .filter(own -> own.index().fieldPaths().equals(paths))
+        .flatMap(own -> own.ready().map(view -> new WordIndex(own.index(), view)));
+  }
+
   /** Returns the ways by those that are ready. */
   List<AccessPath> ways(Map<FieldPath, List<List<KeyRange>>> wanted) {
     List<AccessPath> ways = new ArrayList<>();
     for (Own own : all.values()) {
       own.ready()
+          .filter(view -> !own.index().isText())
           .map(view -> new RowCursor.Rows(view, 1, row -> RowValue.read(row.value(), scope::get)))
           .ifPresent(
               rows -> ways.add(AccessPath.by(own.index(), rows, wanted, own.rows().hasLists())));

@@ -98,7 +98,7 @@ public final class Json {
     return new InvalidJsonException(what + place(parser.currentTokenLocation()));
   }
 
-  private static Value value(JsonParser parser, int depth) throws IOException {
+  static Value value(JsonParser parser, int depth) throws IOException {
     try {
       return switch (parser.currentToken()) {
         case START_OBJECT -> object(parser, deeper(parser, depth));

@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -31,13 +32,22 @@ final class Query {
   private final long wanted;
   private final AccessPath way;
   private final boolean isInOrder;
+  private final Optional<ByWords> byWords;
 
-  private Query(Filter filter, Sort sort, long wanted, AccessPath way) {
+  /** What a text index leaves, in the order of the {@code _id}; it is taken instead of the way. */
+  private record ByWords(Index index, List<Value> ids, CollectionScope scope) {
+    Stream<Document> documents() {
+      return ids.stream().map(scope::get).filter(Optional::isPresent).map(Optional::get);
+    }
+  }
+
+  private Query(Filter filter, Sort sort, long wanted, AccessPath way, Optional<ByWords> byWords) {
+    this.byWords = byWords;
     this.filter = filter;
     this.sort = sort;
     this.wanted = wanted;
     this.way = way;
-    this.isInOrder = way.isIn(sort);
+    this.isInOrder = byWords.isPresent() ? sort.isById() : way.isIn(sort);
   }
 
   /**
@@ -61,7 +71,23 @@ final class Query {
                         .max(Comparator.comparing(AccessPath::fixed)))
             .or(() -> narrow)
             .orElse(ways.get(ways.size() - 1));
-    return new Query(filter, sort, wanted, best);
+    return new Query(filter, sort, wanted, best, byWords(scope, filter, best));
+  }
+
+  /** The text index is taken unless the way has few rows, and each word has many. */
+  private static Optional<ByWords> byWords(CollectionScope scope, Filter filter, AccessPath way) {
+    List<WordSearch> searches = filter.wordSearches();
+    if (searches.isEmpty()) {
+      return Optional.empty();
+    }
+    List<WordSearch.Term> terms = searches.stream().flatMap(one -> one.wanted().stream()).toList();
+    long rowsMax = way.isNarrow() && way.rowCount(FEW) < FEW ? FEW : Long.MAX_VALUE;
+    return scope
+        .indexes()
+        .words(searches.get(0).paths())
+        .flatMap(
+            words ->
+                words.candidates(terms, rowsMax).map(ids -> new ByWords(words.index(), ids, scope)));
   }
 
   /** Returns all documents of a collection in the order of their {@code _id}. */
@@ -70,18 +96,24 @@ final class Query {
   }
 
   QueryPlan plan() {
-    return new QueryPlan(way.index(), way.isNarrow(), isInOrder);
+    return new QueryPlan(
+        byWords.map(ByWords::index).or(way::index), byWords.isPresent() || way.isNarrow(), isInOrder);
   }
 
   /** Returns what matches, in the order of the sort. */
   Stream<Document> run() {
     if (isInOrder) {
-      return stream(way.inOrder(sort, wanted)).filter(filter::matches);
+      return byWords.isPresent() ? inAnyOrder() : stream(way.inOrder(sort, wanted)).filter(filter::matches);
     }
-    Stream<Document> found = stream(way.inAnyOrder()).filter(filter::matches);
+    Stream<Document> found = inAnyOrder();
     return wanted <= PICKED_MAX
         ? first(found, (int) wanted, sort.comparator()).stream()
         : found.sorted(sort.comparator());
+  }
+
+  /** Returns what matches, as it is found. */
+  Stream<Document> inAnyOrder() {
+    return byWords.map(ByWords::documents).orElseGet(() -> stream(way.inAnyOrder())).filter(filter::matches);
   }
 
   /** Returns how many documents match; if all do, without reading them. */
@@ -89,8 +121,7 @@ final class Query {
     if (filter == Filter.all()) {
       return AccessPath.direct(scope.rows(), Map.of()).rowCount(Long.MAX_VALUE);
     }
-    Query query = in(scope, filter, Sort.BY_ID, Long.MAX_VALUE);
-    return stream(query.way.inAnyOrder()).filter(filter::matches).count();
+    return in(scope, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder().count();
   }
 
   private static List<Document> first(

@@ -32,6 +32,8 @@ import java.util.function.Function;
  *       join from an archive of it (32 bytes, no list);
  *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → list of the indexes of
  *       the collection, each a list of its paths (text);
+ *   <li>{@code docdb/words/}, the same → the same of its text index; apart, since releases that
+ *       know none would take it for another kind;
  *   <li>{@code docdb/schema/}, the same → the schema that this node asks of the collection (a map);
  *   <li>{@code docdb/dropped/}, the same, {@code /} and SHA-256 of a collection's name in hex →
  *       list of the name (text): dropped here, though the catalogue lists it;
@@ -47,6 +49,7 @@ final class Records {
   private static final String NAMED = "docdb/named/";
   private static final String ARCHIVED = "docdb/archived/";
   private static final String INDEXES = "docdb/indexes/";
+  private static final String WORDS = "docdb/words/";
   private static final String SCHEMA = "docdb/schema/";
   private static final String DROPPED = "docdb/dropped/";
   private static final String KEPT = "docdb/kept/";
@@ -173,6 +176,11 @@ final class Records {
     return INDEXES + collection.hex();
   }
 
+  /** Returns the name of the record that keeps the text index of a collection. */
+  static String words(ScopeId collection) {
+    return WORDS + collection.hex();
+  }
+
   static StateRecord indexes(String name, List<Index> indexes) {
     Value all =
         Value.of(
@@ -185,13 +193,14 @@ final class Records {
   }
 
   static List<Index> indexes(String name, byte[] value) {
-    return items(name, value).stream().map(Records::index).toList();
+    return items(name, value).stream().map(paths -> index(paths, name.startsWith(WORDS))).toList();
   }
 
-  private static Index index(Value paths) {
-    return Index.of(
-        ((Value.ListValue) paths)
-            .values().stream().map(path -> ((Value.Text) path).value()).toList());
+  private static Index index(Value stored, boolean isText) {
+    List<String> paths =
+        ((Value.ListValue) stored)
+            .values().stream().map(path -> ((Value.Text) path).value()).toList();
+    return isText ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
   }
 
   /** Returns the name of the record that keeps the schema of a collection. */

@@ -4,10 +4,10 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ResultChange.Kind;
 import dev.pleach.docdb.ResultWindow.Row;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The steps from one result to another, with as few moves as will do, in time n log n. */
 final class ResultDifference {
@@ -83,14 +83,14 @@ final class ResultDifference {
    * enough to count the rows at each old place; those put behind a row count at its place.
    */
   private void move(Map<Value, Integer> oldPlaces, List<Row> kept) {
-    int[] places = kept.stream().mapToInt(row -> oldPlaces.getOrDefault(row.id(), 0)).toArray();
-    boolean[] stays = longestRise(places);
-    Counts counts = new Counts(places.length + 1); // the first is for what is put before all
-    Arrays.stream(places).forEach(place -> counts.add(place + 1, 1));
+    List<Integer> places = kept.stream().map(row -> oldPlaces.getOrDefault(row.id(), 0)).toList();
+    Set<Integer> resting = SortedPush.longestRising(places);
+    Counts counts = new Counts(places.size() + 1); // the first is for what is put before all
+    places.forEach(place -> counts.add(place + 1, 1));
     int behind = 0;
-    for (int i = 0; i < places.length; i++) {
-      int own = places[i] + 1;
-      if (stays[i]) {
+    for (int i = 0; i < places.size(); i++) {
+      int own = places.get(i) + 1;
+      if (resting.contains(places.get(i))) {
         behind = own;
       } else {
         int from = counts.before(own);
@@ -99,27 +99,6 @@ final class ResultDifference {
         counts.add(behind, 1);
       }
     }
-  }
-
-  /** Marks a longest increasing subsequence of different numbers. */
-  private static boolean[] longestRise(int[] numbers) {
-    int[] ends = new int[numbers.length];
-    int[] lengths = new int[numbers.length];
-    int longest = 0;
-    for (int i = 0; i < numbers.length; i++) {
-      int at = -Arrays.binarySearch(ends, 0, longest, numbers[i]) - 1;
-      ends[at] = numbers[i];
-      lengths[i] = at + 1;
-      longest = Math.max(longest, at + 1);
-    }
-    boolean[] marked = new boolean[numbers.length];
-    for (int i = numbers.length - 1; i >= 0; i--) {
-      if (lengths[i] == longest) {
-        marked[i] = true;
-        longest--;
-      }
-    }
-    return marked;
   }
 
   /** A Fenwick tree. */

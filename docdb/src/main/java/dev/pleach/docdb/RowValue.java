@@ -51,14 +51,18 @@ final class RowValue {
    * @param named returns the document with an {@code _id}, unless it is gone
    */
   static Optional<Document> read(byte[] value, Function<Value, Optional<Document>> named) {
-    byte[] content = Arrays.copyOfRange(value, 1, value.length);
-    Value read =
-        DagCbor.decodeLenient(
-                content, IndexRow.VALUE_BYTES_MAX, reader -> reader.value(DagCbor.NESTING_MAX))
-            .value()
-            .orElseThrow(() -> new CorruptDataException("a row of a collection is damaged"));
+    Value read = content(value);
     return value[0] == WHOLE
         ? Optional.of(Document.merged((Value.MapValue) read))
         : named.apply(read);
+  }
+
+  /** Returns what a value holds: the document, or its {@code _id}. */
+  static Value content(byte[] value) {
+    byte[] content = Arrays.copyOfRange(value, 1, value.length);
+    return DagCbor.decodeLenient(
+            content, IndexRow.VALUE_BYTES_MAX, reader -> reader.value(DagCbor.NESTING_MAX))
+        .value()
+        .orElseThrow(() -> new CorruptDataException("a row of a collection is damaged"));
   }
 }

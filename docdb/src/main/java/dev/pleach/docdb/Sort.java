@@ -7,6 +7,7 @@ import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * An order of documents by one or more paths. What is missing sorts as null; a list sorts by its
@@ -21,13 +22,15 @@ public final class Sort {
   public static final int PATHS_MAX = 32;
 
   /** The order by {@code _id}. */
-  public static final Sort BY_ID = new Sort(List.of());
+  public static final Sort BY_ID = new Sort(List.of(), DocumentOrder.INSTANCE);
 
   private record Key(FieldPath path, boolean isAscending) {}
 
   private final List<Key> keys;
+  private final Comparator<Value> values;
 
-  private Sort(List<Key> keys) {
+  private Sort(List<Key> keys, Comparator<Value> values) {
+    this.values = values;
     this.keys = List.copyOf(keys);
     if (keys.size() > PATHS_MAX) {
       throw new InvalidQueryException("a sort has at most " + PATHS_MAX + " paths");
@@ -62,7 +65,22 @@ public final class Sort {
   private Sort then(Key key) {
     List<Key> longer = new ArrayList<>(keys);
     longer.add(key);
-    return new Sort(longer);
+    return new Sort(longer, values);
+  }
+
+  /**
+   * Returns this order with the texts at all its paths as a language sorts them, by {@link
+   * java.text.Collator}: in German Äpfel, Birnen, Zucker; in Swedish Äpfel last. Without it texts
+   * sort by code points. No index serves such an order, and filters are not affected. The rules are
+   * those of the runtime, which takes its general ones for a language that it does not know.
+   */
+  public Sort in(Locale language) {
+    return new Sort(keys, new Collation(language));
+  }
+
+  /** Returns true if keys of rows can be in this order: theirs is by code points. */
+  boolean isOfKeys() {
+    return keys.isEmpty() || values instanceof DocumentOrder;
   }
 
   /**
@@ -99,6 +117,10 @@ public final class Sort {
     return paths;
   }
 
+  boolean isById() {
+    return keys.isEmpty();
+  }
+
   /** Returns true if the least comes first by each path. */
   boolean isUp() {
     return keys.stream().allMatch(Key::isAscending);
@@ -128,7 +150,7 @@ public final class Sort {
   /** As {@link #compare(Document, Document)}, of any values. */
   int compare(Value left, Value right) {
     for (Key key : keys) {
-      int order = DocumentOrder.INSTANCE.compare(sortValue(key, left), sortValue(key, right));
+      int order = values.compare(sortValue(key, left), sortValue(key, right));
       if (order != 0) {
         return key.isAscending() ? order : -order;
       }
@@ -136,18 +158,16 @@ public final class Sort {
     return 0;
   }
 
-  private static Value sortValue(Key key, Value document) {
+  private Value sortValue(Key key, Value document) {
     PathValues found = PathValues.of(key.path(), document);
-    List<Value> values = new ArrayList<>();
+    List<Value> all = new ArrayList<>();
     for (Value value : found.values()) {
       if (value instanceof Value.ListValue list && !list.values().isEmpty()) {
-        values.addAll(list.values());
+        all.addAll(list.values());
       } else {
-        values.add(value);
+        all.add(value);
       }
     }
-    Comparator<Value> order =
-        key.isAscending() ? DocumentOrder.INSTANCE : DocumentOrder.INSTANCE.reversed();
-    return values.stream().min(order).orElse(Value.NULL);
+    return all.stream().min(key.isAscending() ? values : values.reversed()).orElse(Value.NULL);
   }
 }

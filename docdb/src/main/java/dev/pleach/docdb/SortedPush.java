@@ -82,7 +82,7 @@ final class SortedPush {
   }
 
   /** Returns as many numbers as can be of those that rise through the list: they need not move. */
-  private static Set<Integer> longestRising(List<Integer> numbers) {
+  static Set<Integer> longestRising(List<Integer> numbers) {
     List<Integer> ends = new ArrayList<>(); // the least number that ends a run of each length
     int[] length = new int[numbers.size()];
     for (int i = 0; i < numbers.size(); i++) {

@@ -52,7 +52,8 @@ public final class Transaction {
     requireOpen();
     return new Collection(
         scope,
-        Optional.of(collections.computeIfAbsent(scope.id(), id -> new Uncommitted(this, scope))));
+        Optional.of(collections.computeIfAbsent(scope.id(), id -> new Uncommitted(this, scope))),
+        this::collection);
   }
 
   void requireOpen() {

@@ -61,6 +61,10 @@ final class Uncommitted {
             .sorted(sort.comparator());
   }
 
+  boolean hasWritten() {
+    return !written.isEmpty();
+  }
+
   /** The function is given what {@link #get} or {@link #find} have returned of a document. */
   void seen(Value id, Optional<Document> shown) {
     Optional<Document> stored = written.containsKey(id) ? before.getOrDefault(id, shown) : shown;

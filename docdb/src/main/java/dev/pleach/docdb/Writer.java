@@ -258,7 +258,7 @@ final class Writer {
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
-    Target target = new Target(id, filter, change);
+    Target target = new Target(id, scope.indexes().bound(filter), change);
     return editOf(id, (editor, now) -> changeIfMatched(editor, now, target, outcome));
   }
 
@@ -375,7 +375,7 @@ final class Writer {
             id,
             (editor, now) -> {
               if (now.exists()) {
-                changeIfMatched(editor, now, new Target(id, filter, change), outcome);
+                changeIfMatched(editor, now, new Target(id, scope.indexes().bound(filter), change), outcome);
                 if (!outcome.matched) {
                   throw new DuplicateIdException(scope.name(), id);
                 }

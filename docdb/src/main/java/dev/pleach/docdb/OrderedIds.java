@@ -1,0 +1,50 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.Hex;
+import dev.pleach.dag.Value;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Makes ids that sort in the order in which they were made: {@code t-}, a hybrid logical clock as
+ * 16 hexadecimal digits, {@code -}, and 16 random ones. The clock counts 4,096 to the millisecond
+ * since 1970, and is moved beyond the greatest such id of the collection. For any thread.
+ */
+final class OrderedIds {
+  private static final String PREFIX = "t-";
+  private static final int DIGITS = 2 * Long.BYTES;
+  private static final int COUNTER_BITS = 12;
+
+  /** The year 10889. Ids beyond it move no clock, so that none can be made to overflow. */
+  private static final long MILLIS_MAX = (1L << 48) - 1;
+
+  /** The clock of the last one: it may not be inserted yet. */
+  private final AtomicLong last = new AtomicLong();
+
+  String next(CollectionScope scope) {
+    long now = Math.max(0, Math.min(MILLIS_MAX, scope.engine().clock().millis())) << COUNTER_BITS;
+    long least = Math.max(now, greatest(scope) + 1);
+    long clock = last.updateAndGet(before -> Math.max(before + 1, least));
+    byte[] random = new byte[Long.BYTES];
+    scope.engine().entropy().fill(random);
+    return PREFIX
+        + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
+        + "-"
+        + Hex.format(random);
+  }
+
+  private static long greatest(CollectionScope scope) {
+    Filter range = Filter.and(Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"));
+    return Query.in(scope, range, Sort.descending(Document.ID), 1)
+        .run()
+        .map(document -> ((Value.Text) document.id().orElseThrow()).value())
+        .filter(OrderedIds::isOne)
+        .map(id -> Long.parseLong(id.substring(PREFIX.length(), PREFIX.length() + DIGITS), 16))
+        .findFirst()
+        .orElse(0L);
+  }
+
+  private static boolean isOne(String id) {
+    return id.matches("t-[0-9a-f]{16}-[0-9a-f]{16}");
+  }
+}
