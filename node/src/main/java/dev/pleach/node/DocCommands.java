@@ -28,6 +28,8 @@ final class DocCommands extends CommandGroup {
   private static final String COLLECTION = "collection";
   private static final String FILTER = "filter";
   private static final String PATH_HELP = "A field, such as a.b or list.0.";
+  private static final String COLLATION_HELP =
+      "Sorts texts by the rules of a language, such as de or sv; else by code points.";
   private static final String UPSERT_HELP =
       "If nothing matches, inserts a document with the fields of the filter and these.";
 
@@ -57,6 +59,15 @@ final class DocCommands extends CommandGroup {
                   "Sorts by these fields, such as age or -age,name; - sorts in descending"
                       + " order. Or as JSON: {\"age\": -1, \"name\": 1}.")
           @Nullable String sort,
+      @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
+          @Nullable String language,
+      @Option(
+              names = "--search",
+              paramLabel = "WORDS",
+              description =
+                  "Only documents with all these words, whatever their case and accents; wal* is"
+                      + " any word that begins so, and -roof must not be there.")
+          @Nullable String search,
       @Option(
               names = "--skip",
               paramLabel = "COUNT",
@@ -79,7 +90,13 @@ final class DocCommands extends CommandGroup {
               names = "--explain",
               description = "Prints how the documents would be found, and by which index.")
           boolean isExplained) {
-    ObjectNode arguments = filtered(collection, filter);
+    ObjectNode arguments = collated(filtered(collection, filter), language);
+    if (search != null) {
+      JsonNode words = Json.node("$text", Json.node("$search", search));
+      ObjectNode both = Json.node();
+      both.putArray("$and").add(arguments.path(FILTER)).add(words);
+      arguments.set(FILTER, both);
+    }
     if (isExplained) {
       arguments.put("explain", true);
     }
@@ -96,6 +113,32 @@ final class DocCommands extends CommandGroup {
       arguments.setAll(Json.node("fields", fields));
     }
     ask("doc/find", arguments);
+  }
+
+  private static ObjectNode collated(ObjectNode arguments, @Nullable String language) {
+    return language == null ? arguments : arguments.set("collation", Json.node("locale", language));
+  }
+
+  @Command(
+      name = "aggregate",
+      description = {
+        "Groups, sums and joins documents, by stages as MongoDB's: $match $group $lookup $unwind"
+            + " $sort $skip $limit $project $count.",
+        "For example: '[{\"$group\": {\"_id\": \"$flat\", \"total\": {\"$sum\": \"$cost\"}}}]'"
+      })
+  void aggregate(
+      @Parameters(paramLabel = "COLLECTION") String collection,
+      @Parameters(paramLabel = "STAGES", description = "An array of stages. " + GivenJson.HELP)
+          String stages,
+      @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
+          @Nullable String language,
+      @Option(
+              names = "--explain",
+              description = "Prints how the first stages would find their documents.")
+          boolean isExplained) {
+    ObjectNode arguments =
+        Json.node(COLLECTION, collection, "stages", GivenJson.read("the stages", stages));
+    call("doc/aggregate", collated(arguments, language).put("explain", isExplained));
   }
 
   private static JsonNode sort(String given) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.text.Json;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Indexes. */
@@ -14,9 +15,11 @@ import picocli.CommandLine.Parameters;
 final class IndexCommands extends CommandGroup {
   private static final String PATHS_HELP =
       "Fields, such as city,age; the second orders documents that are equal in the first.";
+  private static final String TEXT_HELP =
+      "The index of the words in these fields, which 'doc find --search' then looks at.";
 
-  private static ObjectNode named(String collection, List<String> paths) {
-    return Json.node("collection", collection, "paths", paths);
+  private static ObjectNode named(String collection, List<String> paths, boolean isText) {
+    return Json.node("collection", collection, "paths", paths, "text", isText);
   }
 
   @Command(
@@ -25,8 +28,9 @@ final class IndexCommands extends CommandGroup {
           "Creates an index and waits until it is ready; the node continues if you interrupt this.")
   void create(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths) {
-    client().stream("index/create", named(collection, paths), IndexCommands::print);
+      @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
+      @Option(names = "--text", description = TEXT_HELP) boolean isText) {
+    client().stream("index/create", named(collection, paths, isText), IndexCommands::print);
   }
 
   private static void print(JsonNode status) {
@@ -46,7 +50,8 @@ final class IndexCommands extends CommandGroup {
   @Command(name = "drop", description = "Deletes an index.")
   void drop(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths) {
-    call("index/drop", named(collection, paths));
+      @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
+      @Option(names = "--text", description = TEXT_HELP) boolean isText) {
+    call("index/drop", named(collection, paths, isText));
   }
 }

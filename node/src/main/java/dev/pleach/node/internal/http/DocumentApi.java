@@ -2,6 +2,7 @@ package dev.pleach.node.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Aggregation;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.DeleteResult;
 import dev.pleach.docdb.Document;
@@ -9,6 +10,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Find;
 import dev.pleach.docdb.InsertManyResult;
 import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Stage;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
@@ -18,7 +20,9 @@ import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -39,6 +43,7 @@ final class DocumentApi {
         "doc/insert", this::insert,
         "doc/import", this::importAll,
         "doc/find", this::find,
+        "doc/aggregate", this::aggregate,
         "doc/count",
             (in, out) -> out.send(Json.node("count", collection(in).countDocuments(filter(in)))),
         "doc/distinct",
@@ -98,7 +103,8 @@ final class DocumentApi {
   private void find(JsonNode in, AdminServer.Lines out) throws IOException {
     Find find = collection(in).find(filter(in));
     if (in.has("sort")) {
-      find = find.sort(Sort.parse(in.path("sort").toString()));
+      Sort sort = Sort.parse(in.path("sort").toString());
+      find = find.sort(language(in).map(sort::in).orElse(sort));
     }
     if (in.has("skip")) {
       find = find.skip(wholeNumber(in, "skip"));
@@ -117,6 +123,41 @@ final class DocumentApi {
     try (Stream<Document> found = find.stream()) {
       out.sendEach(found::iterator, DocApi::json);
     }
+  }
+
+  private void aggregate(JsonNode in, AdminServer.Lines out) throws IOException {
+    if (!in.path("stages").isArray()) {
+      throw new Failures.BadInputException("'stages' is needed, as a JSON array");
+    }
+    Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
+    Aggregation aggregation = language(in).map(plain::sortingIn).orElse(plain);
+    if (in.path("explain").asBoolean()) {
+      out.send(Json.node("plan", aggregation.explain().toString()));
+      return;
+    }
+    try (Stream<Document> found = aggregation.stream()) {
+      out.sendEach(found::iterator, DocApi::json);
+    }
+  }
+
+  /** Reads {@code "collation": {"locale": "de"}}; MongoDB writes de_AT, and simple for none. */
+  private static Optional<Locale> language(JsonNode in) {
+    JsonNode collation = in.path("collation");
+    if (collation.isMissingNode()) {
+      return Optional.empty();
+    }
+    String tag = collation.path("locale").asText();
+    Locale language = Locale.forLanguageTag(tag.replace('_', '-'));
+    boolean isKnown =
+        tag.equals("simple")
+            || (!language.getLanguage().isEmpty()
+                && Stream.of(Locale.getAvailableLocales())
+                    .anyMatch(one -> one.getLanguage().equals(language.getLanguage())));
+    if (!isKnown || collation.size() != 1) {
+      throw new Failures.BadInputException(
+          "a collation has a locale alone, the code of a language such as de or sv; got " + collation);
+    }
+    return tag.equals("simple") ? Optional.empty() : Optional.of(language);
   }
 
   /** A minus before a name leaves it out. */

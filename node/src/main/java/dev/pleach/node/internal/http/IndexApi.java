@@ -34,7 +34,8 @@ final class IndexApi {
   }
 
   private static Index index(JsonNode in) {
-    return Index.of(AdminApi.texts(in, "paths"));
+    List<String> paths = AdminApi.texts(in, "paths");
+    return in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
   }
 
   /** Says how far it is until it is ready; whoever hangs up does not end it. */
@@ -78,6 +79,9 @@ final class IndexApi {
   private static ObjectNode json(IndexStatus status) {
     List<String> paths = status.index().paths();
     ObjectNode json = Json.node("paths", paths, "ready", status.isReady());
+    if (status.index().isText()) {
+      json.put("text", true);
+    }
     return status.isReady()
         ? json
         : json.put("documents", status.documents()).put("of", status.documentsInAll());
