@@ -71,6 +71,28 @@ class DocCommandsTest {
             + " {\"_id\": \"lawn\", \"n\": 2}, {\"_id\": 7, \"n\": 3}]");
   }
 
+  @Test
+  void aggregate_groupsSortedByTwoPaths_printsThemOrNamesTheUnknownStage() {
+    insertThree();
+    String stages =
+        "[{'$group': {'_id': '$n', 'total': {'$sum': '$n'}}}, {'$sort': {'total': 1, '_id': 1}}]";
+    assertThat(ids(values("aggregate", stages.replace('\'', '"')))).containsExactly("3", "2");
+    assertThat(doc("aggregate", "[{\"$out\": \"a\"}]").messages()).contains("unknown stage $out");
+  }
+
+  @Test
+  void find_searchAndCollation_printsWhatHasTheWordsAsTheLanguageSorts() {
+    values(
+        "insert",
+        "[{'_id': 1, 't': 'Zaun rot'}, {'_id': 2, 't': '\\u00c4ste rot'}, {'_id': 3, 'u': 'rot'}]"
+            .replace('\'', '"'));
+    assertThat(client("index", "create", plants, "t", "--text").exitCode()).isZero();
+    assertThat(ids(values("find", "--search", "RO*", "--sort", "t", "--collation", "de")))
+        .containsExactly("2", "1");
+    assertThat(doc("find", "--sort", "t", "--collation", "german").messages()).contains("such as de");
+    assertThat(client("index", "drop", plants, "t", "--text").exitCode()).isZero();
+  }
+
   private static List<String> ids(List<JsonNode> documents) {
     return documents.stream().map(document -> document.path("_id").asText()).toList();
   }

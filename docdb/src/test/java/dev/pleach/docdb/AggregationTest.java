@@ -1,0 +1,149 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Value;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What stages mean where it is not plain, and what is refused. */
+class AggregationTest {
+  private final Node node = Node.alone();
+  private final Database database = node.pleach().createDatabase();
+  private final Collection defects = database.createCollection("defects");
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private static String json(String text) {
+    return text.replace('\'', '"');
+  }
+
+  private static List<Document> documents(String text) {
+    List<Value> all = ((Value.ListValue) Json.parse(json("[" + text + "]"))).values();
+    return all.stream().map(one -> Document.merged((Value.MapValue) one)).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'n':9007199254740993},{'n':2},{'n':'3'},{'n':[4]} | {'$group':{'_id':null,'s':{'$sum':'$n'}}} | {'_id':null,'s':9007199254740995}
+          {'n':9223372036854775807},{'n':1} | {'$group':{'_id':0,'s':{'$sum':'$n'}}} | {'_id':0,'s':{'$numberDecimal':'9223372036854775808'}}
+          {'n':{'$numberDecimal':'0.10'}},{'n':0.2},{'n':1} | {'$group':{'_id':0,'s':{'$sum':'$n'}}} | {'_id':0,'s':{'$numberDecimal':'1.30'}}
+          {'n':1},{'n':2},{} | {'$group':{'_id':0,'a':{'$avg':'$n'},'c':{'$count':{}},'m':{'$min':'$x'}}} | {'_id':0,'a':1.5,'c':3,'m':null}
+          {'a':1},{'a':1,'b':null} | {'$group':{'_id':{'x':'$a','y':'$b'}}},{'$count':'n'} | {'n':2}
+          {'a':[{'b':1},{},{'b':2}]} | {'$group':{'_id':'$a.b'}} | {'_id':[1,2]}
+          {'a':1} | {'$match':{'a':2}},{'$count':'n'} | ``
+          {'a':[]},{'a':[5]} | {'$unwind':{'path':'$a','preserveNullAndEmptyArrays':true,'includeArrayIndex':'i'}} | {'_id':0,'i':null},{'_id':1,'a':5,'i':0}
+          {'a':{'b':1,'c':2},'d':3} | {'$project':{'_id':0,'a':{'b':1},'e.f':'$d','g':'$no','h':{'$literal':1}}} | {'a':{'b':1},'e':{'f':3},'h':1}
+          {'a':1,'b':2} | {'$project':{'a':0}} | {'_id':0,'b':2}
+          {'a':1,'b':2} | {'$project':{'_id':'$b'}} | {'_id':2}
+          {'a':1,'b':2},{'a':2,'b':1} | {'$sort':{'b':1,'a':1}},{'$limit':1} | {'_id':1,'a':2,'b':1}
+          """)
+  void aggregate_example_givesWhatItsStagesMean(String given, String stages, String expected) {
+    List<Document> all = documents(given);
+    defects.insertMany(IntStream.range(0, all.size()).mapToObj(i -> all.get(i).with("_id", i)).toList());
+    assertThat(defects.aggregate(Stage.parseAll(json("[" + stages + "]"))).toList())
+        .isEqualTo(documents(expected));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'$facet':{}} | unknown stage $facet
+          {'$group':{'_id':null,'s':{'$addToSet':'$n'}}} | unknown operator $addToSet
+          {'$group':{'_id':{'$year':'$at'}}} | unknown operator $year
+          {'$group':{'_id':'$$NOW'}} | unknown variable $$NOW
+          {'$group':{'n':{'$sum':1}}} | needs an _id
+          {'$lookup':{'from':'a','pipeline':[]}} | unknown option 'pipeline'
+          {'$lookup':{'from':'a'}} | 'localField' of $lookup takes text
+          {'$unwind':'a'} | a path with $
+          {'$limit':0} | from 1
+          {'$project':{'a':0,'b':'$c'}} | what comes or what does not
+          {'$skip':1,'$limit':1} | a stage has one field
+          """)
+  void aggregate_wrongStage_isRefusedByName(String stage, String message) {
+    assertThatThrownBy(() -> defects.aggregate(Document.parse(json(stage))))
+        .isInstanceOf(InvalidQueryException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void aggregate_tooManyStages_isRefused() {
+    assertThatThrownBy(() -> defects.aggregate(Collections.nCopies(Stage.STAGES_MAX + 1, Stage.skip(0))))
+        .hasMessageContaining("at most 100 stages");
+  }
+
+  private static List<Document> costs(Collection defects) {
+    List<Document> costs =
+        defects
+            .aggregate(
+                Stage.match(Filter.eq("done", false)),
+                Stage.group("flat", Accumulator.count("defects"), Accumulator.sum("total", "cost")),
+                Stage.lookup("flats", "_id", "_id", "flat"),
+                Stage.sort(Sort.descending("total")))
+            .toList();
+    return costs;
+  }
+
+  @Test
+  void aggregate_inATransaction_seesItsWritesOnBothSides() {
+    database.createCollection("flats");
+    defects.insertOne(Document.of("flat", 1, "cost", 5, "done", false));
+    List<Document> expected = documents("{'_id':1,'defects':2,'total':12,'flat':[{'_id':1}]}");
+    database.commit(
+        tx -> {
+          tx.collection("flats").insertOne(Document.of("_id", 1));
+          tx.collection("defects").insertOne(Document.of("flat", 1, "cost", 7, "done", false));
+          assertThat(costs(tx.collection("defects"))).isEqualTo(expected);
+        });
+    assertThat(costs(defects)).isEqualTo(expected);
+  }
+
+  @Test
+  void lookup_withoutAnIndex_readsTheOtherCollectionOnce() {
+    defects.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("n", i)).toList());
+    int before = node.scans();
+    assertThat(defects.aggregate(Stage.lookup("defects", "n", "n", "same")).toList()).hasSize(200);
+    assertThat(node.scans() - before).isLessThan(50);
+    assertThatThrownBy(() -> defects.aggregate(Stage.lookup("none", "n", "n", "same")).toList())
+        .isInstanceOf(UnknownCollectionException.class);
+  }
+
+  @Test
+  void explain_leadingMatch_usesAnIndexAndSortsOnlyIfOrderMatters() {
+    defects.createIndex(Index.ascending("cost"));
+    Stage dear = Stage.match(Filter.gt("cost", 5));
+    assertThat(defects.aggregate(dear, Stage.group(List.of("a.b", "c"))).explain())
+        .hasToString("reads part of the index on cost, in order");
+    assertThat(defects.aggregate(dear, Stage.groupAll(Accumulator.first("a", "a"))).explain())
+        .hasToString("reads part of the index on cost, then sorts");
+  }
+
+  @Test
+  void sort_inALanguage_followsItsRulesBesideAnIndex() {
+    List.of("Zucker", "Äpfel", "birnen").forEach(name -> defects.insertOne(Document.of("name", name)));
+    defects.createIndex(Index.ascending("name"));
+    Sort byName = Sort.ascending("name").in(Locale.GERMAN);
+    assertThat(defects.find().sort(byName).stream().map(one -> one.text("name").orElseThrow()))
+        .containsExactly("Äpfel", "birnen", "Zucker");
+    Aggregation sorted = defects.aggregate(Stage.skip(0), Stage.sort(Sort.ascending("name")));
+    assertThat(sorted.sortingIn(Locale.forLanguageTag("sv")).stream().map(one -> one.text("name").orElseThrow()))
+        .containsExactly("birnen", "Zucker", "Äpfel");
+  }
+}

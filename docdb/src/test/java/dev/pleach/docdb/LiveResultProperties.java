@@ -1,0 +1,123 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+
+/** A watched result is the result of its query, and its changes lead there. */
+class LiveResultProperties {
+  private static final int IDS = 120;
+
+  private static Document drawn(Random random, int id) {
+    return Document.of("_id", id, "n", random.nextInt(30), "k", random.nextInt(4));
+  }
+
+  private static Find query(Random random, Collection collection) {
+    Find find =
+        collection
+            .find(random.nextBoolean() ? Filter.all() : Filter.gt("k", 0))
+            .sort(List.of(Sort.BY_ID, Sort.ascending("n"), Sort.descending("n")).get(random.nextInt(3)))
+            .skip(random.nextInt(3))
+            .limit(random.nextInt(6));
+    return List.of(find, find.only("k"), find.without("_id")).get(random.nextInt(3));
+  }
+
+  private static void write(Random random, Collection collection) {
+    int id = random.nextInt(IDS);
+    switch (random.nextInt(8)) {
+      case 0 -> collection.deleteMany(Filter.lt("n", random.nextInt(20)));
+      case 1 -> collection.updateMany(Filter.eq("k", random.nextInt(4)), Update.inc("n", 7));
+      case 2 -> collection.eraseById(id);
+      default -> collection.replaceOne(Filter.eq("_id", id), drawn(random, id), UpdateOptions.upsert());
+    }
+  }
+
+  @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+  void watch_anyWritesHereAndThere_endsAsTheQuery(@ForAll long seed) {
+    Random random = new Random(seed);
+    try (Pair pair = new Pair()) {
+      pair.hers().insertMany(IntStream.range(0, IDS).mapToObj(id -> drawn(random, id)).toList());
+      if (random.nextBoolean()) {
+        pair.hers().createIndex(Index.ascending("n"));
+      }
+      pair.meet();
+      Map<Find, Screen> screens = new HashMap<>();
+      for (int round = 0; round < 3; round++) {
+        for (int i = 0; i < 10; i++) {
+          Find find = query(random, pair.hers());
+          find.watch(screens.computeIfAbsent(find, any -> new Screen()));
+          write(random, random.nextBoolean() ? pair.hers() : pair.his());
+        }
+        pair.meet();
+        screens.forEach((find, screen) -> screen.await(find.toList()));
+      }
+    }
+  }
+
+  /** The query sees each document at some moment of its own, or twice, or not at all. */
+  @Property(tries = 300)
+  void fill_queryBesideCommits_showsTheResultOrAsksAgain(@ForAll long seed) {
+    Random random = new Random(seed);
+    Sort sort = Sort.ascending("n");
+    List<Document> now = new ArrayList<>();
+    List<Document> seen = new ArrayList<>();
+    Map<Value, Optional<Document>> changes = new HashMap<>();
+    for (int id = 0; id < 20; id++) {
+      Document last = drawn(random, id);
+      if (random.nextInt(3) == 0) {
+        Optional<Document> after = Optional.of(last).filter(any -> random.nextBoolean());
+        changes.put(Value.of((long) id), after);
+        after.ifPresent(now::add);
+        for (int times = random.nextInt(3); times > 0; times--) {
+          seen.add(drawn(random, id));
+        }
+      } else {
+        now.add(last);
+        seen.add(last);
+      }
+    }
+    List<Document> found = seen.stream().sorted(sort.comparator()).limit(6).toList();
+    ResultWindow window = new ResultWindow(sort, 1, 3, Projection.ALL);
+    window.fill(found, found.size() < 6, changes);
+    if (!window.isShort()) {
+      assertThat(window.shown().stream().map(ResultWindow.Row::shown))
+          .isEqualTo(now.stream().sorted(sort.comparator()).skip(1).limit(3).toList());
+    }
+  }
+
+  @Property(tries = 500)
+  void between_anyTwoLists_leadsFromOneToTheOther(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<ResultWindow.Row> before = rows(random);
+    List<ResultWindow.Row> after = rows(random);
+    List<Document> list = new ArrayList<>(before.stream().map(ResultWindow.Row::shown).toList());
+    for (ResultChange change : ResultDifference.between(before, after)) {
+      if (change.from() >= 0) {
+        assertThat(list.get(change.from()).id()).contains(change.id());
+      }
+      change.applyTo(list);
+    }
+    assertThat(list).isEqualTo(after.stream().map(ResultWindow.Row::shown).toList());
+  }
+
+  private static List<ResultWindow.Row> rows(Random random) {
+    List<ResultWindow.Row> rows = new ArrayList<>();
+    for (long id = 0; id < 12; id++) {
+      Document document = Document.of("_id", id, "n", random.nextInt(2));
+      rows.add(new ResultWindow.Row(Value.of(id), document, document));
+    }
+    Collections.shuffle(rows, random);
+    return rows.subList(0, random.nextInt(13));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a watched query calls, and what that costs. */
+@Timeout(120)
+class LiveResultTest {
+  private final Node node = Node.alone();
+  private final Database database = node.pleach().createDatabase();
+  private final Collection defects = database.createCollection("defects");
+  private final Screen screen = new Screen();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void insert(int count) {
+    defects.insertMany(IntStream.range(0, count).mapToObj(i -> Document.of("_id", i, "cost", i)).toList());
+  }
+
+  private static List<String> steps(Screen.Call call) {
+    return call.changes().stream().map(one -> one.kind() + " " + one.from() + " " + one.to()).toList();
+  }
+
+  @Test
+  void watch_emptyAtFirst_isToldSoAndThenEachStep() {
+    Find dearest = defects.find().sort(Sort.descending("cost")).limit(20);
+    Watch watch = dearest.watch((documents, changes) -> screen.changed(documents, changes));
+    assertThat(screen.next().documents()).isEmpty();
+    insert(3);
+    assertThat(steps(screen.next())).containsExactly("INSERTED -1 0", "INSERTED -1 1", "INSERTED -1 2");
+    defects.updateOne(Filter.eq("_id", 2), Update.set("cost", -1));
+    assertThat(steps(screen.next())).containsExactly("MOVED 0 2", "UPDATED 2 2");
+    defects.deleteOne(Filter.eq("_id", 0));
+    assertThat(steps(screen.next())).containsExactly("REMOVED 1 -1");
+    watch.close();
+  }
+
+  @Test
+  void watch_transaction_comesInOneCall() {
+    insert(50);
+    defects.find().watch(screen);
+    screen.next();
+    database.commit(
+        tx -> {
+          for (int i = 0; i < 50; i++) {
+            tx.collection("defects").updateOne(Filter.eq("_id", i), Update.inc("cost", 1));
+          }
+          assertThatThrownBy(() -> tx.collection("defects").find().watch(screen))
+              .isInstanceOf(IllegalStateException.class);
+        });
+    assertThat(screen.next().changes()).hasSize(50);
+  }
+
+  @Test
+  void watch_listenerBusyAndThenFailing_getsTheCommitsJoined() {
+    CompletableFuture<Boolean> free = new CompletableFuture<>();
+    defects.find().watch(
+        (documents, changes) -> {
+          screen.changed(documents, changes);
+          free.join();
+          if (documents.isEmpty()) {
+            throw new IllegalStateException("as the test wants it");
+          }
+        });
+    screen.next();
+    IntStream.range(0, 20).forEach(i -> defects.insertOne(Document.of("_id", i)));
+    free.complete(true);
+    assertThat(screen.next().documents()).hasSize(20);
+  }
+
+  @Test
+  void window_documentsLeave_isShortOnlyOnceTheSpareOnesAreUsed() {
+    insert(100);
+    ResultWindow window = new ResultWindow(Sort.BY_ID, 0, 5, Projection.ALL);
+    List<Document> found = defects.find().limit(window.room()).toList();
+    window.fill(found, false, Map.of());
+    for (int i = 0; i <= 32; i++) {
+      assertThat(window.isShort()).isFalse();
+      window.apply(Map.of(found.get(i).id().orElseThrow(), Optional.empty()));
+    }
+    assertThat(window.isShort()).isTrue();
+  }
+
+  @Test
+  void watch_moreLeaveThanAreSpare_isRefilled() {
+    insert(100);
+    Find first = defects.find().limit(5);
+    first.watch(screen);
+    screen.next();
+    defects.deleteMany(Filter.lt("cost", 80));
+    assertThat(screen.next().documents()).hasSize(5).isEqualTo(first.toList());
+  }
+
+  @Test
+  void watch_closed_isNotCalled() {
+    List<Document> told = new CopyOnWriteArrayList<>();
+    defects.find().watch((documents, changes) -> told.addAll(documents)).close();
+    defects.find().watch(screen);
+    insert(1);
+    screen.await(defects.find().toList());
+    assertThat(told).isEmpty();
+  }
+}

@@ -1,0 +1,146 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Value;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a search for words finds, and that its index finds the same. */
+class WordSearchTest {
+  private static final List<String> WORDS =
+      List.of("wall", "walls", "wa", "roof", "東", "京", "都", "x".repeat(70) + "a", "x".repeat(70) + "b");
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Die Straße, am CAFÉ | cafe STRASSE | true
+          Łódź Ærø İzmir | lodz aero izmir | true
+          ΟΔΌΣ Ёлка | οδος елка | true
+          مُحَمَّد | محمد | true
+          किताब | कताब | false
+          Ｗｉ－Ｆｉ | wi-fi | true
+          damp wall | wall roof | false
+          damp wall | wal | false
+          damp wall | wal* | true
+          damp wall | "wall damp" | false
+          damp, wall | "damp wa* | true
+          damp wall | wall -damp | false
+          damp wall | -roof | false
+          damp wall | * | false
+          東京都のiPhone修理 | 京都 iphone 修 | true
+          東京都 | 東都 | false
+          ｶﾞﾗｽ | ガラス | true
+          ガラス | カラス | false
+          학교에서 | 학교 | true
+          """)
+  void text_example_matchesOrNot(String text, String search, boolean isFound) {
+    assertThat(Filter.text(search).matches(Document.of("a", List.of(Document.of("b", text))))).isEqualTo(isFound);
+  }
+
+  private static List<String> drawn(Random random, int most) {
+    return Stream.generate(() -> WORDS.get(random.nextInt(WORDS.size()))).limit(1 + random.nextInt(most)).toList();
+  }
+
+  private static Document note(Random random, int id) {
+    return Document.of("_id", id, "title", String.join(" ", drawn(random, 6)), "n", id % 5, "other", "wall");
+  }
+
+  @Test
+  void find_drawnNotesAndSearches_isWhatLookingAtEachFinds() {
+    Random random = new Random(1);
+    try (Node node = Node.alone()) {
+      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      notes.insertMany(IntStream.range(0, 100).mapToObj(i -> note(random, i)).toList());
+      notes.createIndex(Index.text("title"));
+      notes.createIndex(Index.ascending("n"));
+      IntStream.range(80, 120)
+          .forEach(i -> notes.replaceOne(Filter.eq("_id", i), note(random, i), UpdateOptions.upsert()));
+      notes.deleteMany(Filter.lt("_id", 10));
+      List<Document> all = notes.find().toList();
+      for (int i = 0; i < 400; i++) {
+        String phrase = String.join(" ", drawn(random, 3));
+        String word = drawn(random, 1).get(0);
+        boolean isPrefix = random.nextBoolean();
+        boolean isWanted = random.nextBoolean();
+        int most = random.nextInt(6);
+        String search = '"' + phrase + (isPrefix ? "*\" " : "\" ") + (isWanted ? "" : "-") + word;
+        Find find = notes.find(Filter.and(Filter.text(search), Filter.lte("n", most)));
+        assertThat(find.explain().index()).contains(Index.text("title"));
+        assertThat(find.toList())
+            .as(search)
+            .isEqualTo(
+                all.stream()
+                    .filter(one -> one.int64("n").orElseThrow() <= most)
+                    .filter(one -> title(one).contains(" " + phrase + (isPrefix ? "" : " ")))
+                    .filter(one -> title(one).contains(" " + word + " ") == isWanted)
+                    .toList());
+      }
+    }
+  }
+
+  private static String title(Document note) {
+    return " " + note.text("title").orElseThrow() + " ";
+  }
+
+  @Test
+  void index_afterARestart_isThereAndSaysWhereAllFiltersLook() {
+    try (Node node = Node.alone()) {
+      Database database = node.pleach().createDatabase();
+      Collection defects = database.createCollection("defects");
+      defects.insertOne(Document.of("_id", 1, "title", "Damp wall"));
+      defects.insertOne(Document.of("_id", 2, "room", "damp wall"));
+      assertThat(defects.countDocuments(Filter.text("damp"))).isEqualTo(2);
+      defects.createIndex(Index.ascending("title"));
+      defects.createIndex(Index.text("title", "notes"));
+      List<Document> found = defects.find(Filter.text("damp wal*")).limit(20).toList();
+      assertThat(found).hasSize(1);
+      String plain = Records.indexes(defects.scope.id());
+      byte[] record = node.pleach().replica().state(plain).toCompletableFuture().join().orElseThrow();
+      assertThat(Records.indexes(plain, record)).containsExactly(Index.ascending("title"));
+
+      Collection again = node.restart().database(database.id()).collection("defects");
+      assertThat(again.indexes().stream().map(IndexStatus::index))
+          .containsExactlyInAnyOrder(Index.ascending("title"), Index.text("title", "notes"));
+      assertThatThrownBy(() -> again.createIndex(Index.text("room"))).hasMessageContaining("one text index");
+      assertThat(again.dropIndex(Index.text("room"))).isFalse();
+      Filter dry = Filter.parse(Document.parse("{\"$nor\": [{\"$text\": {\"$search\": \"damp\"}}]}"));
+      assertThat(again.deleteMany(dry).deletedCount()).isEqualTo(1);
+      assertThat(again.deletedIds(dry)).containsExactly(Value.of(2L));
+      assertThat(again.dropIndex(Index.text("title", "notes"))).isTrue();
+      assertThat(node.restart().database(database.id()).collection("defects").indexes()).hasSize(1);
+    }
+  }
+
+  @Test
+  void find_commonWordsAndADocumentOfTooMany_findsAll() {
+    try (Node node = Node.alone()) {
+      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      notes.createIndex(Index.text("title"));
+      notes.insertOne(Document.of("title", words("w", WordIndex.WORDS_MAX + 1)));
+      notes.insertOne(Document.of("title", words("w", 3_000) + " " + words("v", 3_000)));
+      assertThat(notes.countDocuments(Filter.text("w7"))).isEqualTo(2);
+      assertThat(notes.countDocuments(Filter.text("w* v*"))).isEqualTo(1);
+    }
+  }
+
+  private static String words(String letter, int count) {
+    return IntStream.range(0, count).mapToObj(i -> letter + i).collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void text_tooLongOrWithOptions_isRefused() {
+    assertThatThrownBy(() -> Filter.text("a".repeat(WordSearch.CHARS_MAX + 1))).hasMessageContaining("at most 1024");
+    assertThatThrownBy(() -> Filter.parse(Document.of("$text", Document.of("$search", "a", "$language", "de"))))
+        .hasMessageContaining("$language");
+  }
+}
