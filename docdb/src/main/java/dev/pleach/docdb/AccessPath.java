@@ -144,7 +144,10 @@ record AccessPath(
     if (!full.containsAll(ID)) {
       full.addAll(ID);
     }
-    return sort.isOfKeys() && isOneWay && (order().isEmpty() || order().equals(full)) && others.isEmpty();
+    return sort.isOfKeys()
+        && isOneWay
+        && (order().isEmpty() || order().equals(full))
+        && others.isEmpty();
   }
 
   /**

@@ -63,7 +63,8 @@ public final class Aggregation {
   /** Runs it and returns the documents one by one; up to a group or sort, as they are found. */
   public Stream<Document> stream() {
     Plan plan = plan();
-    Stream<Document> documents = plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
+    Stream<Document> documents =
+        plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
     for (Step step : plan.rest()) {
       documents = step.run(documents, collections);
     }
@@ -116,7 +117,9 @@ public final class Aggregation {
     if (step instanceof Step.Match match) {
       return new Step.Match(collection.scope.indexes().bound(match.filter()));
     }
-    return step instanceof Step.Sorting own ? new Step.Sorting(own.sort(), wantedFrom(at + 1)) : step;
+    return step instanceof Step.Sorting own
+        ? new Step.Sorting(own.sort(), wantedFrom(at + 1))
+        : step;
   }
 
   /** Returns how many documents will do for the steps from one on. */

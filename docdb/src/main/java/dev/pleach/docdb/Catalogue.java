@@ -376,7 +376,10 @@ final class Catalogue {
 
   /** Opens a collection, which is here from now on. */
   CompletionStage<Collection> open(String name) {
-    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name))).thenApply(scope -> new Collection(scope, Optional.empty(), this::await));
+    return joined
+        .opened(name)
+        .orElseGet(() -> onLane(() -> ask(name)))
+        .thenApply(scope -> new Collection(scope, Optional.empty(), this::await));
   }
 
   private Collection await(String name) {

@@ -47,7 +47,10 @@ public final class Collection extends CollectionWrites {
   /** Returns the collections of the database, or of the transaction, by their names. */
   private final Function<String, Collection> others;
 
-  Collection(CollectionScope scope, Optional<Uncommitted> uncommitted, Function<String, Collection> others) {
+  Collection(
+      CollectionScope scope,
+      Optional<Uncommitted> uncommitted,
+      Function<String, Collection> others) {
     super(scope, uncommitted);
     this.others = others;
   }
@@ -156,11 +159,11 @@ public final class Collection extends CollectionWrites {
   }
 
   /**
-   * Returns a new {@code _id} that sorts behind all that this method has made for the documents that
-   * are here, on whichever device, and behind those that it has returned since the start. So a query
-   * without a sort has such documents in the order in which they were written, alike on all devices:
-   * an answer behind what its writer had, whatever the clocks say, and else by the clocks. It is text
-   * of 35 characters, and tells whoever reads it about when it was made. Writes nothing.
+   * Returns a new {@code _id} that sorts behind all that this method has made for the documents
+   * that are here, on whichever device, and behind those that it has returned since the start. So a
+   * query without a sort has such documents in the order in which they were written, alike on all
+   * devices: an answer behind what its writer had, whatever the clocks say, and else by the clocks.
+   * It is text of 35 characters, and tells whoever reads it about when it was made. Writes nothing.
    */
   public String nextId() {
     return scope.orderedIds().next(scope);

@@ -155,9 +155,9 @@ public final class Filter implements FilterLike {
   }
 
   /**
-   * Matches where all the words of a search are, whatever their case and accents: {@code damp wall}.
-   * {@code wal*} is any word that begins so, {@code "damp wall"} these words one after the other,
-   * and {@code -roof} must not be there. A search without a word to find matches nothing.
+   * Matches where all the words of a search are, whatever their case and accents: {@code damp
+   * wall}. {@code wal*} is any word that begins so, {@code "damp wall"} these words one after the
+   * other, and {@code -roof} must not be there. A search without a word to find matches nothing.
    *
    * <p>It looks at the paths of the collection's {@linkplain Index#text text index}. Without one,
    * and in {@link #matches}, it looks at all texts of a document but the {@code _id}.

@@ -38,7 +38,13 @@ public final class Find {
   }
 
   static Find in(FindSource source, Filter filter) {
-    return new Find(source, source.scope().indexes().bound(filter), Sort.BY_ID, 0, Long.MAX_VALUE, Projection.ALL);
+    return new Find(
+        source,
+        source.scope().indexes().bound(filter),
+        Sort.BY_ID,
+        0,
+        Long.MAX_VALUE,
+        Projection.ALL);
   }
 
   /**

@@ -53,7 +53,10 @@ public final class Index {
     return of(List.of(paths), true);
   }
 
-  /** Returns this index with what is equal so far ordered by another path; a text index with the words there too. */
+  /**
+   * Returns this index with what is equal so far ordered by another path; a text index with the
+   * words there too.
+   */
   public Index then(String path) {
     List<FieldPath> longer = new ArrayList<>(paths);
     longer.add(FieldPath.parse(path));

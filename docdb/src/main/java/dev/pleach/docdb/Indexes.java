@@ -113,7 +113,9 @@ final class Indexes {
     Own own = begin(index);
     if (index.isText() && !own.index().equals(index)) {
       throw new InvalidQueryException(
-          "a collection has one text index, and there is that on " + own.index() + "; drop it first");
+          "a collection has one text index, and there is that on "
+              + own.index()
+              + "; drop it first");
     }
     return store(index.isText()).thenCompose(done -> own.view()).thenAccept(ready -> {});
   }
@@ -122,7 +124,9 @@ final class Indexes {
   CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
     Own own = all.get(name(index));
-    return own == null || (index.isText() && !own.index().equals(index)) || !all.remove(name(index), own)
+    return own == null
+            || (index.isText() && !own.index().equals(index))
+            || !all.remove(name(index), own)
         ? CompletableFuture.completedFuture(false)
         : store(index.isText())
             .thenCompose(done -> scope.engine().replica().dropView(scope.id(), viewOf(index)))
@@ -130,7 +134,8 @@ final class Indexes {
   }
 
   private CompletionStage<Void> store(boolean isText) {
-    List<Index> now = all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
+    List<Index> now =
+        all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
     return scope.engine().replica().putState(Records.indexes(record(isText), now));
   }
 

@@ -50,7 +50,8 @@ final class LiveResult implements Watch {
     this.query = query;
     this.window = window;
     this.listener = listener;
-    this.observation = scope.observe(List.of(), (id, before, now, isLocal) -> note(id, before, now));
+    this.observation =
+        scope.observe(List.of(), (id, before, now, isLocal) -> note(id, before, now));
   }
 
   /**

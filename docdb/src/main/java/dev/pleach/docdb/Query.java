@@ -87,7 +87,9 @@ final class Query {
         .words(searches.get(0).paths())
         .flatMap(
             words ->
-                words.candidates(terms, rowsMax).map(ids -> new ByWords(words.index(), ids, scope)));
+                words
+                    .candidates(terms, rowsMax)
+                    .map(ids -> new ByWords(words.index(), ids, scope)));
   }
 
   /** Returns all documents of a collection in the order of their {@code _id}. */
@@ -97,13 +99,17 @@ final class Query {
 
   QueryPlan plan() {
     return new QueryPlan(
-        byWords.map(ByWords::index).or(way::index), byWords.isPresent() || way.isNarrow(), isInOrder);
+        byWords.map(ByWords::index).or(way::index),
+        byWords.isPresent() || way.isNarrow(),
+        isInOrder);
   }
 
   /** Returns what matches, in the order of the sort. */
   Stream<Document> run() {
     if (isInOrder) {
-      return byWords.isPresent() ? inAnyOrder() : stream(way.inOrder(sort, wanted)).filter(filter::matches);
+      return byWords.isPresent()
+          ? inAnyOrder()
+          : stream(way.inOrder(sort, wanted)).filter(filter::matches);
     }
     Stream<Document> found = inAnyOrder();
     return wanted <= PICKED_MAX
@@ -113,7 +119,10 @@ final class Query {
 
   /** Returns what matches, as it is found. */
   Stream<Document> inAnyOrder() {
-    return byWords.map(ByWords::documents).orElseGet(() -> stream(way.inAnyOrder())).filter(filter::matches);
+    return byWords
+        .map(ByWords::documents)
+        .orElseGet(() -> stream(way.inAnyOrder()))
+        .filter(filter::matches);
   }
 
   /** Returns how many documents match; if all do, without reading them. */

@@ -73,8 +73,7 @@ final class StageParser {
       case "$limit" -> Stage.limit(count(name, operand));
       case "$project" -> Stage.project(Document.merged(map(name, operand)));
       case "$count" -> Stage.count(text(name, operand));
-      default ->
-          throw new InvalidQueryException("unknown stage " + name + "; there are " + STAGES);
+      default -> throw new InvalidQueryException("unknown stage " + name + "; there are " + STAGES);
     };
   }
 

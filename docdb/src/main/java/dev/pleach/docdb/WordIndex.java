@@ -16,8 +16,8 @@ import java.util.Set;
  * The rows of a text index, and how they are searched. A document has a row for each different word
  * in it, whose value is the {@link RowValue} with its {@code _id}. The key is the word in UTF-8 and
  * 01; of a long word the first {@value #WORD_BYTES_MAX} bytes. A character of a script without
- * spaces has the next one behind it, since alone it would be in most documents. A document with more
- * than {@value #WORDS_MAX} has one row instead, of the key 01, at which every search looks.
+ * spaces has the next one behind it, since alone it would be in most documents. A document with
+ * more than {@value #WORDS_MAX} has one row instead, of the key 01, at which every search looks.
  *
  * @param index a text index
  * @param view its rows
@@ -61,9 +61,9 @@ record WordIndex(Index index, CollectionView view) {
   }
 
   /**
-   * Returns the {@code _id}s of the documents that may hold all terms, in their order. Rows are read
-   * in rounds of more and more, until those of some word are at an end: so the rarest word decides
-   * what a search costs.
+   * Returns the {@code _id}s of the documents that may hold all terms, in their order. Rows are
+   * read in rounds of more and more, until those of some word are at an end: so the rarest word
+   * decides what a search costs.
    *
    * @return empty if each word has more than so many rows
    */

@@ -375,7 +375,8 @@ final class Writer {
             id,
             (editor, now) -> {
               if (now.exists()) {
-                changeIfMatched(editor, now, new Target(id, scope.indexes().bound(filter), change), outcome);
+                changeIfMatched(
+                    editor, now, new Target(id, scope.indexes().bound(filter), change), outcome);
                 if (!outcome.matched) {
                   throw new DuplicateIdException(scope.name(), id);
                 }

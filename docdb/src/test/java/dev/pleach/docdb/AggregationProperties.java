@@ -32,7 +32,8 @@ class AggregationProperties {
     node = Node.alone();
     collection = node.pleach().createDatabase().createCollection("all");
     List<Document> some = Worlds.documents().list().ofSize(80).sample();
-    collection.insertMany(IntStream.range(0, 80).mapToObj(i -> some.get(i).with("_id", i)).toList());
+    collection.insertMany(
+        IntStream.range(0, 80).mapToObj(i -> some.get(i).with("_id", i)).toList());
     collection.createIndex(Index.ascending("a"));
     documents = collection.find().toList();
   }
@@ -73,10 +74,16 @@ class AggregationProperties {
                 Accumulator.min("min", field),
                 Accumulator.max("max", field)));
     if (isOrdered) {
-      fields.addAll(List.of(Accumulator.first("first", field), Accumulator.last("last", field), Accumulator.push("all", field)));
+      fields.addAll(
+          List.of(
+              Accumulator.first("first", field),
+              Accumulator.last("last", field),
+              Accumulator.push("all", field)));
     }
     List<Document> groups =
-        collection.aggregate(Stage.match(filter), Stage.group(key, fields.toArray(Accumulator[]::new))).toList();
+        collection
+            .aggregate(Stage.match(filter), Stage.group(key, fields.toArray(Accumulator[]::new)))
+            .toList();
     List<Document> left = new ArrayList<>(documents.stream().filter(filter::matches).toList());
     for (Document group : groups) {
       List<Document> own =
@@ -96,7 +103,8 @@ class AggregationProperties {
   }
 
   private static void checkNumbers(Document group, List<Value> values) {
-    List<BigDecimal> numbers = values.stream().flatMap(one -> TypedValue.number(one).stream()).toList();
+    List<BigDecimal> numbers =
+        values.stream().flatMap(one -> TypedValue.number(one).stream()).toList();
     double sum = numbers.stream().reduce(BigDecimal.ZERO, BigDecimal::add).doubleValue();
     Offset<Double> close = Offset.offset(Math.abs(sum) * 1e-15);
     assertThat(group.number("sum")).hasValueCloseTo(sum, close);
@@ -146,7 +154,8 @@ class AggregationProperties {
       if (unwound.isEmpty()) {
         rows.add(document);
       } else if (!at(document, unwound.get()).equals(Value.NULL)) {
-        elements(document, unwound.get()).forEach(one -> rows.add(document.with(unwound.get(), one)));
+        elements(document, unwound.get())
+            .forEach(one -> rows.add(document.with(unwound.get(), one)));
       }
     }
     Sort sort = Sort.descending(by);

@@ -54,7 +54,8 @@ class AggregationTest {
           """)
   void aggregate_example_givesWhatItsStagesMean(String given, String stages, String expected) {
     List<Document> all = documents(given);
-    defects.insertMany(IntStream.range(0, all.size()).mapToObj(i -> all.get(i).with("_id", i)).toList());
+    defects.insertMany(
+        IntStream.range(0, all.size()).mapToObj(i -> all.get(i).with("_id", i)).toList());
     assertThat(defects.aggregate(Stage.parseAll(json("[" + stages + "]"))).toList())
         .isEqualTo(documents(expected));
   }
@@ -85,7 +86,8 @@ class AggregationTest {
 
   @Test
   void aggregate_tooManyStages_isRefused() {
-    assertThatThrownBy(() -> defects.aggregate(Collections.nCopies(Stage.STAGES_MAX + 1, Stage.skip(0))))
+    assertThatThrownBy(
+            () -> defects.aggregate(Collections.nCopies(Stage.STAGES_MAX + 1, Stage.skip(0))))
         .hasMessageContaining("at most 100 stages");
   }
 
@@ -137,13 +139,16 @@ class AggregationTest {
 
   @Test
   void sort_inALanguage_followsItsRulesBesideAnIndex() {
-    List.of("Zucker", "Äpfel", "birnen").forEach(name -> defects.insertOne(Document.of("name", name)));
+    List.of("Zucker", "Äpfel", "birnen")
+        .forEach(name -> defects.insertOne(Document.of("name", name)));
     defects.createIndex(Index.ascending("name"));
     Sort byName = Sort.ascending("name").in(Locale.GERMAN);
     assertThat(defects.find().sort(byName).stream().map(one -> one.text("name").orElseThrow()))
         .containsExactly("Äpfel", "birnen", "Zucker");
     Aggregation sorted = defects.aggregate(Stage.skip(0), Stage.sort(Sort.ascending("name")));
-    assertThat(sorted.sortingIn(Locale.forLanguageTag("sv")).stream().map(one -> one.text("name").orElseThrow()))
+    assertThat(
+            sorted.sortingIn(Locale.forLanguageTag("sv")).stream()
+                .map(one -> one.text("name").orElseThrow()))
         .containsExactly("birnen", "Zucker", "Äpfel");
   }
 }

@@ -27,7 +27,9 @@ class LiveResultProperties {
     Find find =
         collection
             .find(random.nextBoolean() ? Filter.all() : Filter.gt("k", 0))
-            .sort(List.of(Sort.BY_ID, Sort.ascending("n"), Sort.descending("n")).get(random.nextInt(3)))
+            .sort(
+                List.of(Sort.BY_ID, Sort.ascending("n"), Sort.descending("n"))
+                    .get(random.nextInt(3)))
             .skip(random.nextInt(3))
             .limit(random.nextInt(6));
     return List.of(find, find.only("k"), find.without("_id")).get(random.nextInt(3));
@@ -39,7 +41,8 @@ class LiveResultProperties {
       case 0 -> collection.deleteMany(Filter.lt("n", random.nextInt(20)));
       case 1 -> collection.updateMany(Filter.eq("k", random.nextInt(4)), Update.inc("n", 7));
       case 2 -> collection.eraseById(id);
-      default -> collection.replaceOne(Filter.eq("_id", id), drawn(random, id), UpdateOptions.upsert());
+      default ->
+          collection.replaceOne(Filter.eq("_id", id), drawn(random, id), UpdateOptions.upsert());
     }
   }
 

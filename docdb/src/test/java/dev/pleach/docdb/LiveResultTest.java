@@ -27,11 +27,14 @@ class LiveResultTest {
   }
 
   private void insert(int count) {
-    defects.insertMany(IntStream.range(0, count).mapToObj(i -> Document.of("_id", i, "cost", i)).toList());
+    defects.insertMany(
+        IntStream.range(0, count).mapToObj(i -> Document.of("_id", i, "cost", i)).toList());
   }
 
   private static List<String> steps(Screen.Call call) {
-    return call.changes().stream().map(one -> one.kind() + " " + one.from() + " " + one.to()).toList();
+    return call.changes().stream()
+        .map(one -> one.kind() + " " + one.from() + " " + one.to())
+        .toList();
   }
 
   @Test
@@ -40,7 +43,8 @@ class LiveResultTest {
     Watch watch = dearest.watch((documents, changes) -> screen.changed(documents, changes));
     assertThat(screen.next().documents()).isEmpty();
     insert(3);
-    assertThat(steps(screen.next())).containsExactly("INSERTED -1 0", "INSERTED -1 1", "INSERTED -1 2");
+    assertThat(steps(screen.next()))
+        .containsExactly("INSERTED -1 0", "INSERTED -1 1", "INSERTED -1 2");
     defects.updateOne(Filter.eq("_id", 2), Update.set("cost", -1));
     assertThat(steps(screen.next())).containsExactly("MOVED 0 2", "UPDATED 2 2");
     defects.deleteOne(Filter.eq("_id", 0));
@@ -67,14 +71,16 @@ class LiveResultTest {
   @Test
   void watch_listenerBusyAndThenFailing_getsTheCommitsJoined() {
     CompletableFuture<Boolean> free = new CompletableFuture<>();
-    defects.find().watch(
-        (documents, changes) -> {
-          screen.changed(documents, changes);
-          free.join();
-          if (documents.isEmpty()) {
-            throw new IllegalStateException("as the test wants it");
-          }
-        });
+    defects
+        .find()
+        .watch(
+            (documents, changes) -> {
+              screen.changed(documents, changes);
+              free.join();
+              if (documents.isEmpty()) {
+                throw new IllegalStateException("as the test wants it");
+              }
+            });
     screen.next();
     IntStream.range(0, 20).forEach(i -> defects.insertOne(Document.of("_id", i)));
     free.complete(true);

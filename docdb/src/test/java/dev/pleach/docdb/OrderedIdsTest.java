@@ -42,7 +42,9 @@ class OrderedIdsTest {
       Collection again = node.database(database.id()).collection("chat");
       say(again, "second");
       assertThat(said(again)).containsExactly("first", "second");
-      assertThat(Stream.generate(again::nextId).limit(100).toList()).isSorted().doesNotHaveDuplicates();
+      assertThat(Stream.generate(again::nextId).limit(100).toList())
+          .isSorted()
+          .doesNotHaveDuplicates();
     }
   }
 }

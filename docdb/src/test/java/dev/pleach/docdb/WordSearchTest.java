@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a search for words finds, and that its index finds the same. */
 class WordSearchTest {
   private static final List<String> WORDS =
-      List.of("wall", "walls", "wa", "roof", "東", "京", "都", "x".repeat(70) + "a", "x".repeat(70) + "b");
+      List.of(
+          "wall", "walls", "wa", "roof", "東", "京", "都", "x".repeat(70) + "a", "x".repeat(70) + "b");
 
   @ParameterizedTest
   @CsvSource(
@@ -44,15 +45,19 @@ class WordSearchTest {
           학교에서 | 학교 | true
           """)
   void text_example_matchesOrNot(String text, String search, boolean isFound) {
-    assertThat(Filter.text(search).matches(Document.of("a", List.of(Document.of("b", text))))).isEqualTo(isFound);
+    assertThat(Filter.text(search).matches(Document.of("a", List.of(Document.of("b", text)))))
+        .isEqualTo(isFound);
   }
 
   private static List<String> drawn(Random random, int most) {
-    return Stream.generate(() -> WORDS.get(random.nextInt(WORDS.size()))).limit(1 + random.nextInt(most)).toList();
+    return Stream.generate(() -> WORDS.get(random.nextInt(WORDS.size())))
+        .limit(1 + random.nextInt(most))
+        .toList();
   }
 
   private static Document note(Random random, int id) {
-    return Document.of("_id", id, "title", String.join(" ", drawn(random, 6)), "n", id % 5, "other", "wall");
+    return Document.of(
+        "_id", id, "title", String.join(" ", drawn(random, 6)), "n", id % 5, "other", "wall");
   }
 
   @Test
@@ -64,7 +69,8 @@ class WordSearchTest {
       notes.createIndex(Index.text("title"));
       notes.createIndex(Index.ascending("n"));
       IntStream.range(80, 120)
-          .forEach(i -> notes.replaceOne(Filter.eq("_id", i), note(random, i), UpdateOptions.upsert()));
+          .forEach(
+              i -> notes.replaceOne(Filter.eq("_id", i), note(random, i), UpdateOptions.upsert()));
       notes.deleteMany(Filter.lt("_id", 10));
       List<Document> all = notes.find().toList();
       for (int i = 0; i < 400; i++) {
@@ -105,15 +111,18 @@ class WordSearchTest {
       List<Document> found = defects.find(Filter.text("damp wal*")).limit(20).toList();
       assertThat(found).hasSize(1);
       String plain = Records.indexes(defects.scope.id());
-      byte[] record = node.pleach().replica().state(plain).toCompletableFuture().join().orElseThrow();
+      byte[] record =
+          node.pleach().replica().state(plain).toCompletableFuture().join().orElseThrow();
       assertThat(Records.indexes(plain, record)).containsExactly(Index.ascending("title"));
 
       Collection again = node.restart().database(database.id()).collection("defects");
       assertThat(again.indexes().stream().map(IndexStatus::index))
           .containsExactlyInAnyOrder(Index.ascending("title"), Index.text("title", "notes"));
-      assertThatThrownBy(() -> again.createIndex(Index.text("room"))).hasMessageContaining("one text index");
+      assertThatThrownBy(() -> again.createIndex(Index.text("room")))
+          .hasMessageContaining("one text index");
       assertThat(again.dropIndex(Index.text("room"))).isFalse();
-      Filter dry = Filter.parse(Document.parse("{\"$nor\": [{\"$text\": {\"$search\": \"damp\"}}]}"));
+      Filter dry =
+          Filter.parse(Document.parse("{\"$nor\": [{\"$text\": {\"$search\": \"damp\"}}]}"));
       assertThat(again.deleteMany(dry).deletedCount()).isEqualTo(1);
       assertThat(again.deletedIds(dry)).containsExactly(Value.of(2L));
       assertThat(again.dropIndex(Index.text("title", "notes"))).isTrue();
@@ -139,8 +148,11 @@ class WordSearchTest {
 
   @Test
   void text_tooLongOrWithOptions_isRefused() {
-    assertThatThrownBy(() -> Filter.text("a".repeat(WordSearch.CHARS_MAX + 1))).hasMessageContaining("at most 1024");
-    assertThatThrownBy(() -> Filter.parse(Document.of("$text", Document.of("$search", "a", "$language", "de"))))
+    assertThatThrownBy(() -> Filter.text("a".repeat(WordSearch.CHARS_MAX + 1)))
+        .hasMessageContaining("at most 1024");
+    assertThatThrownBy(
+            () ->
+                Filter.parse(Document.of("$text", Document.of("$search", "a", "$language", "de"))))
         .hasMessageContaining("$language");
   }
 }

@@ -89,7 +89,8 @@ class DocCommandsTest {
     assertThat(client("index", "create", plants, "t", "--text").exitCode()).isZero();
     assertThat(ids(values("find", "--search", "RO*", "--sort", "t", "--collation", "de")))
         .containsExactly("2", "1");
-    assertThat(doc("find", "--sort", "t", "--collation", "german").messages()).contains("such as de");
+    assertThat(doc("find", "--sort", "t", "--collation", "german").messages())
+        .contains("such as de");
     assertThat(client("index", "drop", plants, "t", "--text").exitCode()).isZero();
   }
 

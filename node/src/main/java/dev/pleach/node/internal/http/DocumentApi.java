@@ -155,7 +155,8 @@ final class DocumentApi {
                     .anyMatch(one -> one.getLanguage().equals(language.getLanguage())));
     if (!isKnown || collation.size() != 1) {
       throw new Failures.BadInputException(
-          "a collation has a locale alone, the code of a language such as de or sv; got " + collation);
+          "a collation has a locale alone, the code of a language such as de or sv; got "
+              + collation);
     }
     return tag.equals("simple") ? Optional.empty() : Optional.of(language);
   }
