@@ -26,6 +26,7 @@ class CodeOnPagesTest {
         "MEMBERS.md",
         "MESSAGES.md",
         "OPENING.md",
+        "QUERIES.md",
         "STORES.md",
         "SYNC-FOLDERS.md",
         "TEXTS.md",
