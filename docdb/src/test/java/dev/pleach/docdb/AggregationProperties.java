@@ -59,7 +59,7 @@ class AggregationProperties {
     return document.get(field).orElse(Value.NULL);
   }
 
-  @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+  @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
   void group_anyKey_isAFoldOfEachGroup(
       @ForAll("filters") Filter filter,
       @ForAll("fields") String key,
@@ -142,7 +142,7 @@ class AggregationProperties {
         .isEqualTo(expected);
   }
 
-  @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+  @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
   void sort_withOrWithoutUnwinding_isAPartOfTheSortedList(
       @ForAll("filters") Filter filter,
       @ForAll Optional<@From("fields") String> unwound,

@@ -39,15 +39,27 @@ class AggregationTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {'n':9007199254740993},{'n':2},{'n':'3'},{'n':[4]} | {'$group':{'_id':null,'s':{'$sum':'$n'}}} | {'_id':null,'s':9007199254740995}
-          {'n':9223372036854775807},{'n':1} | {'$group':{'_id':0,'s':{'$sum':'$n'}}} | {'_id':0,'s':{'$numberDecimal':'9223372036854775808'}}
-          {'n':{'$numberDecimal':'0.10'}},{'n':0.2},{'n':1} | {'$group':{'_id':0,'s':{'$sum':'$n'}}} | {'_id':0,'s':{'$numberDecimal':'1.30'}}
-          {'n':1},{'n':2},{} | {'$group':{'_id':0,'a':{'$avg':'$n'},'c':{'$count':{}},'m':{'$min':'$x'}}} | {'_id':0,'a':1.5,'c':3,'m':null}
+          {'n':9007199254740993},{'n':2},{'n':'3'},{'n':[4]} \
+            | {'$group':{'_id':null,'s':{'$sum':'$n'}}} \
+            | {'_id':null,'s':9007199254740995}
+          {'n':9223372036854775807},{'n':1} \
+            | {'$group':{'_id':0,'s':{'$sum':'$n'}}} \
+            | {'_id':0,'s':{'$numberDecimal':'9223372036854775808'}}
+          {'n':{'$numberDecimal':'0.10'}},{'n':0.2},{'n':1} \
+            | {'$group':{'_id':0,'s':{'$sum':'$n'}}} \
+            | {'_id':0,'s':{'$numberDecimal':'1.30'}}
+          {'n':1},{'n':2},{} \
+            | {'$group':{'_id':0,'a':{'$avg':'$n'},'c':{'$count':{}},'m':{'$min':'$x'}}} \
+            | {'_id':0,'a':1.5,'c':3,'m':null}
           {'a':1},{'a':1,'b':null} | {'$group':{'_id':{'x':'$a','y':'$b'}}},{'$count':'n'} | {'n':2}
           {'a':[{'b':1},{},{'b':2}]} | {'$group':{'_id':'$a.b'}} | {'_id':[1,2]}
           {'a':1} | {'$match':{'a':2}},{'$count':'n'} | ``
-          {'a':[]},{'a':[5]} | {'$unwind':{'path':'$a','preserveNullAndEmptyArrays':true,'includeArrayIndex':'i'}} | {'_id':0,'i':null},{'_id':1,'a':5,'i':0}
-          {'a':{'b':1,'c':2},'d':3} | {'$project':{'_id':0,'a':{'b':1},'e.f':'$d','g':'$no','h':{'$literal':1}}} | {'a':{'b':1},'e':{'f':3},'h':1}
+          {'a':[]},{'a':[5]} \
+            | {'$unwind':{'path':'$a','preserveNullAndEmptyArrays':true,'includeArrayIndex':'i'}} \
+            | {'_id':0,'i':null},{'_id':1,'a':5,'i':0}
+          {'a':{'b':1,'c':2},'d':3} \
+            | {'$project':{'_id':0,'a':{'b':1},'e.f':'$d','g':'$no','h':{'$literal':1}}} \
+            | {'a':{'b':1},'e':{'f':3},'h':1}
           {'a':1,'b':2} | {'$project':{'a':0}} | {'_id':0,'b':2}
           {'a':1,'b':2} | {'$project':{'_id':'$b'}} | {'_id':2}
           {'a':1,'b':2},{'a':2,'b':1} | {'$sort':{'b':1,'a':1}},{'$limit':1} | {'_id':1,'a':2,'b':1}

@@ -30,6 +30,9 @@ final class DocCommands extends CommandGroup {
   private static final String PATH_HELP = "A field, such as a.b or list.0.";
   private static final String COLLATION_HELP =
       "Sorts texts by the rules of a language, such as de or sv; else by code points.";
+  private static final String SEARCH_HELP =
+      "Only documents with all these words, whatever their case and accents; wal* is any word that"
+          + " begins so, and -roof must not be there.";
   private static final String UPSERT_HELP =
       "If nothing matches, inserts a document with the fields of the filter and these.";
 
@@ -61,12 +64,7 @@ final class DocCommands extends CommandGroup {
           @Nullable String sort,
       @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
           @Nullable String language,
-      @Option(
-              names = "--search",
-              paramLabel = "WORDS",
-              description =
-                  "Only documents with all these words, whatever their case and accents; wal* is"
-                      + " any word that begins so, and -roof must not be there.")
+      @Option(names = "--search", paramLabel = "WORDS", description = SEARCH_HELP)
           @Nullable String search,
       @Option(
               names = "--skip",
