@@ -22,6 +22,7 @@ final class TreeEdit {
     if (id.isEmpty() || tree.find(id).isPresent()) {
       throw block.fail(path, id.isEmpty() ? "a node has an id" : "there is a node '" + id + "'");
     }
+    place.node().ifPresent(this::find); // before the new one could be found as its own neighbour
     TreeDraft.Branch added = tree.add(id);
     put(added, place);
     // A node that was deleted has its fields yet, for those who go on with it.

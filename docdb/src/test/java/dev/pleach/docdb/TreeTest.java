@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,20 @@ class TreeTest {
 
   private static Value list(String nodes) {
     return json("{'cards':" + nodes + "}").get("cards").orElseThrow();
+  }
+
+  @Test
+  void nodeThatIsAddedBesideOrIntoItself_isRefused() {
+    try (Node alone = Node.alone()) {
+      Collection own = alone.pleach().createDatabase().createCollection("own");
+      own.insertOne(Document.of("_id", "a"));
+      for (TreePlace place : List.of(TreePlace.before("x"), TreePlace.into("x"))) {
+        Update update = Update.addNode("tree", Document.of("_id", "x"), place);
+        assertThatThrownBy(() -> own.updateOne(Filter.all(), update))
+            .isInstanceOf(InvalidQueryException.class)
+            .hasMessageContaining("no node 'x'");
+      }
+    }
   }
 
   @Test
