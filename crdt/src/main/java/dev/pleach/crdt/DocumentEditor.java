@@ -98,6 +98,11 @@ public final class DocumentEditor {
     return block;
   }
 
+  /** The document, without the block that is built now. */
+  DocumentState state() {
+    return state;
+  }
+
   /** The events of the document; after {@link #goOn()} the last is the block that has ended. */
   Events<?> events() {
     return state.causality().events();

@@ -6,6 +6,7 @@ import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.payload.ShortRun;
+import dev.pleach.dag.Value;
 import java.util.Optional;
 
 /**
@@ -54,6 +55,16 @@ public final class DocumentState {
   /** Returns what the document shows now. */
   public DocumentSnapshot snapshot() {
     return new DocumentSnapshot(root.node(), root.isVisible());
+  }
+
+  /** Returns what {@link #snapshot} has at a path, without the work for all other places. */
+  public Optional<Value> get(Path path) {
+    if (path.isRoot() || rootType != ContainerType.MAP) {
+      return snapshot().get(path);
+    }
+    Path rest = new Path(path.steps().subList(1, path.steps().size()));
+    return root.shown(path.steps().get(0))
+        .flatMap(field -> new DocumentSnapshot(field.node(), true).get(rest));
   }
 
   Causality causality() {

@@ -6,8 +6,10 @@ import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.sequence.TextIds;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.LongPredicate;
 
 /** The letters of one text of a document, by the names that they have on all replicas. */
 final class Letters {
@@ -35,6 +37,27 @@ final class Letters {
         .map(found -> new Letters(causality, (TextContainer) found, -1));
   }
 
+  /** What the text shows. */
+  Value value() {
+    return text.node().value();
+  }
+
+  /** The ids of the letters that these ops alone leave, in order. */
+  int[] ids(LongPredicate ops) {
+    return text.ids().leftBy(op -> causality.counts(op) && ops.test(op));
+  }
+
+  /** The op that wrote the letter with an id. */
+  long op(int id) {
+    return id < text.ids().startLength() ? writtenBy : text.ids().opOf(id);
+  }
+
+  /** The letter with an id as all states of the document know it. */
+  long fingerprint(int id) {
+    long ofOp = causality.fingerprint(op(id));
+    return id < text.ids().startLength() ? ofOp + ((long) id << Short.SIZE) : ofOp;
+  }
+
   TextCursor cursor(int index) {
     if (index == 0) {
       return TextCursor.START;
@@ -42,7 +65,7 @@ final class Letters {
     TextIds ids = text.ids();
     int id = ids.idAt(index - 1);
     boolean isOfStart = id < ids.startLength();
-    long op = isOfStart ? writtenBy : ids.opOf(id);
+    long op = op(id);
     OpRef letter =
         OpRef.of(causality.events().id(Causality.event(op)).digest(), Causality.number(op));
     return new TextCursor(Optional.of(letter), isOfStart ? id : 0);

@@ -41,7 +41,7 @@ final class ListRedo {
     this.own = own;
     this.now = now;
     fromOwn = Alignment.inverse(byIdentity(base, own), own.slots().size());
-    toNow = byContent(base, now);
+    toNow = redo.found(base, now);
     List<Integer> lost = new ArrayList<>();
     for (int place = 0, index = 0; place < now.slots().size() + now.hidden().size(); place++) {
       Node.Hidden why = now.hidden().get(place);
@@ -63,11 +63,14 @@ final class ListRedo {
     int[] unmoved = Alignment.ascending(fromOwn);
     Map<Integer, List<Integer>> behind = new HashMap<>();
     List<Integer> absent = new ArrayList<>();
+    Set<Long> there = redo.yields() ? new HashSet<>(fingerprints(now)) : Set.of();
     int last = -1;
     for (int i = 0; i < fromOwn.length; i++) {
       int index = fromOwn[i] < 0 ? -1 : toNow[fromOwn[i]];
       if (index < 0) {
-        absent.add(i);
+        if (!redo.yields() || (fromOwn[i] < 0 && !there.contains(own.fingerprint(i)))) {
+          absent.add(i);
+        }
         continue;
       }
       Name element = Name.of(now.id(index));
@@ -81,6 +84,10 @@ final class ListRedo {
         absent = new ArrayList<>();
       }
       last = index;
+    }
+    if (redo.yields()) { // what comes back stands where it stood, before what others have pushed
+      behind.put(last, absent);
+      absent = List.of();
     }
     int[] toOwn = Alignment.inverse(fromOwn, toNow.length);
     int[] fromNow = Alignment.inverse(toNow, now.slots().size());
@@ -144,8 +151,12 @@ final class ListRedo {
     return shown(list, index).value();
   }
 
-  private static List<Value> values(Node.OfList list) {
-    return ((Value.ListValue) list.value()).values();
+  static List<Node> shown(Node.OfList list) {
+    return list.slots().stream().map(Node.Slot::shown).toList();
+  }
+
+  private static List<Value> values(List<Node> nodes) {
+    return nodes.stream().map(Node::value).toList();
   }
 
   /** Returns for each element its index in another state of the same list, or -1. */
@@ -154,19 +165,27 @@ final class ListRedo {
         || to.slots().isEmpty()
         || from.fingerprint(0) == 0
         || to.fingerprint(0) == 0) {
-      return byContent(from, to);
+      return byContent(shown(from), shown(to));
     }
+    int[] partners = same(from, to);
+    // An array that was written anew has new elements, and most often mostly the same.
+    return Arrays.stream(partners).anyMatch(partner -> partner >= 0)
+        ? partners
+        : byValue(shown(from), shown(to));
+  }
+
+  /** For each element the index of the very same one, or -1. */
+  static int[] same(Node.OfList from, Node.OfList to) {
     int[] partners = Alignment.none(from.slots().size());
     pairEqual(fingerprints(from), fingerprints(to), partners);
-    // An array that was written anew has new elements, and most often mostly the same.
-    return Arrays.stream(partners).anyMatch(partner -> partner >= 0) ? partners : byValue(from, to);
+    return partners;
   }
 
   private static List<Long> fingerprints(Node.OfList list) {
     return IntStream.range(0, list.slots().size()).mapToObj(list::fingerprint).toList();
   }
 
-  private static int[] byValue(Node.OfList from, Node.OfList to) {
+  private static int[] byValue(List<Node> from, List<Node> to) {
     int[] partners = Alignment.partners(values(from), values(to));
     pairEqual(values(from), values(to), partners);
     return partners;
@@ -184,26 +203,23 @@ final class ListRedo {
     }
   }
 
-  private static int[] single(int[] partners) {
+  static int[] single(int[] partners) {
     return IntStream.range(0, partners.length).filter(i -> partners[i] < 0).toArray();
   }
 
   private record Pair(int from, int to, int likeness) {}
 
-  /**
-   * Pairs equal elements, then those that are most alike, then what stands at the same place and
-   * may have been edited there.
-   */
-  private static int[] byContent(Node.OfList from, Node.OfList to) {
+  /** Pairs equal elements, then those that are most alike. */
+  static int[] byLikeness(List<Node> from, List<Node> to) {
     int[] partners = byValue(from, to);
-    int[] back = Alignment.inverse(partners, to.slots().size());
+    int[] back = Alignment.inverse(partners, to.size());
     int[] left = single(partners);
     int[] right = single(back);
     List<Pair> pairs = new ArrayList<>();
     if ((long) left.length * right.length <= PAIRS_MAX) {
-      List<Set<Object>> parts = Arrays.stream(right).mapToObj(j -> parts(shown(to, j))).toList();
+      List<Set<Object>> parts = Arrays.stream(right).mapToObj(j -> parts(to.get(j))).toList();
       for (int i : left) {
-        Set<Object> mine = parts(shown(from, i));
+        Set<Object> mine = parts(from.get(i));
         for (int k = 0; k < right.length; k++) {
           pairs.add(new Pair(i, right[k], likeness(mine, parts.get(k))));
         }
@@ -217,12 +233,19 @@ final class ListRedo {
         back[pair.to()] = pair.from();
       }
     }
+    return partners;
+  }
+
+  /** Pairs by likeness, then what stands at the same place and may have been edited there. */
+  static int[] byContent(List<Node> from, List<Node> to) {
+    int[] partners = byLikeness(from, to);
+    int[] back = Alignment.inverse(partners, to.size());
     int next = 0;
     for (int i = 0; i < partners.length; i++) {
       if (partners[i] < 0
           && next < back.length
           && back[next] < 0
-          && mayBeEdited(shown(from, i), shown(to, next))) {
+          && mayBeEdited(from.get(i), to.get(next))) {
         partners[i] = next;
         back[next] = i;
       }

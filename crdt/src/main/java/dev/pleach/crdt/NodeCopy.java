@@ -12,13 +12,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what nodes show into containers that hold nothing. */
 final class NodeCopy {
   /** Code points in one op: a block has room for two such ops, or for one of four bytes each. */
-  private static final int LETTERS_MAX = 32_000;
+  static final int LETTERS_MAX = 32_000;
 
   /** Elements in one op. */
   private static final int ELEMENTS_MAX = 60_000;
@@ -34,8 +35,16 @@ final class NodeCopy {
   /** True if texts are written as strings, and counters as numbers. */
   private final boolean isOnce;
 
+  /** Is told of each op that sets a number. */
+  private final BiConsumer<Name, Node.OfNumber> numbers;
+
   NodeCopy(OpWriter out, boolean isOnce) {
+    this(out, isOnce, (op, number) -> {});
+  }
+
+  NodeCopy(OpWriter out, boolean isOnce, BiConsumer<Name, Node.OfNumber> numbers) {
     this.out = out;
+    this.numbers = numbers;
     this.isOnce = isOnce;
   }
 
@@ -73,6 +82,8 @@ final class NodeCopy {
         target.plain(OpKind.MAKE);
       }
       set.members().forEach(member -> target.value(OpKind.ADD, member));
+    } else if (node instanceof Node.OfNumber number) {
+      numbers.accept(target.value(OpKind.SET, node.value()), number);
     } else if (node.value() instanceof Value.Text string) {
       string(target, string.value(), node.spans());
     } else {

@@ -139,6 +139,12 @@ final class OpWriter {
     return true;
   }
 
+  /** The op of this edit with a name, once its last block has become this event. */
+  long op(Name name, int lastEvent) {
+    int block = -1 - name.event();
+    return Causality.op(block < ended.size() ? ended.get(block) : lastEvent, name.number());
+  }
+
   private OpRef ref(Name name) {
     int block = -1 - name.event();
     if (block == ended.size()) {

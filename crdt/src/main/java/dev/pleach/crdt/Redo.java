@@ -24,13 +24,27 @@ import org.jspecify.annotations.Nullable;
  * The three-way merge of {@link Transcript#redo}: what leads from {@code base} to {@code own} is
  * written to {@code now}. What is not there now counts as empty, and is made by the first op in it.
  */
-final class Redo {
+sealed class Redo permits Undo {
   final NodeCopy copy;
-  private final OpWriter out;
+  final OpWriter out;
 
   Redo(OpWriter out) {
+    this(out, new NodeCopy(out, false));
+  }
+
+  Redo(OpWriter out, NodeCopy copy) {
     this.out = out;
-    copy = new NodeCopy(out, false);
+    this.copy = copy;
+  }
+
+  /** True if what others have done since prevails: what they moved or took out stays so. */
+  boolean yields() {
+    return false;
+  }
+
+  /** For each element of the base its index now, or -1. */
+  int[] found(Node.OfList base, Node.OfList now) {
+    return ListRedo.byContent(ListRedo.shown(base), ListRedo.shown(now));
   }
 
   /**
@@ -95,11 +109,11 @@ final class Redo {
         || (node instanceof Node.OfRegister register && register.text().isPresent());
   }
 
-  private static boolean isSame(Node one, Node other) {
+  static boolean isSame(Node one, Node other) {
     return one.value().equals(other.value()) && one.spans().equals(other.spans());
   }
 
-  private void replace(Place place, Node own) {
+  void replace(Place place, Node own) {
     place.nodes().forEach(node -> place.target(node.type()).plain(OpKind.CLEAR));
     copy.fill(place.target(own.type()), own);
   }
@@ -109,7 +123,7 @@ final class Redo {
     return place.node(type).isPresent() ? target : target.after(() -> target.plain(OpKind.MAKE));
   }
 
-  private void content(Target target, Node base, Node own, Node now) {
+  void content(Target target, Node base, Node own, Node now) {
     if (own instanceof Node.OfMap map) {
       map(target, (Node.OfMap) base, map, (Node.OfMap) now);
     } else if (own instanceof Node.OfList list) {
@@ -178,11 +192,11 @@ final class Redo {
     NodeCopy.add(target, exact(own).subtract(written), isCounter);
   }
 
-  private static boolean isPlainNumber(Node node) {
+  static boolean isPlainNumber(Node node) {
     return node instanceof Node.OfRegister && Numbers.exact(node.value()).isPresent();
   }
 
-  private static BigDecimal exact(Node node) {
+  static BigDecimal exact(Node node) {
     if (node instanceof Node.OfNumber number && !number.values().isEmpty()) {
       return number.values().get(0);
     }
@@ -203,7 +217,7 @@ final class Redo {
     }
   }
 
-  private void map(Target map, Node.OfMap base, Node.OfMap own, Node.OfMap now) {
+  void map(Target map, Node.OfMap base, Node.OfMap own, Node.OfMap now) {
     own.slots()
         .forEach(
             (key, slot) -> {
@@ -234,7 +248,7 @@ final class Redo {
     };
   }
 
-  private static Place key(Target map, Node.OfMap now, String key) {
+  static Place key(Target map, Node.OfMap now, String key) {
     Node.Slot slot = now.slots().get(key);
     Target open =
         now.hidden().contains(key) ? map.after(() -> map.value(OpKind.REMOVE, Value.of(key))) : map;
@@ -286,6 +300,7 @@ final class Redo {
             Stand there = now.get(id);
             if (there != null
                 && !own.containsKey(id)
+                && (!yields() || isWhereItWas(old, there))
                 && isSame(old.item().fields, there.item().fields)) {
               tree.value(OpKind.REMOVE, Value.of(id));
             }
@@ -296,6 +311,10 @@ final class Redo {
       Stand old = base.get(id);
       Stand there = now.get(id);
       Target target = tree.child(id, ContainerType.MAP);
+      boolean hasPlace = own.parent().equals(Value.NULL) || fields.containsKey(own.parent());
+      if (yields() && there == null && (old != null || !hasPlace)) {
+        return;
+      }
       if (there == null) {
         target =
             target.after(
@@ -306,7 +325,7 @@ final class Redo {
         if (old == null) {
           target.prepare();
         }
-      } else if (!isUnmoved) {
+      } else if (!isUnmoved && (!yields() || (hasPlace && isWhereItWas(old, there)))) {
         put(id, own.parent());
       } else if (there.parent().equals(own.parent())) {
         lastKeys.put(own.parent(), there.item().key);
@@ -318,6 +337,10 @@ final class Redo {
           old == null ? none : old.item().fields,
           own.item().fields,
           there == null ? none : there.item().fields);
+    }
+
+    private static boolean isWhereItWas(@Nullable Stand old, Stand there) {
+      return old != null && old.parent().equals(there.parent());
     }
 
     private void put(String id, Value parent) {

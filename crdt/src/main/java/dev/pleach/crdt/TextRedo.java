@@ -38,7 +38,7 @@ final class TextRedo {
     return ((Value.Text) node.value()).value();
   }
 
-  private static List<Map<String, Value>> marks(Node node, int length) {
+  static List<Map<String, Value>> marks(Node node, int length) {
     List<Map<String, Value>> marks = new ArrayList<>(Collections.nCopies(length, Map.of()));
     int at = 0;
     for (Span span : node.spans()) {

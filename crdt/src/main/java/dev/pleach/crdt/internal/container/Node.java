@@ -41,6 +41,11 @@ public sealed interface Node {
     return List.of(value());
   }
 
+  /** What was written concurrently and lost against what is shown, the strongest first. */
+  default List<? extends Node> losers() {
+    return List.of();
+  }
+
   /** The canonical form: the number of the type, what is shown, and what is there besides. */
   private static Value tagged(ContainerType type, Value... parts) {
     List<Value> tagged = new ArrayList<>(1 + parts.length);
@@ -133,6 +138,11 @@ public sealed interface Node {
         value = known;
       }
       return known;
+    }
+
+    @Override
+    public List<OfMap> losers() {
+      return lost;
     }
 
     /** Each object once, as for arrays. */
@@ -239,6 +249,16 @@ public sealed interface Node {
       return Value.of(slots.stream().map(slot -> slot.shown().value()).toList());
     }
 
+    @Override
+    public List<OfList> losers() {
+      return lost.stream()
+          .map(
+              one ->
+                  new OfList(
+                      one, new long[one.size()], new long[one.size()], new TreeMap<>(), List.of()))
+          .toList();
+    }
+
     /** Each array once: who writes the same as somebody else does not contradict them. */
     @Override
     public List<Value> conflicts() {
@@ -322,6 +342,14 @@ public sealed interface Node {
     }
 
     @Override
+    public List<OfRegister> losers() {
+      return values.stream()
+          .skip(1)
+          .map(one -> new OfRegister(List.of(one), -1, Map.of()))
+          .toList();
+    }
+
+    @Override
     public Value canonical() {
       if (edited.values().stream().allMatch(text -> text.spans().isEmpty())) {
         return tagged(type(), Value.of(values));
@@ -354,6 +382,11 @@ public sealed interface Node {
     @Override
     public List<Value> conflicts() {
       return values.stream().map(Numbers::shown).toList();
+    }
+
+    @Override
+    public List<OfNumber> losers() {
+      return values.stream().skip(1).map(one -> new OfNumber(List.of(one), -1)).toList();
     }
 
     @Override

@@ -229,6 +229,18 @@ public final class SequenceWalker {
     return ids;
   }
 
+  /** Ids of all elements in order, deleted ones too. */
+  int[] allIds() {
+    int[] ids = new int[nextId];
+    int count = 0;
+    for (int record : tree.inOrder()) {
+      for (int k = 0; k < tree.length(record); k++) {
+        ids[count++] = tree.id(record) + k;
+      }
+    }
+    return ids;
+  }
+
   // Moving P. Versions are closed, so P holds a prefix of every line; ops take effect on the state
   // of an element by adding and subtracting, so the order of moves does not matter.
 

@@ -1,7 +1,9 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.internal.graph.Causality;
+import java.util.Arrays;
 import java.util.OptionalInt;
+import java.util.function.LongPredicate;
 
 /**
  * The identities of a text's letters, for what has to stay at a letter while others type. A text
@@ -45,6 +47,28 @@ public final class TextIds {
   /** The letter that is shown at an index. */
   public int idAt(int index) {
     return walker().visibleIds().get(index);
+  }
+
+  /** The letters that the text has with some of its runs alone, in order. */
+  public int[] leftBy(LongPredicate ops) {
+    int[] all = walker().allIds();
+    boolean[] isThere = new boolean[Arrays.stream(all).max().orElse(-1) + 1];
+    Arrays.fill(isThere, 0, startLength, true);
+    for (int entry = 0; entry < log.size(); entry++) {
+      if (!ops.test(log.op(entry))) {
+        continue;
+      }
+      if (log.kind(entry).inserts()) {
+        int first = walker.idOf(entry, 0);
+        Arrays.fill(isThere, first, first + log.length(entry), true);
+      } else {
+        int[] targets = walker.targetsOf(entry);
+        for (int i = 0; i < targets.length; i += 2) {
+          Arrays.fill(isThere, targets[i], targets[i] + targets[i + 1], false);
+        }
+      }
+    }
+    return Arrays.stream(all).filter(id -> isThere[id]).toArray();
   }
 
   /** The op that inserted a letter, which is not one of the start. */
