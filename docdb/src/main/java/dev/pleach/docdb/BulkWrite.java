@@ -137,7 +137,12 @@ final class BulkWrite {
     for (int i = 0; i < runs.size(); i += width) {
       rounds.add(runs.subList(i, Math.min(runs.size(), i + width)));
     }
-    return Sequentially.run(rounds, this::makeAtOnce).thenApply(nothing -> outcome.result());
+    return collection
+        .scope
+        .engine()
+        .undoManagers()
+        .asOneStep(collection.scope, () -> Sequentially.run(rounds, this::makeAtOnce))
+        .thenApply(nothing -> outcome.result());
   }
 
   private List<Run> runs() {

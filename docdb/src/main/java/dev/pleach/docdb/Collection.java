@@ -327,6 +327,25 @@ public final class Collection extends CollectionWrites {
     return await(() -> start(() -> past(id).history()));
   }
 
+  /**
+   * Returns the commits that have changed what a path shows, each with the value since, in the
+   * order of {@link #history(Object)}. The history is read once, on the caller's thread.
+   */
+  public List<FieldRevision> history(Object id, String path) {
+    FieldPath field = FieldPath.parse(path);
+    return await(() -> start(() -> past(id).read())).of(field);
+  }
+
+  /**
+   * Returns the fields in which a document differs between two states, each named as for {@link
+   * #at}. One that does not exist has no fields, as before no commits.
+   *
+   * @throws IllegalArgumentException if a commit is not one of this document's here
+   */
+  public List<FieldChange> diff(Object id, List<Cid> from, List<Cid> to) {
+    return await(() -> start(() -> past(id).read())).diff(Frontier.of(from), Frontier.of(to));
+  }
+
   /** Returns the newest commits of a document: the arguments for {@link #at} that name its now. */
   public List<Cid> heads(Object id) {
     return await(() -> start(() -> past(id).heads())).heads();

@@ -120,6 +120,11 @@ final class CollectionScope {
     return opened;
   }
 
+  /** Returns true once the collection is dropped. */
+  boolean isClosed() {
+    return closed;
+  }
+
   /** Opens a view of the documents; completes once it has caught up. */
   CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
     return engine

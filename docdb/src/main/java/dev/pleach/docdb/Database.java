@@ -274,6 +274,18 @@ public final class Database {
   }
 
   /**
+   * Returns a manager that can undo what this device writes from now on, until it is closed.
+   *
+   * @param collections the names of those that it follows, which need not exist yet; none for all
+   * @throws NotAMemberException if this device cannot read the database
+   */
+  public UndoManager undoManager(String... collections) {
+    Set<String> names = new TreeSet<>();
+    List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
+    return engine.undoManagers().add(new UndoManager(engine, catalogue().scope(), names));
+  }
+
+  /**
    * Asks for a collection as {@link #collection(String)} does, and waits while it is {@linkplain
    * CollectionState#ARRIVING arriving}: until a peer or a storage that has it has given all it has,
    * and no connected peer is known to have more. That is needed once; afterwards this returns at

@@ -2,10 +2,13 @@ package dev.pleach.docdb;
 
 import dev.pleach.crdt.DocumentCrdt;
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.DocumentState;
 import dev.pleach.crdt.EventGraph;
 import dev.pleach.crdt.Path;
 import dev.pleach.crdt.Payload;
+import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
@@ -19,22 +22,98 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The commits of one document and what it was at them. */
 final class DocumentHistory {
   private final Replica replica;
+  private final CollectionScope scope;
   private final Value id;
   private final DocumentId document;
 
   DocumentHistory(CollectionScope scope, Value id) {
     this.replica = scope.engine().replica();
+    this.scope = scope;
     this.id = id;
     this.document = scope.naming().name(id).documentId();
   }
 
   CompletionStage<List<Revision>> history() {
-    return replica.history(document).thenCombine(replica.uncounted(document), Revision::of);
+    return read().thenApply(Past::revisions);
+  }
+
+  /** Returns all that questions about the past need, which any thread can then answer. */
+  CompletionStage<Past> read() {
+    return replica
+        .history(document)
+        .thenCompose(
+            blocks ->
+                replica
+                    .hidden(document)
+                    .thenCompose(
+                        hidden ->
+                            replica
+                                .uncounted(document)
+                                .thenCombine(
+                                    names(blocks),
+                                    (uncounted, names) ->
+                                        new Past(blocks, hidden, uncounted, names))));
+  }
+
+  private CompletionStage<Map<AuthorId, String>> names(List<Block> blocks) {
+    scope.requireOpen(); // asking for the members of a database that was left would join it again
+    Optional<DatabaseId> closed = scope.membership().closedDatabase();
+    return closed.isEmpty()
+        ? CompletableFuture.completedFuture(Map.of())
+        : replica
+            .members(closed.get())
+            .thenCompose(members -> MemberNames.ofAuthors(members, blocks));
+  }
+
+  /** The history as it was read. */
+  final class Past {
+    private final List<Block> blocks;
+    private final Set<Cid> hidden;
+    private final Set<Cid> uncounted;
+    private final Map<AuthorId, String> names;
+
+    Past(List<Block> blocks, Set<Cid> hidden, Set<Cid> uncounted, Map<AuthorId, String> names) {
+      this.blocks = blocks;
+      this.hidden = hidden;
+      this.uncounted = uncounted;
+      this.names = names;
+    }
+
+    List<Revision> revisions() {
+      return Revision.of(blocks, uncounted, names);
+    }
+
+    List<FieldChange> diff(Frontier from, Frontier to) {
+      return FieldChange.between(
+          replay(below(blocks, from), hidden).orElse(Document.EMPTY),
+          replay(below(blocks, to), hidden).orElse(Document.EMPTY));
+    }
+
+    /** One state takes the blocks in, one after the other. */
+    List<FieldRevision> of(FieldPath field) {
+      Path path = new Path(field.parts());
+      List<Revision> revisions = revisions();
+      List<FieldRevision> found = new ArrayList<>();
+      EventGraph<Payload> graph = new EventGraph<>();
+      DocumentState state = DocumentCrdt.MAP.empty();
+      Optional<Value> shown = Optional.empty();
+      for (int i = 0; i < blocks.size(); i++) {
+        Block block = blocks.get(i);
+        graph.append(block, Payload.of(block), !hidden.contains(block.cid()));
+        Optional<Value> value = DocumentCrdt.MAP.advance(state, graph, i).get(path);
+        if (!value.equals(shown)) {
+          found.add(new FieldRevision(revisions.get(i), value));
+          shown = value;
+        }
+      }
+      return found;
+    }
   }
 
   CompletionStage<Frontier> heads() {

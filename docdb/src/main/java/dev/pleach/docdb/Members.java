@@ -96,14 +96,7 @@ public final class Members {
   }
 
   private String name(dev.pleach.dag.member.Member member) {
-    return await(() -> members.nameOf(member))
-        .filter(name -> !name.isEmpty())
-        .or(
-            () ->
-                member.devices().stream()
-                    .findFirst()
-                    .flatMap(device -> await(() -> members.nameOf(device))))
-        .orElse("");
+    return await(() -> MemberNames.of(members, member));
   }
 
   static String id(Cid member) {

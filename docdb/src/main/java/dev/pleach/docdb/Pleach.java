@@ -77,6 +77,7 @@ public final class Pleach implements AutoCloseable {
               options.rule(),
               keeper,
               openSets(replica, lane),
+              new UndoManagers(),
               new DatabaseNames(replica, lane, options.store().states()),
               new Transactions(replica, lane));
       neighbours = new Neighbours(engine.replica());

@@ -24,6 +24,7 @@ import java.util.concurrent.Executor;
  * @param rule which writes count in closed databases
  * @param keeper fetches all attachments, if that is wanted
  * @param sets the chunks of attachments
+ * @param undoManagers are told what is written
  * @param names what databases are called here
  * @param transactions runs them
  */
@@ -37,6 +38,7 @@ record PleachParts(
     Optional<WriteRule> rule,
     Optional<AttachmentKeeper> keeper,
     ChunkSets sets,
+    UndoManagers undoManagers,
     DatabaseNames names,
     Transactions transactions) {
 

@@ -26,6 +26,8 @@ import java.util.Set;
  * @param time when it was written, by the clocks of its author and the peers they had met; to the
  *     second, where somebody types to the minute. Never earlier than a commit it stands on; nothing
  *     if no commit up to here says it, since earlier releases wrote them
+ * @param member the {@linkplain Member#name name} of the member whose device wrote it, also of one
+ *     who was taken out; empty in an open database, and if this device cannot read it
  */
 public record Revision(
     Cid commit,
@@ -35,10 +37,24 @@ public record Revision(
     int opCount,
     List<Cid> parents,
     boolean counts,
-    Optional<Instant> time) {
+    Optional<Instant> time,
+    String member) {
   /** Copies the list. */
   public Revision {
     parents = List.copyOf(parents);
+  }
+
+  /** A commit of nobody with a name. */
+  public Revision(
+      Cid commit,
+      AuthorId author,
+      long seq,
+      long height,
+      int opCount,
+      List<Cid> parents,
+      boolean counts,
+      Optional<Instant> time) {
+    this(commit, author, seq, height, opCount, parents, counts, time, "");
   }
 
   /** A commit that counts. */
@@ -60,7 +76,7 @@ public record Revision(
   }
 
   /** The commits of a document's blocks, which come in topological order. */
-  static List<Revision> of(List<Block> blocks, Set<Cid> uncounted) {
+  static List<Revision> of(List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
     Map<Cid, Long> times = new HashMap<>();
     List<Revision> revisions = new ArrayList<>(blocks.size());
     for (Block block : blocks) {
@@ -69,12 +85,13 @@ public record Revision(
         time = Math.max(time, times.getOrDefault(parent, 0L));
       }
       times.put(block.cid(), time);
-      revisions.add(of(block, !uncounted.contains(block.cid()), time));
+      String member = names.getOrDefault(block.author(), "");
+      revisions.add(of(block, !uncounted.contains(block.cid()), time, member));
     }
     return revisions;
   }
 
-  private static Revision of(Block block, boolean counts, long time) {
+  private static Revision of(Block block, boolean counts, long time, String member) {
     return new Revision(
         block.cid(),
         block.author(),
@@ -83,6 +100,7 @@ public record Revision(
         block.opCount(),
         block.links(),
         counts,
-        time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)));
+        time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
+        member);
   }
 }

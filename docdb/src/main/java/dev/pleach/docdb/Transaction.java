@@ -25,6 +25,7 @@ public final class Transaction {
   private final Map<ScopeId, Uncommitted> collections = new ConcurrentHashMap<>();
   private final AtomicInteger underWay = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
+  private final Recording recording = new Recording();
   private volatile boolean isOver;
 
   Transaction(Replica replica, Function<String, CollectionScope> scopes) {
@@ -81,6 +82,10 @@ public final class Transaction {
             });
   }
 
+  Recording recording() {
+    return recording;
+  }
+
   void end() {
     isOver = true;
   }
@@ -93,6 +98,16 @@ public final class Transaction {
           "nothing is committed, since a write of the transaction is still under way: wait for"
               + " each Async call before the function returns");
     }
-    return edits.commit(() -> collections.values().stream().allMatch(Uncommitted::isValid));
+    return edits
+        .commit(
+            () -> {
+              recording.clear();
+              return collections.values().stream().allMatch(Uncommitted::isValid);
+            })
+        .thenApply(
+            commits -> {
+              commits.ifPresent(any -> recording.tell());
+              return commits;
+            });
   }
 }

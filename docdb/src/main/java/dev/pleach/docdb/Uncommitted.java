@@ -72,6 +72,10 @@ final class Uncommitted {
     hasSeenTwo = hasSeenTwo || (first != null && !first.equals(stored));
   }
 
+  Recording recording() {
+    return transaction.recording();
+  }
+
   /** Returns the name for the edits of a document. */
   DocumentName name(Value id) {
     DocumentName name = scope.naming().first(id);

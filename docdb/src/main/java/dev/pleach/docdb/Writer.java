@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -421,12 +422,31 @@ final class Writer {
     if (edits.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    return write
-        .apply(scope.engine().replica(), scope.schema().checked(edits))
-        .thenApply(done -> done.subList(0, edits.size()))
+    Replica replica = scope.engine().replica();
+    return noted(edits.size(), scope.schema().checked(edits), all -> write.apply(replica, all))
         .exceptionally(
             failure -> {
               throw translated(EngineLane.unwrapped(failure));
+            });
+  }
+
+  /** Writes edits, and returns the results of the first so many, which can be undone if wanted. */
+  private <R> CompletionStage<List<R>> noted(
+      int count,
+      List<DocumentEdit> edits,
+      Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
+    if (!scope.engine().undoManagers().follow(scope)) {
+      return write.apply(edits).thenApply(done -> done.subList(0, count));
+    }
+    Recording recording = uncommitted.map(Uncommitted::recording).orElseGet(Recording::new);
+    return write
+        .apply(recording.ofFirst(count, scope, edits))
+        .thenApply(
+            done -> {
+              if (uncommitted.isEmpty()) {
+                recording.tell();
+              }
+              return IntStream.range(0, count).mapToObj(i -> done.get(2 * i)).toList();
             });
   }
 

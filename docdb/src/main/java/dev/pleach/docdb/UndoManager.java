@@ -1,0 +1,287 @@
+package dev.pleach.docdb;
+
+import dev.pleach.crdt.Reversible;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.DocumentEdit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes back what this device has written since the manager was made, step by step, and leaves what
+ * others have written; see docs/HISTORY.md. A step is one call that writes, one {@link
+ * Database#commit}, or all from {@link #beginStep} on, whichever thread has written it.
+ *
+ * <p>Undoing is a new edit: it is durable, checked by schemas and rights, and synced like any
+ * other, and a step over several documents is one transaction. A document that was erased, or whose
+ * history was forgotten, is left as it is.
+ *
+ * <p>The steps are in memory, each with its documents as they were before and after it, and end
+ * with {@link #close}. No manager counts what another one undoes as a step.
+ *
+ * <p>Safe for use by many threads; {@link #undo} and {@link #redo} throw {@link
+ * IllegalStateException} on the engine's thread and within a transaction.
+ */
+public final class UndoManager implements AutoCloseable {
+  /** The steps that are kept, unless {@link #setDepth} says otherwise. */
+  public static final int DEPTH_DEFAULT = 100;
+
+  private final PleachParts engine;
+  private final ScopeId catalogue;
+  private final Set<String> collections;
+
+  /** Held while a step is taken back; the lane never waits for it. */
+  private final Object turn = new Object();
+
+  private final Map<DocumentName, Reversible.Copies> copies = new HashMap<>(); // with the turn
+
+  // With the monitor of this; the newest step is the first.
+  private final Deque<UndoStep> done = new ArrayDeque<>();
+  private final Deque<UndoStep> undone = new ArrayDeque<>();
+  private int depth = DEPTH_DEFAULT;
+  private @Nullable UndoStep growing;
+  private boolean isBegun;
+  private int calls;
+  private boolean isClosed;
+
+  UndoManager(PleachParts engine, ScopeId catalogue, Set<String> collections) {
+    this.engine = engine;
+    this.catalogue = catalogue;
+    this.collections = collections;
+  }
+
+  /**
+   * Takes the last step back, durably. Steps of which others have left nothing to take back are
+   * passed over. If it throws, nothing is written and the step stays.
+   *
+   * @return false if there was nothing to take back
+   * @throws InvalidDocumentException if the result would not fit a schema; that step is given up
+   */
+  public boolean undo() {
+    return takeBack(done, undone);
+  }
+
+  /** Takes the last {@link #undo} back, in the same way; any new step ends that possibility. */
+  public boolean redo() {
+    return takeBack(undone, done);
+  }
+
+  /** Returns true if there is a step to undo; others may have left nothing of it, though. */
+  public boolean canUndo() {
+    return has(done);
+  }
+
+  /** As {@link #canUndo}, for {@link #redo}. */
+  public boolean canRedo() {
+    return has(undone);
+  }
+
+  /**
+   * Makes one step of all that is written from now on: until {@link #endStep}, the next {@code
+   * beginStep}, {@link #undo} or {@link #redo}. An editor calls it where a word begins, or after a
+   * pause. The writes are committed one by one as ever.
+   */
+  public synchronized void beginStep() {
+    growing = null;
+    isBegun = true;
+  }
+
+  /** Makes each call a step of its own again. */
+  public synchronized void endStep() {
+    growing = null;
+    isBegun = false;
+  }
+
+  /**
+   * Sets how many steps are kept to undo, and to redo; the oldest go.
+   *
+   * @return this manager
+   * @throws IllegalArgumentException if they are fewer than 1
+   */
+  public synchronized UndoManager setDepth(int steps) {
+    if (steps < 1) {
+      throw new IllegalArgumentException("a depth of " + steps + " steps; it is at least 1");
+    }
+    depth = steps;
+    trim();
+    return this;
+  }
+
+  /** Forgets all steps, and goes on with the next. */
+  public synchronized void clear() {
+    done.clear();
+    undone.clear();
+    growing = null;
+  }
+
+  /** Forgets all steps and notes no more; repeating does no harm. */
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    engine.undoManagers().remove(this);
+    clear();
+  }
+
+  // ---------------------------------------------------------------- noting
+
+  boolean follows(CollectionScope scope) {
+    return scope.erasureList().equals(catalogue)
+        && !scope.id().equals(catalogue)
+        && (collections.isEmpty() || collections.contains(scope.name()));
+  }
+
+  synchronized void written(List<UndoStep.Part> parts) {
+    List<UndoStep.Part> own = parts.stream().filter(part -> follows(part.scope())).toList();
+    if (own.isEmpty() || isClosed) {
+      return;
+    }
+    UndoStep step = growing;
+    if (step == null) {
+      step = new UndoStep();
+      done.push(step);
+      trim();
+    }
+    own.forEach(step::add);
+    growing = isBegun || calls > 0 ? step : null;
+    undone.clear();
+  }
+
+  synchronized void callBegins() {
+    calls++;
+  }
+
+  synchronized void callEnds() {
+    calls--;
+    if (!isBegun) {
+      growing = null;
+    }
+  }
+
+  private void trim() {
+    for (Deque<UndoStep> steps : List.of(done, undone)) {
+      while (steps.size() > depth) {
+        steps.removeLast();
+      }
+    }
+  }
+
+  // ---------------------------------------------------------------- taking back
+
+  private boolean has(Deque<UndoStep> steps) {
+    return newest(steps).isPresent();
+  }
+
+  /** A step, and its parts whose documents are still there. */
+  private record Next(UndoStep step, List<UndoStep.Part> parts) {}
+
+  /** Drops steps whose documents are gone. Asking for that reads the store, so nobody waits. */
+  private Optional<Next> newest(Deque<UndoStep> steps) {
+    while (true) {
+      UndoStep step;
+      List<UndoStep.Part> parts;
+      synchronized (this) {
+        step = steps.peek();
+        if (step == null) {
+          return Optional.empty();
+        }
+        parts = step.newestFirst();
+      }
+      List<UndoStep.Part> left = parts.stream().filter(part -> !part.isGone()).toList();
+      if (!left.isEmpty()) {
+        return Optional.of(new Next(step, left));
+      }
+      drop(steps, step);
+    }
+  }
+
+  private synchronized void drop(Deque<UndoStep> steps, UndoStep step) {
+    steps.remove(step);
+    if (step.equals(growing)) {
+      growing = null;
+    }
+  }
+
+  private boolean takeBack(Deque<UndoStep> from, Deque<UndoStep> to) {
+    engine.lane().requireOutside();
+    engine.transactions().requireOutside();
+    synchronized (turn) {
+      endStep();
+      for (Optional<Next> next = newest(from); next.isPresent(); next = newest(from)) {
+        List<UndoStep.Part> written;
+        try {
+          written = commit(next.get().parts());
+        } catch (InvalidDocumentException e) {
+          drop(from, next.get().step()); // else it would bar all earlier ones
+          throw e;
+        }
+        drop(from, next.get().step());
+        if (!written.isEmpty()) {
+          keep(to, written);
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  private synchronized void keep(Deque<UndoStep> steps, List<UndoStep.Part> written) {
+    UndoStep back = new UndoStep();
+    written.forEach(back::add);
+    if (!isClosed) {
+      steps.push(back);
+      growing = null;
+      trim();
+    }
+    copies
+        .keySet()
+        .removeIf(
+            name -> Stream.concat(done.stream(), undone.stream()).noneMatch(s -> s.has(name)));
+  }
+
+  /** It takes no turn among transactions, since it waits for nobody. */
+  private List<UndoStep.Part> commit(List<UndoStep.Part> parts) {
+    Writer.requireFewEnough(parts.size(), 2); // each document is in memory twice
+    for (int tries = 0; tries < Transactions.TRIES_MAX; tries++) {
+      Recording recording = new Recording();
+      List<DocumentEdit> edits = edits(parts, recording);
+      if (parts.size() == 1) { // a transaction would copy the document, and work twice
+        engine.lane().await(() -> engine.replica().editMany(edits));
+        return recording.parts();
+      }
+      dev.pleach.replica.Transaction transaction = engine.replica().transaction();
+      engine.lane().await(() -> transaction.edit(edits));
+      recording.clear();
+      if (engine.lane().await(() -> transaction.commit(() -> true)).isPresent()) {
+        return recording.parts();
+      }
+    }
+    throw new TransactionConflictException();
+  }
+
+  /** A schema judges what all parts of a document leave together. */
+  private List<DocumentEdit> edits(List<UndoStep.Part> parts, Recording recording) {
+    List<DocumentEdit> edits = new ArrayList<>();
+    List<DocumentEdit> checks = new ArrayList<>();
+    for (UndoStep.Part part : parts) {
+      Reversible.Copies known = copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
+      Reversible.Start[] start = new Reversible.Start[1];
+      DocumentEdit edit =
+          new DocumentEdit(
+              part.first(), (editor, now) -> start[0] = part.change().undo(editor, known));
+      List<DocumentEdit> checked = part.scope().schema().checked(List.of(edit));
+      edits.add(checked.get(0));
+      edits.add(recording.look(part.scope(), part.first(), () -> start[0]));
+      checks.addAll(checked.subList(1, checked.size()));
+    }
+    edits.addAll(checks);
+    return edits;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.pleach.docdb;
+
+import dev.pleach.crdt.Reversible;
+import dev.pleach.dag.DocumentName;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The writes that are taken back together. For one thread at a time. */
+final class UndoStep {
+  /** Of each document its parts, oldest first: several if others have written in between. */
+  private final Map<DocumentName, List<Part>> documents = new LinkedHashMap<>();
+
+  /**
+   * What was written to one document.
+   *
+   * @param first its name for edits
+   * @param name the name that held it then
+   */
+  record Part(CollectionScope scope, DocumentName first, DocumentName name, Reversible change) {
+    /** True if it was erased, its history forgotten, or its collection dropped. */
+    boolean isGone() {
+      return scope.isClosed() || !scope.naming().current(first).equals(name);
+    }
+  }
+
+  void add(Part part) {
+    List<Part> parts = documents.computeIfAbsent(part.name(), any -> new ArrayList<>(1));
+    Optional<Reversible> joined =
+        parts.isEmpty()
+            ? Optional.empty()
+            : parts.get(parts.size() - 1).change().joined(part.change());
+    if (joined.isPresent()) {
+      parts.set(parts.size() - 1, new Part(part.scope(), part.first(), part.name(), joined.get()));
+    } else {
+      parts.add(part);
+    }
+  }
+
+  boolean has(DocumentName name) {
+    return documents.containsKey(name);
+  }
+
+  /** Returns the parts in the order in which they are taken back. */
+  List<Part> newestFirst() {
+    List<Part> all = new ArrayList<>();
+    for (List<Part> parts : documents.values()) {
+      for (int i = parts.size() - 1; i >= 0; i--) {
+        all.add(parts.get(i));
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.value.FieldPath;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Test;
+
+/** The history of a field, and differences; {@link Collection#at} is the oracle. */
+class HistoryTest {
+  @Test
+  void revisions_sayWhoHasWrittenWhat() {
+    try (Node node = Node.alone()) {
+      Collection defects = node.pleach().createClosedDatabase("Alice").createCollection("defects");
+      defects.insertOne(Document.of("_id", "door", "state", "open"));
+      List<Cid> seen = defects.heads("door");
+      defects.updateOne(Filter.all(), Update.set("room.floor", 2));
+      defects.updateOne(Filter.all(), Update.set("state", "mended"));
+      List<String> log = new ArrayList<>();
+
+      for (FieldRevision one : defects.history("door", "state")) {
+        log.add(one.revision().member() + " at " + one.revision().time() + ": " + one.value());
+      }
+      List<FieldChange> news = defects.diff("door", seen, defects.heads("door"));
+
+      assertThat(log).hasSize(2).allMatch(line -> line.startsWith("Alice at Optional[2"));
+      assertThat(news).map(FieldChange::path).containsExactly("room", "state");
+      assertThat(news.get(1).textChanges()).containsExactly(new TextChange(0, "open", "mended"));
+      assertThat(defects.history("none", "state")).isEmpty();
+      assertThatThrownBy(() -> defects.diff("none", seen, seen))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+  void historyOfAFieldAndDiff_agreeWithTheStates(@ForAll long seed) {
+    try (Pair pair = new Pair()) {
+      Random random = new Random(seed);
+      Scribbles scribbles = new Scribbles(seed);
+      for (int i = 1; i <= 60; i++) {
+        scribbles.write(random.nextBoolean() ? pair.hers() : pair.his());
+        if (i % 15 == 0) {
+          pair.meet();
+        }
+      }
+      Collection all = pair.hers();
+      List<Revision> history = all.history("a");
+      assertThat(history).allMatch(one -> one.member().isEmpty());
+      List<Cid> heads = new ArrayList<>();
+      List<Document> states = new ArrayList<>();
+      for (Revision one : history) {
+        List<Cid> before = List.copyOf(heads);
+        heads.removeAll(one.parents());
+        heads.add(one.commit());
+        Document last = states.isEmpty() ? Document.EMPTY : states.get(states.size() - 1);
+        states.add(all.at("a", heads).orElse(Document.EMPTY));
+        assertLeads(all.diff("a", before, heads), last, states.get(states.size() - 1));
+      }
+      for (String path : List.of("_id", "n", "t", "l", "l.0", "l.0.n", "o", "o.s", "tree")) {
+        List<FieldRevision> expected = new ArrayList<>();
+        Optional<Value> last = Optional.empty();
+        for (int i = 0; i < history.size(); i++) {
+          Optional<Value> value = FieldPath.parse(path).in(states.get(i).toValue());
+          if (!value.equals(last)) {
+            expected.add(new FieldRevision(history.get(i), value));
+          }
+          last = value;
+        }
+        assertThat(all.history("a", path)).as(path).isEqualTo(expected);
+      }
+    }
+  }
+
+  private static void assertLeads(List<FieldChange> changes, Document from, Document to) {
+    Value made = from.toValue();
+    for (FieldChange change : changes) {
+      FieldPath path = FieldPath.parse(change.path());
+      assertThat(change.before()).isEqualTo(path.in(made)).isNotEqualTo(change.after());
+      made = with(made, path.parts(), change.after());
+      if (!change.listChanges().isEmpty()) {
+        List<Value> list =
+            new ArrayList<>(((Value.ListValue) change.before().orElseThrow()).values());
+        for (FieldChange.ListChange piece : change.listChanges()) {
+          list.subList(piece.at(), piece.at() + piece.deleted().size()).clear();
+          list.addAll(piece.at(), piece.inserted());
+        }
+        assertThat(change.after()).contains(Value.of(list));
+      }
+    }
+    assertThat(made).isEqualTo(to.toValue());
+  }
+
+  private static Value with(Value object, List<String> path, Optional<Value> value) {
+    Map<String, Value> fields = new HashMap<>(((Value.MapValue) object).entries());
+    fields.compute(
+        path.get(0),
+        (name, old) ->
+            path.size() == 1 ? value.orElse(null) : with(old, path.subList(1, path.size()), value));
+    return Value.of(fields);
+  }
+}

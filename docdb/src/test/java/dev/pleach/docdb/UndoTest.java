@@ -1,0 +1,209 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.crdt.TreePlace;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What is one step, and what stays when it is undone. */
+@Timeout(120)
+class UndoTest {
+  private static final Filter A = Filter.eq("_id", "a");
+
+  private final Pair pair = new Pair();
+  private final Database database = pair.alice().pleach().databases().get(0);
+  private final Collection hers = pair.hers();
+  private final Collection his = pair.his();
+
+  @AfterEach
+  void close() {
+    pair.close();
+  }
+
+  private static Document json(String text) {
+    return Document.parse(text.replace('\'', '"'));
+  }
+
+  private UndoManager beginWith(String fields) {
+    hers.insertOne(json("{'_id':'a'," + fields + "}"));
+    pair.meet();
+    return database.undoManager();
+  }
+
+  private void assertBothShow(String fields) {
+    pair.meet();
+    assertThat(his.findById("a")).contains(json("{'_id':'a'," + fields + "}"));
+  }
+
+  @Test
+  void keystrokes_areOneStep() {
+    Collection notes = hers;
+    notes.insertOne(Document.of("_id", "a", "text", "Dear "));
+    Filter note = A;
+    try (UndoManager undo = database.undoManager()) {
+      undo.beginStep();
+      notes.updateOne(note, Update.editText("text", 5, 0, "A"));
+      notes.updateOne(note, Update.editText("text", 6, 0, "l"));
+      undo.endStep();
+      undo.undo(); // "Dear ", and whatever others have typed
+      undo.redo(); // "Dear Al"
+
+      assertBothShow("'text':'Dear Al'");
+      assertThat(undo.undo()).isTrue();
+      assertBothShow("'text':'Dear '");
+      assertThat(undo.canUndo()).isFalse();
+    }
+  }
+
+  @Test
+  void fieldsThatOthersWroteSince_stay() {
+    UndoManager undo = beginWith("'x':'old','y':'old','n':5,'m':5,'k':5,'gone':'old'");
+    hers.updateOne(
+        A, json("{'$set':{'x':'me','y':'me','m':7,'gone':'me','o.p':1},'$inc':{'n':1,'k':1}}"));
+    pair.meet();
+    his.updateOne(
+        A, json("{'$set':{'y':'he','k':100,'o.q':2},'$inc':{'n':10,'m':10},'$unset':{'gone':''}}"));
+    pair.meet();
+    hers.updateOne(A, Update.set("k", 0));
+    undo.undo();
+    undo.undo();
+    assertBothShow("'x':'old','y':'he','n':15,'m':15,'k':100,'o':{'q':2}");
+  }
+
+  @Test
+  void concurrentWrites_showOnceOnesOwnAreUndone_whicheverHadWon() {
+    UndoManager undo = beginWith("'s':'old','n':0,'l':[0]");
+    his.updateOne(A, json("{'$set':{'s':'he','n':2,'l':[2],'fresh':'he'}}"));
+    hers.updateOne(A, Update.set("other", 1));
+    hers.updateOne(A, json("{'$set':{'s':'me','n':1,'l':[1],'fresh':'me'}}"));
+    pair.meet();
+    undo.undo();
+    undo.undo();
+    assertBothShow("'s':'he','n':2,'l':[2],'fresh':'he'");
+  }
+
+  @Test
+  void equalLettersOfOthers_areNotTakenForOwn() {
+    UndoManager undo = beginWith("'t':'a '");
+    hers.updateOne(A, Update.editText("t", 2, 0, "cat dog"));
+    pair.meet();
+    his.updateOne(A, Update.editText("t", 2, 3, "cow"));
+    pair.meet();
+    undo.undo();
+    assertBothShow("'t':'a cow'");
+  }
+
+  @Test
+  void whatOthersWroteInto_staysWhole_andWhatTheyDeletedStaysDeleted() {
+    UndoManager undo = beginWith("'l':[{'n':1},'b']");
+    hers.insertOne(json("{'_id':'b','by':'me'}"));
+    hers.updateOne(A, Update.set("l.0.n", 2));
+    hers.updateOne(A, Update.pull("l", "b"));
+    hers.updateOne(A, Update.push("l", json("{'by':'me'}")));
+    hers.updateOne(A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
+    hers.updateOne(A, Update.addNode("tree", json("{'_id':'q'}"), TreePlace.top()));
+    pair.meet();
+    his.updateOne(Filter.eq("_id", "b"), Update.set("and", "he"));
+    his.updateOne(A, Update.set("l.1.and", "he"));
+    his.updateOne(A, json("{'$pop':{'l':-1}}"));
+    his.updateOne(A, Update.addNode("tree", json("{'_id':'r'}"), TreePlace.into("p")));
+    pair.meet();
+    while (undo.undo()) {
+      assertThat(hers.findById("b")).contains(json("{'_id':'b','by':'me','and':'he'}"));
+    }
+    assertBothShow(
+        "'l':['b',{'by':'me','and':'he'}],"
+            + "'tree':[{'_id':'p','children':[{'_id':'r','children':[]}]}]");
+  }
+
+  @Test
+  void transactionsAndBulks_areOneStep_ofTheCollectionsThatAreFollowed() {
+    UndoManager all = beginWith("'n':1");
+    Collection other = database.createCollection("other");
+    assertThat(all.canUndo()).as("a new collection").isFalse();
+    UndoManager one = database.undoManager("other");
+    database.commit(
+        tx -> {
+          tx.collection("c").deleteOne(A);
+          tx.collection("other").insertOne(json("{'_id':'a'}"));
+          assertThatThrownBy(all::undo).isInstanceOf(IllegalStateException.class);
+        });
+    hers.bulkWrite(
+        List.of(
+            WriteModel.insertOne(json("{'_id':'x'}")),
+            WriteModel.updateMany(Filter.all(), Update.inc("n", 1))));
+
+    all.undo();
+    assertThat(hers.countDocuments()).isZero();
+    all.undo();
+    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(other.countDocuments()).isZero();
+    all.redo();
+    one.undo();
+    assertThat(hers.countDocuments() + other.countDocuments()).isZero();
+    assertThat(one.canUndo()).isFalse();
+  }
+
+  @Test
+  void whatIsErasedOrForgotten_neverComesBack() {
+    hers.insertOne(json("{'_id':'b','secret':1}"));
+    Collection other = database.createCollection("other");
+    other.insertOne(json("{'_id':'c','secret':1}"));
+    UndoManager undo = beginWith("'secret':1,'n':1");
+    hers.updateOne(A, Update.unset("secret"));
+    hers.deleteOne(Filter.eq("_id", "b"));
+    other.deleteMany(Filter.all());
+    hers.forgetHistory(A);
+    hers.eraseById("b");
+    database.eraseCollection("other");
+    Collection again = database.createCollection("other");
+
+    assertThat(undo.canUndo()).isFalse();
+    assertThat(undo.undo()).isFalse();
+    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(again.countDocuments()).isZero();
+  }
+
+  @Test
+  void steps_areBounded_andEndWithANewOneOrTheManager() {
+    UndoManager undo = beginWith("'n':0").setDepth(2);
+    for (int i = 0; i < 3; i++) {
+      hers.updateOne(A, Update.inc("n", 1));
+    }
+    assertThat(List.of(undo.undo(), undo.undo(), undo.undo())).containsExactly(true, true, false);
+    hers.updateOne(A, Update.inc("n", 10));
+    assertThat(undo.redo()).isFalse();
+    undo.close();
+    hers.updateOne(A, Update.inc("n", 100));
+    assertThat(undo.undo()).isFalse();
+    assertBothShow("'n':111");
+    assertThatThrownBy(() -> undo.setDepth(0)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void stepThatASchemaRefuses_isGivenUp() {
+    UndoManager undo = beginWith("'n':0");
+    hers.updateOne(A, Update.inc("n", 1));
+    hers.updateOne(A, Update.set("title", "x"));
+    hers.setSchema(json("{'required':['title']}"));
+    assertThatThrownBy(undo::undo).isInstanceOf(InvalidDocumentException.class);
+    assertThat(undo.undo()).isTrue();
+    assertBothShow("'n':0,'title':'x'");
+  }
+
+  @Test
+  void textOfSeveralBlocks_comesBackAndGoesAgain() {
+    UndoManager undo = beginWith("'t':'<>'");
+    String book = "word 😀 ".repeat(15_000);
+    hers.updateOne(A, Update.editText("t", 1, 0, book));
+    hers.updateOne(A, Update.editText("t", 1, book.length(), ""));
+    undo.undo();
+    assertThat(hers.findById("a").orElseThrow().text("t")).contains("<" + book + ">");
+    undo.undo();
+    assertThat(hers.findById("a")).contains(json("{'_id':'a','t':'<>'}"));
+  }
+}
