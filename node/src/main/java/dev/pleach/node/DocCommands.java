@@ -250,11 +250,36 @@ final class DocCommands extends CommandGroup {
     return Json.node(COLLECTION, collection, "id", GivenJson.id(id));
   }
 
-  @Command(name = "history", description = "Prints the commits of a document, oldest first.")
+  @Command(
+      name = "history",
+      description = {
+        "Prints the commits of a document, oldest first.",
+        "With PATH only those that have changed that field, each with its value."
+      })
   void history(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id) {
-    ask("doc/history", named(collection, id));
+      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(paramLabel = "PATH", arity = "0..1", description = PATH_HELP)
+          @Nullable String path) {
+    ObjectNode arguments = named(collection, id);
+    ask("doc/history", path == null ? arguments : arguments.put("path", path));
+  }
+
+  @Command(name = "diff", description = "Prints the fields that differ between two revisions.")
+  void diff(
+      @Parameters(paramLabel = "COLLECTION") String collection,
+      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(
+              paramLabel = "FROM",
+              description = "A commit that 'doc history' names; several with commas.")
+          String from,
+      @Parameters(paramLabel = "TO", arity = "0..1", description = "Likewise; without it, now.")
+          @Nullable String to) {
+    ObjectNode arguments =
+        named(collection, id).setAll(Json.node("from", List.of(from.split(",", -1))));
+    call(
+        "doc/diff",
+        to == null ? arguments : arguments.setAll(Json.node("to", List.of(to.split(",", -1)))));
   }
 
   @Command(

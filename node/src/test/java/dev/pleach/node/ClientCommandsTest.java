@@ -153,6 +153,12 @@ class ClientCommandsTest {
     assertThat(history).hasSize(2);
     String first = history.get(0).path("commit").asText();
     assertThat(one(alice, "doc", "at", "todos", "\"aged\"", first).path("n").asInt()).isEqualTo(1);
+    assertThat(all(alice, "doc", "history", "todos", "\"aged\"", "n"))
+        .map(one -> one.path("value").asInt())
+        .containsExactly(1, 2);
+    assertThat(one(alice, "doc", "diff", "todos", "\"aged\"", first))
+        .hasToString("{\"path\":\"n\",\"before\":1,\"after\":2}");
+    assertThat(all(alice, "doc", "diff", "todos", "\"aged\"", first, first)).isEmpty();
     assertThat(one(alice, "doc", "conflicts", "todos", "\"aged\"", "n").path("value").asInt())
         .isEqualTo(2);
   }

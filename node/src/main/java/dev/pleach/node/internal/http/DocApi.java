@@ -10,6 +10,8 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Conflict;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.FieldChange;
+import dev.pleach.docdb.FieldRevision;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotAMemberException;
@@ -64,8 +66,8 @@ final class DocApi {
         Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
         Map.entry("database/list", (in, out) -> out.sendEach(pleach.databases(), this::shown)),
         Map.entry("collection/create", this::createCollection),
-        Map.entry(
-            "doc/history", (in, out) -> out.sendEach(collection(in).history(id(in)), DocApi::json)),
+        Map.entry("doc/history", this::history),
+        Map.entry("doc/diff", this::diff),
         Map.entry("doc/at", this::at),
         Map.entry("doc/restore", this::restore),
         Map.entry("doc/conflicts", this::conflicts),
@@ -194,8 +196,50 @@ final class DocApi {
             "height", revision.height(),
             "ops", revision.opCount(),
             "parents", texts(revision.parents()));
+    if (!revision.member().isEmpty()) {
+      shown.put("member", revision.member());
+    }
     revision.time().ifPresent(time -> shown.put("time", time.toString()));
     return revision.counts() ? shown : shown.put("counts", false);
+  }
+
+  /** All commits, or those that have changed one field, each with the value since. */
+  private void history(JsonNode in, AdminServer.Lines out) throws IOException {
+    if (in.has("path")) {
+      out.sendEach(collection(in).history(id(in), AdminApi.text(in, "path")), DocApi::json);
+    } else {
+      out.sendEach(collection(in).history(id(in)), DocApi::json);
+    }
+  }
+
+  private static ObjectNode json(FieldRevision change) {
+    ObjectNode shown = json(change.revision());
+    change.value().ifPresent(value -> shown.set("value", json(value)));
+    return shown;
+  }
+
+  /** Without "to", up to now. */
+  private void diff(JsonNode in, AdminServer.Lines out) throws IOException {
+    Collection collection = collection(in);
+    List<Cid> to = in.has("to") ? commits(in, "to") : collection.heads(id(in));
+    out.sendEach(collection.diff(id(in), commits(in, "from"), to), DocApi::json);
+  }
+
+  private static ObjectNode json(FieldChange change) {
+    ObjectNode shown = Json.node("path", change.path());
+    change.before().ifPresent(value -> shown.set("before", json(value)));
+    change.after().ifPresent(value -> shown.set("after", json(value)));
+    return shown;
+  }
+
+  private static List<Cid> commits(JsonNode in, String name) {
+    if (!in.path(name).isArray()) {
+      throw new Failures.BadInputException(
+          "'" + name + "' is a list of commits, as doc/history names them");
+    }
+    List<Cid> commits = new ArrayList<>();
+    in.path(name).forEach(commit -> commits.add(Cid.parse(commit.asText())));
+    return commits;
   }
 
   private void at(JsonNode in, AdminServer.Lines out) throws IOException {
