@@ -23,6 +23,7 @@ class CodeOnPagesTest {
         "DATA-TYPES.md",
         "DATABASES.md",
         "ERASING.md",
+        "HISTORY.md",
         "MEMBERS.md",
         "MESSAGES.md",
         "OPENING.md",
