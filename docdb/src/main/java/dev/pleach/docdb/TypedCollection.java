@@ -228,6 +228,27 @@ public final class TypedCollection<T> {
     return documents.history(stored(id));
   }
 
+  /**
+   * As {@link Collection#history(Object, String)}; the values are converted, but not lifted.
+   *
+   * @param type of the field; for a primitive its class, as {@code Integer.class}
+   * @throws InvalidDocumentException if one is not of the type
+   */
+  public <V> List<TypedFieldRevision<V>> history(Object id, String path, Class<V> type) {
+    return documents.history(stored(id), path).stream()
+        .map(
+            one ->
+                new TypedFieldRevision<>(
+                    one.revision(), one.value().flatMap(value -> read(value, path, type))))
+        .toList();
+  }
+
+  private <V> Optional<V> read(Value value, String path, Class<V> type) {
+    return value.equals(Value.NULL)
+        ? Optional.empty()
+        : Optional.ofNullable(type.cast(mapping.reader().read(type, value, path)));
+  }
+
   /** As {@link Collection#heads}. */
   public List<Cid> heads(Object id) {
     return documents.heads(stored(id));
@@ -252,8 +273,7 @@ public final class TypedCollection<T> {
    */
   public <V> List<V> conflicts(Object id, String path, Class<V> type) {
     return documents.conflicts(stored(id), path).stream()
-        .filter(value -> !value.equals(Value.NULL))
-        .map(value -> type.cast(mapping.reader().read(type, value, path)))
+        .flatMap(value -> read(value, path, type).stream())
         .toList();
   }
 

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -52,6 +53,17 @@ public final class TypedFind<T> {
   /** Runs it and returns the objects one by one. */
   public Stream<T> stream() {
     return find.stream().flatMap(document -> reader.apply(document).stream());
+  }
+
+  /**
+   * Tells a listener the objects, and again whenever their documents change, as {@link Find#watch}
+   * does; the list is immutable. A query that fails ends the watch, which is logged.
+   */
+  public Watch watch(Consumer<List<T>> listener) {
+    return find.watch(
+        (documents, changes) ->
+            listener.accept(
+                documents.stream().flatMap(one -> reader.apply(one).stream()).toList()));
   }
 
   /** Runs it and returns how many documents match, those that are no objects of the class too. */

@@ -10,6 +10,9 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +83,23 @@ class MappingTest {
     assertThat(bills.history(rent.id())).hasSize(4);
     assertThat(bills.at(rent.id(), first)).hasValue(rent);
     assertThat(bills.replaceOneAsync(new Bill(null, null, null))).isCompletedExceptionally();
+  }
+
+  @Test
+  void liveResultAndHistoryOfAField_areTyped() throws InterruptedException {
+    TypedCollection<Bill> bills = documents.as(mapping());
+    bills.insertOne(rent);
+    documents.insertOne(json("{'_id':'misfit','sum':'much'}"));
+    BlockingQueue<List<Bill>> told = new LinkedBlockingQueue<>();
+    Bill paid = new Bill(rent.id(), new Money(0), rent.parts());
+    try (Watch watch = bills.find().watch(told::add)) {
+      assertThat(told.poll(60, TimeUnit.SECONDS)).containsExactly(rent);
+      bills.updateOne(rent, paid);
+      assertThat(told.poll(60, TimeUnit.SECONDS)).containsExactly(paid);
+    }
+    assertThat(bills.history(rent.id(), "sum", Money.class))
+        .map(one -> one.value().orElseThrow())
+        .containsExactly(rent.sum(), paid.sum());
   }
 
   @Test
