@@ -24,7 +24,8 @@ public record BulkWriteResult(
     long deletedCount,
     SortedMap<Integer, Value> insertedIds,
     SortedMap<Integer, Value> upsertedIds,
-    List<Cid> commits) {
+    List<Cid> commits)
+    implements WriteResult {
   /** Copies the maps and the list. */
   public BulkWriteResult {
     insertedIds = Collections.unmodifiableSortedMap(new TreeMap<>(insertedIds));

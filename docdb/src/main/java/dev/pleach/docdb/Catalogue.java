@@ -8,6 +8,7 @@ import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
@@ -474,7 +475,8 @@ final class Catalogue {
   }
 
   /** The names go along, or the peer would not know that the collections are there. */
-  CompletionStage<Void> replicate(PeerAddress peer, List<String> names) {
+  CompletionStage<Void> replicate(
+      PeerAddress peer, List<String> names, Optional<Direction> direction) {
     Set<ScopeId> scopes = new HashSet<>();
     for (String name : names) {
       require(name);
@@ -486,7 +488,11 @@ final class Catalogue {
     return Sequentially.run(
             names.stream().filter(name -> !isHere(name)).toList(),
             name -> open(name).thenAccept(open -> {}))
-        .thenCompose(here -> engine.replica().addReplicator(peer, scopes));
+        .thenCompose(
+            here ->
+                direction.isPresent()
+                    ? engine.replica().addReplicator(peer, scopes, direction.get())
+                    : engine.replica().addReplicator(peer, scopes));
   }
 
   CompletionStage<Void> drop(String name) {

@@ -6,6 +6,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -315,6 +316,19 @@ public final class Collection extends CollectionWrites {
    */
   public boolean merge(byte[] bytes) {
     return saved().merge(bytes);
+  }
+
+  /**
+   * As {@link Database#awaitPeers}, for all that is here of a document now, its deletion too; also
+   * after a restart. False at once if it was never here.
+   */
+  public boolean awaitPeers(Object id, int peers, Duration timeout) {
+    return await(() -> awaitPeersAsync(id, peers, timeout));
+  }
+
+  /** As {@link #awaitPeers}; no thread waits. */
+  public CompletionStage<Boolean> awaitPeersAsync(Object id, int peers, Duration timeout) {
+    return start(() -> scope.engine().replica().awaitPeers(documentId(id), peers, timeout));
   }
 
   /** Returns the id by which commits name a document; it says nothing of the document's own. */

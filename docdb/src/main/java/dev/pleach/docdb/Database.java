@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -303,6 +304,25 @@ public final class Database {
   }
 
   /**
+   * Waits until so many peers have each said that they hold a write durably, and never returns true
+   * earlier. They need not be connected at one time, or now. What is waited for is the write's
+   * documents as they are here now; storages do not count. See docs/SYNC.md.
+   *
+   * @param peers at least 1
+   * @param timeout zero to ask what is known already
+   * @return false if the time is over first, or a document is erased; the write goes on to peers
+   *     all the same. True at once if it changed nothing
+   */
+  public boolean awaitPeers(WriteResult write, int peers, Duration timeout) {
+    return engine.lane().await(() -> awaitPeersAsync(write, peers, timeout));
+  }
+
+  /** As {@link #awaitPeers}; no thread waits. */
+  public CompletionStage<Boolean> awaitPeersAsync(WriteResult write, int peers, Duration timeout) {
+    return engine.replica().awaitPeers(write.commits(), peers, timeout);
+  }
+
+  /**
    * Returns a collection as soon as the catalogue lists it; for those who have just joined. Its
    * documents may still be on their way.
    *
@@ -341,7 +361,15 @@ public final class Database {
    *     everything is replicated by it already
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
-    engine.lane().await(() -> catalogue().replicate(peer, collections));
+    engine.lane().await(() -> catalogue().replicate(peer, collections, Optional.empty()));
+  }
+
+  /**
+   * As {@link #addReplicator(PeerAddress, List)}, and sets which way all collections of this
+   * replicator go, their names too; calls without a direction leave it as it is.
+   */
+  public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
+    engine.lane().await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**

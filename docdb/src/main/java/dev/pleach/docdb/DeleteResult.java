@@ -9,7 +9,7 @@ import java.util.List;
  * @param deletedCount documents that matched and are gone
  * @param commits the blocks written
  */
-public record DeleteResult(long deletedCount, List<Cid> commits) {
+public record DeleteResult(long deletedCount, List<Cid> commits) implements WriteResult {
   static final DeleteResult NOTHING = new DeleteResult(0, List.of());
 
   /** Copies the list. */

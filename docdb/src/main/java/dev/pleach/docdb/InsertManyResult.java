@@ -10,7 +10,7 @@ import java.util.List;
  * @param insertedIds their {@code _id}s, given or made, in the order of the documents
  * @param commits the blocks written
  */
-public record InsertManyResult(List<Value> insertedIds, List<Cid> commits) {
+public record InsertManyResult(List<Value> insertedIds, List<Cid> commits) implements WriteResult {
   /** Copies the lists. */
   public InsertManyResult {
     insertedIds = List.copyOf(insertedIds);

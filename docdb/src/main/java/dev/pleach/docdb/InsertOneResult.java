@@ -10,7 +10,7 @@ import java.util.List;
  * @param insertedId its {@code _id}, given or made
  * @param commits the blocks written
  */
-public record InsertOneResult(Value insertedId, List<Cid> commits) {
+public record InsertOneResult(Value insertedId, List<Cid> commits) implements WriteResult {
   /** Copies the list. */
   public InsertOneResult {
     commits = List.copyOf(commits);

@@ -9,10 +9,12 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.replica.ChunkSets;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.StorageSync;
+import dev.pleach.replica.Subscription;
 import dev.pleach.replica.TransferProgress;
 import java.io.IOException;
 import java.io.InputStream;
@@ -511,6 +513,14 @@ public final class Pleach implements AutoCloseable {
   @Deprecated
   public RoomUsage room() {
     return usage();
+  }
+
+  /**
+   * Tells a listener of what goes wrong in the background from now on, on a thread of its own. It
+   * may be slow or throw; see {@link Replica#watchProblems(Consumer)}.
+   */
+  public Subscription watchProblems(Consumer<Problem> listener) {
+    return replica().watchProblems(listener);
   }
 
   /** Returns the replica, for peers, replicators and status. */

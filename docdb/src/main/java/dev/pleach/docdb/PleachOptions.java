@@ -4,19 +4,24 @@ import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.Admission;
 import dev.pleach.replica.ReplicaOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -227,6 +232,7 @@ public record PleachOptions(
     private Supplier<KeyStore> keys;
     private Optional<List<PeerAddress>> listen = Optional.empty();
     private boolean isOffline;
+    private UnaryOperator<Transport> admission = transport -> transport;
     private final List<Transport> transports = new ArrayList<>();
     private Optional<Scheduler> scheduler = Optional.empty();
     private Ticker ticker = Ticker.system();
@@ -281,6 +287,18 @@ public record PleachOptions(
     /** Adds a way to reach peers. */
     public Builder transport(Transport transport) {
       transports.add(transport);
+      return this;
+    }
+
+    /**
+     * Asks about each peer, on every transport, before it is greeted: until the answer is yes it
+     * gets nothing of databases. See {@link Admission}.
+     *
+     * @param check returns at once and answers later; a failure, or no answer within ten seconds,
+     *     means no
+     */
+    public Builder admits(Function<PeerId, ? extends CompletionStage<Boolean>> check) {
+      admission = transport -> Admission.of(transport, check);
       return this;
     }
 
@@ -406,7 +424,7 @@ public record PleachOptions(
         SigningKey key = own.peerKey();
         all.add(maker.transport(key, listen.orElseGet(() -> maker.listen(key))));
       }
-      return all;
+      return all.stream().map(admission).toList();
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param commits the blocks written; none if it changed nothing
  */
-public record TransactionResult(List<Cid> commits) {
+public record TransactionResult(List<Cid> commits) implements WriteResult {
   /** Copies the list. */
   public TransactionResult {
     commits = List.copyOf(commits);

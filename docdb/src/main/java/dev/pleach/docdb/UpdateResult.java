@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param commits the blocks written; none if nothing changed
  */
 public record UpdateResult(
-    long matchedCount, long modifiedCount, Optional<Value> upsertedId, List<Cid> commits) {
+    long matchedCount, long modifiedCount, Optional<Value> upsertedId, List<Cid> commits)
+    implements WriteResult {
   static final UpdateResult NOTHING = new UpdateResult(0, 0, Optional.empty(), List.of());
 
   /** Copies the list. */

@@ -244,9 +244,24 @@ final class ClientCommand extends CommandGroup {
                 paramLabel = "COLLECTION",
                 description =
                     "Only this one; may be given several times, and more can be added later.")
-            @Nullable List<String> collections) {
+            @Nullable List<String> collections,
+        @Option(names = "--pull-only", description = "Takes the peer's documents, and sends none.")
+            boolean isPullOnly,
+        @Option(
+                names = "--push-only",
+                description = "Sends documents, and takes none of the peer's.")
+            boolean isPushOnly) {
       List<String> named = collections == null ? List.of() : collections;
-      call("p2p/replicator/add", "address", address, "collections", named);
+      call(
+          "p2p/replicator/add",
+          "address",
+          address,
+          "collections",
+          named,
+          "pullOnly",
+          isPullOnly,
+          "pushOnly",
+          isPushOnly);
     }
 
     @Command(

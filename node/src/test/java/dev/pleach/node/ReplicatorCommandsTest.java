@@ -85,6 +85,26 @@ class ReplicatorCommandsTest {
     run(alice, "p2p", "replicator", "resume", there);
     await("the pause ends", () -> run(bob, "doc", "find", "todos").values().size() == 2);
     assertThat(isAtBob("photos")).isFalse();
+
+    run(alice, "p2p", "replicator", "add", there, "--collection", "todos", "--pull-only");
+    run(alice, "doc", "insert", "todos", "{\"_id\": 3}");
+    run(bob, "doc", "insert", "todos", "{\"_id\": 4}");
+    await("it is pulled", () -> run(alice, "doc", "find", "todos").values().size() == 4);
+    assertThat(run(bob, "doc", "find", "todos").values()).hasSize(3);
+    assertThat(replicator().path("direction").asText()).isEqualTo("pull");
+    assertThat(run(alice, "status", "--text").output()).contains("only todos, pull-only");
+    Run both =
+        Run.of(
+            "client",
+            "--http",
+            alice.http(),
+            "p2p",
+            "replicator",
+            "add",
+            there,
+            "--pull-only",
+            "--push-only");
+    assertThat(both.messages()).contains("pull-only or push-only");
   }
 
   @Test

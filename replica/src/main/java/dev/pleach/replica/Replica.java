@@ -18,22 +18,14 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.Topic;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.FailStop;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
-import dev.pleach.replica.internal.peers.Pool;
 import dev.pleach.replica.internal.remote.StorageWorker;
-import dev.pleach.replica.internal.scope.Selection;
-import dev.pleach.replica.internal.turns.TimedLane;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -47,20 +39,12 @@ import java.util.concurrent.TimeUnit;
  * complete on the lane, so whoever continues there must not block. A change is reported only once
  * it is durable.
  */
-public final class Replica implements AutoCloseable {
-  final ReplicaPorts ports;
-  final Lane lane;
-  final Engine engine;
+public final class Replica extends ReplicaPeers implements AutoCloseable {
 
-  private final FailStop failStop;
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
   private Replica(ReplicaPorts given, ReplicaOptions options) {
-    this.failStop = new FailStop(given.scheduler());
-    TimedLane timed = new TimedLane(failStop, given.ticker());
-    this.ports = given.withScheduler(timed);
-    this.lane = new Lane(timed);
-    this.engine = new Engine(ports, timed, options);
+    super(given, options);
     failStop.failure().thenAccept(this::stop);
   }
 
@@ -410,134 +394,6 @@ public final class Replica implements AutoCloseable {
     return lane.call(() -> engine.hidden(document));
   }
 
-  /** Returns true if some transport dials addresses of this form. */
-  public boolean canDial(PeerAddress address) {
-    return engine.replicators().transportFor(address).isPresent();
-  }
-
-  /**
-   * Dials a peer once, and again if the connection ends within ten seconds: where there was one
-   * already, the other side may have just closed it.
-   */
-  public CompletionStage<PeerId> connect(PeerAddress address) {
-    return engine
-        .replicators()
-        .transportFor(address)
-        .map(transport -> transport.dial(address).thenApply(peer -> remember(peer, address)))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new TransportException("no transport dials '" + address + "'")));
-  }
-
-  private PeerId remember(PeerId peer, PeerAddress address) {
-    var unused = run(() -> engine.links().pools().dialledOnce(peer, address));
-    return peer;
-  }
-
-  /** Ends the connection to a peer; completes with false if there is none. */
-  public CompletionStage<Boolean> disconnect(PeerId peer) {
-    return lane.call(() -> engine.links().disconnect(peer));
-  }
-
-  /**
-   * Adds a replicator: keeps a peer up to date with everything, for ever and over restarts.
-   *
-   * <p>Replicators decide what is exchanged with the peers they are about, whoever dialled and
-   * whatever topic is shared; with all others it is everything that both have joined.
-   */
-  public CompletionStage<Void> addReplicator(PeerAddress address) {
-    return run(() -> engine.addReplicator(address, Selection.ALL));
-  }
-
-  /**
-   * As {@link #addReplicator(PeerAddress)}, with some scopes alone, in both directions. Repeating
-   * adds further ones. Fails with an {@link IllegalArgumentException} if none is named, or if
-   * everything is replicated by that address already.
-   *
-   * @param scopes joined or not: one that is joined later is replicated from then on
-   */
-  public CompletionStage<Void> addReplicator(PeerAddress address, Set<ScopeId> scopes) {
-    Selection selection = Selection.of(scopes);
-    if (scopes.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new IllegalArgumentException("a replicator for '" + address + "' needs a scope"));
-    }
-    return run(() -> engine.addReplicator(address, selection));
-  }
-
-  /**
-   * Pauses a replicator, over restarts too: the peer is not dialled, and if it dials it is offered
-   * nothing. Completes with false if there is no such replicator.
-   */
-  public CompletionStage<Boolean> pauseReplicator(PeerAddress address) {
-    return lane.call(() -> engine.pauseReplicator(address, true));
-  }
-
-  /** Takes a paused replicator up again; completes with false if there is none. */
-  public CompletionStage<Boolean> resumeReplicator(PeerAddress address) {
-    return lane.call(() -> engine.pauseReplicator(address, false));
-  }
-
-  /** Removes a replicator and disconnects its peer; completes with false if there was none. */
-  public CompletionStage<Boolean> removeReplicator(PeerAddress address) {
-    return lane.call(() -> engine.removeReplicator(address));
-  }
-
-  /** Dials an address again and again while this replica is open, without remembering it. */
-  public CompletionStage<Void> stayConnected(PeerAddress address) {
-    return run(() -> engine.replicators().begin(address));
-  }
-
-  /**
-   * Replicates with everybody under a topic, for as long as this replica is open or until the pool
-   * is cancelled. Several pools, also of one topic, do not disturb each other.
-   */
-  public ReplicationPool replicate(Topic topic, PoolOptions options) {
-    return begin(topic, engine.links().pools().make(topic, options));
-  }
-
-  /**
-   * Finds peers under a topic in the background and keeps connected with a bounded number of them,
-   * over the transports that carry messages ({@link dev.pleach.port.Transport#broadcaster}). In
-   * contrast to {@link #replicate} it closes only connections that it opened; and it rests while
-   * all pools that were asked for are paused or cancelled.
-   *
-   * @param topic what only these peers know, such as a hash of a secret: it is not sent
-   */
-  public ReplicationPool meet(Topic topic) {
-    return begin(topic, engine.links().pools().makeBackground(topic));
-  }
-
-  private ReplicationPool begin(Topic topic, Pool pool) {
-    var unused = lane.call(() -> engine.links().pools().begin(pool));
-    return new ReplicationPool(topic, lane, pool);
-  }
-
-  /**
-   * Completes once at least one connected peer is in sync, all that share something are, and no
-   * replicator dials for the first time: what they had is here, and what was here is there. Who
-   * cannot be reached, broke rules and has not agreed with us since, or brings nothing about for a
-   * minute of waiting does not hold it up.
-   */
-  public CompletionStage<Void> awaitInSync() {
-    return lane.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
-  }
-
-  /**
-   * Completes once a peer or a storage that has a scope has given all of it, and no connected peer
-   * is known to have more. Fails with an {@link UnknownScopeException} if it is not joined, or
-   * left.
-   */
-  public CompletionStage<Void> awaitInSync(ScopeId scope) {
-    return lane.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
-  }
-
-  /** Compares everything with every connected peer now. */
-  public CompletionStage<Void> compareNow() {
-    return run(() -> engine.links().compareAll());
-  }
-
   /** Writes a state record for what stands upon the replica, durably. */
   public CompletionStage<Void> putState(StateRecord record) {
     return run(() -> ports.store().commit(Batch.ofStates(List.of(record))));
@@ -588,14 +444,5 @@ public final class Replica implements AutoCloseable {
         .completeOnTimeout(null, Closing.SECONDS_MAX, TimeUnit.SECONDS)
         .join();
     engine.commits().refuse();
-  }
-
-  private CompletionStage<Void> run(Runnable task) {
-    return lane.call(
-            () -> {
-              task.run();
-              return true;
-            })
-        .thenAccept(done -> {});
   }
 }

@@ -48,7 +48,7 @@ public record ReplicaPorts(
         List.of(transports));
   }
 
-  ReplicaPorts withScheduler(Scheduler other) {
-    return new ReplicaPorts(store, keys, other, ticker, wallClock, entropy, transports);
+  ReplicaPorts with(Store otherStore, Scheduler other) {
+    return new ReplicaPorts(otherStore, keys, other, ticker, wallClock, entropy, transports);
   }
 }

@@ -21,7 +21,9 @@ import java.util.Set;
  * @param isPaused whether nothing is replicated until {@link Replica#resumeReplicator}
  * @param behind documents that are not known to be the same at the peer, up to {@link #BEHIND_MAX}:
  *     while connected those that are being brought into agreement, else, or if nothing is shared,
- *     those that have changed here since both last agreed; empty if the peer never answered
+ *     those that have changed here since both last agreed; empty if the peer never answered. Of a
+ *     replicator that only pulls, none are behind while it is not connected
+ * @param direction which way documents go
  */
 public record Replicator(
     PeerAddress address,
@@ -32,13 +34,38 @@ public record Replicator(
     Optional<Instant> lastErrorAt,
     Set<ScopeId> scopes,
     boolean isPaused,
-    OptionalLong behind) {
+    OptionalLong behind,
+    Direction direction) {
   /** More documents than this are not counted. */
   public static final int BEHIND_MAX = 10_000;
 
   /** Copies the set. */
   public Replicator {
     scopes = Set.copyOf(scopes);
+  }
+
+  /** A duty to replicate in both directions. */
+  public Replicator(
+      PeerAddress address,
+      Optional<PeerId> peer,
+      boolean isConnected,
+      long failures,
+      Optional<String> lastError,
+      Optional<Instant> lastErrorAt,
+      Set<ScopeId> scopes,
+      boolean isPaused,
+      OptionalLong behind) {
+    this(
+        address,
+        peer,
+        isConnected,
+        failures,
+        lastError,
+        lastErrorAt,
+        scopes,
+        isPaused,
+        behind,
+        Direction.BOTH);
   }
 
   /** A duty to replicate everything, of which no more is known. */

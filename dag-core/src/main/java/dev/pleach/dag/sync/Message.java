@@ -64,6 +64,15 @@ public sealed interface Message {
   /** A bit of HELLO's {@code caps}: erasures are obeyed. */
   long CAP_ERASES = 16;
 
+  /** Bit of {@code caps}: the sender heeds the next two bits of the other side. */
+  long CAP_FLOWS = 32;
+
+  /** Bit of {@code caps}: the sender sends no blocks, but for those of member logs. */
+  long CAP_SENDS_NONE = 64;
+
+  /** Bit of {@code caps}: the sender takes no blocks in, but for those of member logs. */
+  long CAP_TAKES_NONE = 128;
+
   /** Returns the number on the wire. */
   int type();
 

@@ -163,7 +163,7 @@ public final class PeerSession {
         // A scope was to be compared later.
         new Timer(scopeExchanges::compareAt, scopeExchanges::compareDue),
         // The next frame was not looked for to the end: poll goes on.
-        new Timer(this::interruptedAt, () -> {}));
+        new Timer(context::interruptedAt, () -> {}));
   }
 
   // ---- inputs ----
@@ -354,6 +354,11 @@ public final class PeerSession {
     return context.peerHas(Message.CAP_CHUNKS);
   }
 
+  /** Returns which way both sides let the blocks of a scope go, as far as the peer has said. */
+  public Flow flow(ScopeId scope) {
+    return context.flow(scope);
+  }
+
   /** Returns true if the peer has said that it obeys erasures. */
   public boolean isPeerErasing() {
     return context.peerHas(Message.CAP_ERASES);
@@ -411,10 +416,6 @@ public final class PeerSession {
     context.outbox().mute();
     documents.suspend();
     comparisons.suspend();
-  }
-
-  private long interruptedAt() {
-    return context.outbox().isInterrupted() ? context.now() : Long.MAX_VALUE;
   }
 
   private void listenAgain() {

@@ -33,6 +33,19 @@ public interface ReplicaView {
     return false;
   }
 
+  /**
+   * Returns which way this side lets blocks go, the same for the whole session; empty to know of no
+   * ways, the peer's included.
+   */
+  default Optional<Flow> flow() {
+    return Optional.empty();
+  }
+
+  /** Returns true if blocks of a scope go both ways whatever either side's {@link #flow} is. */
+  default boolean isTwoWay(ScopeId scope) {
+    return false;
+  }
+
   /** Returns true if the driver of the session obeys erasures. */
   default boolean erases() {
     return false;

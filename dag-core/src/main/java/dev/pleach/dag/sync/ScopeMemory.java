@@ -1,5 +1,6 @@
 package dev.pleach.dag.sync;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import java.util.Optional;
 
@@ -26,6 +27,9 @@ public interface ScopeMemory {
    * @param millis since 1970-01-01T00:00Z by its clock, when it sent its greeting
    */
   default void timeOfDay(long millis) {}
+
+  /** The peer has, durably, all that was here of a document when it had so many blocks. */
+  default void holds(DocumentId document, long blocks) {}
 
   /** Remembers this in place of what was remembered before. */
   void remember(ScopeId scope, ScopeAgreement agreement);

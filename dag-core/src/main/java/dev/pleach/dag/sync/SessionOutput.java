@@ -40,7 +40,10 @@ public sealed interface SessionOutput {
     }
   }
 
-  /** The peer holds the same documents in the same states as this side, durably. */
+  /**
+   * The peer holds the same documents in the same states as this side, durably. Where blocks do not
+   * go both ways ({@link PeerSession#flow}): the side that receives holds all that the other has.
+   */
   record ScopeInSync(ScopeId scope) implements SessionOutput {}
 
   /**

@@ -14,6 +14,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.DamagedDocument;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.Offender;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
@@ -314,15 +315,26 @@ public final class AdminApi {
 
   private ObjectNode replicator(Replicator replicator) {
     return Json.node(
-        "address", replicator.address().text(),
-        "peer", replicator.peer().map(PeerId::toString),
-        "connected", replicator.isConnected(),
-        "failures", replicator.failures(),
-        "lastError", replicator.lastError(),
-        "lastErrorAt", replicator.lastErrorAt().map(Instant::toString),
-        "collections", documents.collectionsOf(replicator.scopes()),
-        "paused", replicator.isPaused(),
-        "behind", replicator.behind().stream().boxed().findAny());
+        "address",
+        replicator.address().text(),
+        "peer",
+        replicator.peer().map(PeerId::toString),
+        "connected",
+        replicator.isConnected(),
+        "failures",
+        replicator.failures(),
+        "lastError",
+        replicator.lastError(),
+        "lastErrorAt",
+        replicator.lastErrorAt().map(Instant::toString),
+        "collections",
+        documents.collectionsOf(replicator.scopes()),
+        "direction",
+        replicator.direction().name().toLowerCase(Locale.ROOT),
+        "paused",
+        replicator.isPaused(),
+        "behind",
+        replicator.behind().stream().boxed().findAny());
   }
 
   private void disconnect(JsonNode arguments, AdminServer.Lines answer) throws IOException {
@@ -333,8 +345,17 @@ public final class AdminApi {
   private void addReplicator(JsonNode arguments, AdminServer.Lines answer) throws IOException {
     PeerAddress address = dialable(arguments);
     List<String> collections = texts(arguments, "collections");
-    if (collections.isEmpty()) {
-      await(replica.addReplicator(address));
+    boolean isPull = arguments.path("pullOnly").asBoolean();
+    boolean isPush = arguments.path("pushOnly").asBoolean();
+    Direction way = isPull ? Direction.PULL : Direction.PUSH;
+    if (isPull && isPush) {
+      throw new Failures.BadInputException(
+          "a replicator is pull-only or push-only; leave both away for both directions");
+    } else if (collections.isEmpty()) {
+      await(
+          isPull || isPush ? replica.addReplicator(address, way) : replica.addReplicator(address));
+    } else if (isPull || isPush) {
+      documents.database(arguments).addReplicator(address, collections, way);
     } else {
       documents.database(arguments).addReplicator(address, collections);
     }

@@ -233,6 +233,10 @@ public final class StatusText {
       if (!one.path("collections").isEmpty()) {
         how.add("only " + names(one.path("collections")));
       }
+      String direction = one.path("direction").asText("both");
+      if (!direction.equals("both")) {
+        how.add(direction + "-only");
+      }
       boolean isConnected = one.path("connected").asBoolean();
       boolean isPaused = one.path("paused").asBoolean();
       how.add(isPaused ? "paused" : isConnected ? "connected" : "not connected");

@@ -122,6 +122,7 @@ public final class Committer {
     documents.accessBy(scopes::access);
     events = replica.events();
     events.listen(new Mended());
+    replica.unsureWhile(() -> !isSure());
     holds = new Holds(this, documents, subscriptions);
     events.listen(holds);
   }

@@ -20,6 +20,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Conviction;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.Position;
@@ -364,11 +365,9 @@ public final class Engine {
     return erasures;
   }
 
-  public void addReplicator(PeerAddress address, Selection selection) {
-    if (replicators.transportFor(address).isEmpty()) {
-      throw new IllegalArgumentException("no transport dials '" + address + "'");
-    }
-    replicators.keep(address, selection);
+  public void addReplicator(
+      PeerAddress address, Selection selection, Optional<Direction> direction) {
+    replicators.keep(address, selection, direction);
     links.reselect();
   }
 

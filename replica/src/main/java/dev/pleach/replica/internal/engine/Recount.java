@@ -13,6 +13,7 @@ import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.commit.Committer;
@@ -144,10 +145,23 @@ final class Recount {
     if (!found.isEmpty()) {
       LOG.info("{} documents are merged anew: other blocks of them count now", found.size());
       again.accept(found);
+      reportOwn(id, found);
     }
     boolean isLast = page.size() < PAGE;
     byte[] next = isLast ? new byte[0] : Arrays.copyOf(page.get(PAGE - 1).bytes(), ID + 1);
     scheduler.run(() -> step(run, isLast ? scope + 1 : scope, next));
+  }
+
+  private void reportOwn(ScopeId scope, List<DocumentId> documents) {
+    Predicate<Tip> isUncounted =
+        committer.scopes().access(scope).ownUncounted().orElse(tip -> false);
+    Problem problem =
+        Problem.of(
+            Problem.Kind.WRITES_UNCOUNTED,
+            "changes of this device do not count, since it may not write any more; ask an admin");
+    documents.stream()
+        .filter(document -> committer.rows().tips(document).stream().anyMatch(isUncounted))
+        .forEach(document -> committer.events().report(problem.withDocument(scope, document)));
   }
 
   /**

@@ -14,6 +14,8 @@ import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.commit.Committer;
@@ -247,6 +249,15 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     judged.report().rejected().stream()
         .filter(one -> !unit.keepsAsVoucher(one))
         .forEach(rejected::add);
+    if (!rejected.isEmpty()) {
+      committer
+          .events()
+          .report(
+              Problem.of(Problem.Kind.BLOCKS_REJECTED, rejected.get(0).reason())
+                  .withPeer(from, Direction.PULL)
+                  .withDocument(judged.delivery().scope(), judged.delivery().document())
+                  .withCount(rejected.size()));
+    }
     int added = unit.blockCount() - unit.keptVouchers().size() + judged.mended();
     return new DeliveryResult(
         judged.delivery().number(), added, missing(judged.report()), rejected, false);

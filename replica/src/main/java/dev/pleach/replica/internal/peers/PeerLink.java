@@ -6,6 +6,7 @@ import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.PeerSession;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.SessionOutput;
@@ -75,6 +76,7 @@ public final class PeerLink {
   private final Connection connection;
   private final StoredReplica replica;
   private final Selection offers;
+  private final LinkProblems problems;
   private final PeerSession session;
   private final BlockSink sink;
   private final Replicators replicators;
@@ -147,6 +149,7 @@ public final class PeerLink {
     this.connection = connection;
     this.replica = replica;
     this.offers = offers;
+    this.problems = new LinkProblems(connection.remote(), replica);
     this.begunAt = Instant.ofEpochMilli(ports.wallClock().millis());
     this.sink = sink;
     this.replicators = replicators;
@@ -267,6 +270,7 @@ public final class PeerLink {
     } catch (StoreException e) {
       LOG.error("peer {} cannot be served: {}", peer(), e.getMessage());
       isFailing = true;
+      problems.storeFailed(e);
       inSync.clear();
       ports.scheduler().runAfter(FAILING, () -> close("the store fails here"));
     } catch (RuntimeException e) {
@@ -276,7 +280,9 @@ public final class PeerLink {
   }
 
   void appended(ScopeId scope, DocumentId document, List<SignedBlock> blocks) {
-    inSync.remove(scope);
+    if (flow(scope).sends()) {
+      inSync.remove(scope);
+    }
     step(() -> session.appended(document, blocks, now()));
   }
 
@@ -301,6 +307,15 @@ public final class PeerLink {
   void scopeChanged(ScopeId scope) {
     inSync.remove(scope);
     step(() -> session.scopeChanged(scope, now()));
+  }
+
+  Flow flow(ScopeId scope) {
+    return session.flow(scope);
+  }
+
+  /** Has the peer say soon how a document stands there. */
+  void ask(DocumentId document) {
+    step(() -> session.wish(document, now()));
   }
 
   boolean shares(ScopeId scope) {
@@ -388,6 +403,7 @@ public final class PeerLink {
   }
 
   private void perform(SessionOutput output) {
+    problems.output(output);
     if (output instanceof SessionOutput.Send send) {
       send(send.frame());
     } else if (output instanceof SessionOutput.Deliver deliver) {
@@ -399,7 +415,7 @@ public final class PeerLink {
       if (inSync.add(scope.scope())) {
         turnResult.agreed();
       }
-      replica.agreed(peer().key(), scope.scope());
+      replica.agreed(peer(), scope.scope(), flow(scope.scope()).sends());
     } else if (output instanceof SessionOutput.DocumentInSync same) {
       if (agreed.isNews(same.document(), same.heads())) {
         turnResult.agreed();
@@ -438,7 +454,11 @@ public final class PeerLink {
     result.rejections().stream()
         .filter(Rejection::isSendersFault)
         .forEach(bad -> noteFault(SessionOutput.Cause.BAD_BLOCKS, bad.reason()));
-    sink.takeFaults(peer()).forEach(fault -> noteFault(fault.cause(), fault.reason()));
+    for (SessionOutput.PeerFault fault : sink.takeFaults(peer())) {
+      noteFault(fault.cause(), fault.reason());
+      problems.fault(fault);
+    }
+    problems.stored(result);
     session.stored(result, now());
   }
 

@@ -56,6 +56,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final Offenders offenders = new Offenders();
   private final Pools pools;
   private final Turns turns;
+  private final Receipts receipts;
   private final SyncWaits awaitSync = new SyncWaits();
   private final ScopeWaits awaitScopes = new ScopeWaits();
   private boolean closed;
@@ -77,7 +78,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.fetches = fetches;
     this.pools = new Pools(ports, links, this::end, replicators);
     this.clocks = new PeerClocks(ports.wallClock(), ports.ticker());
-    this.memories = new PeerMemories(ports.store(), clocks);
+    this.memories = new PeerMemories(ports.store(), clocks, replica.events());
+    this.receipts = new Receipts(lane, ports.store(), replica, this::all);
+    replicators.reportTo(replica.events()::report);
     this.turns = new Turns(ports.scheduler(), ports.ticker());
     replicators.afterDial(this::dutyDialled);
   }
@@ -85,6 +88,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Begins to listen on every transport. */
   public void start() {
     memories.resume();
+    replica.events().listen(receipts);
     for (Transport transport : ports.transports()) {
       transport.start(new Gate());
     }
@@ -93,6 +97,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Returns the time of day by this device and its peers, for the engine's lane alone. */
   public WallClock clock() {
     return clocks;
+  }
+
+  public Receipts receipts() {
+    return receipts;
   }
 
   public Pools pools() {
@@ -106,7 +114,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** False if a peer is connected and does not exchange a scope with this replica. */
   public boolean mayBring(PeerId peer, ScopeId scope) {
     PeerLink link = links.get(peer);
-    return link == null || link.shares(scope);
+    return link == null || link.shares(scope) && link.flow(scope).takes();
   }
 
   public void scopesChanged() {
@@ -158,6 +166,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public void close() {
     closed = true;
     pools.close();
+    receipts.close();
     all().forEach(link -> link.close("the replica closes"));
     links.clear();
     awaitSync.fail(new ReplicaClosedException());
@@ -185,7 +194,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   @Override
   public void agreed(ScopeId scope) {
     if (awaitScopes.isAwaited(scope)
-        && links.values().stream().anyMatch(link -> link.isInSync(scope))) {
+        && links.values().stream()
+            .anyMatch(link -> link.isInSync(scope) && link.flow(scope).takes())) {
       awaitScopes.given(scope);
     }
   }
@@ -200,7 +210,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return links.values().stream()
         .anyMatch(
             link ->
-                link.shares(scope) && !link.isInSync(scope) && link.isWorthAwaiting(sinceNanos));
+                link.shares(scope)
+                    && link.flow(scope).takes()
+                    && !link.isInSync(scope)
+                    && link.isWorthAwaiting(sinceNanos));
   }
 
   private void dutyDialled() {

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.peers;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
@@ -13,6 +14,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,10 +37,17 @@ public final class PeerMemories {
 
   private final Store store;
   private final PeerClocks clocks;
+  private final ReplicaEvents events;
   private final Set<String> names = new LinkedHashSet<>();
   private final Map<String, ScopeAgreement> unwritten = new LinkedHashMap<>();
 
   public PeerMemories(Store store, PeerClocks clocks) {
+    this(store, clocks, new ReplicaEvents());
+  }
+
+  /** As above, telling what peers are found to hold. */
+  PeerMemories(Store store, PeerClocks clocks, ReplicaEvents events) {
+    this.events = events;
     this.store = store;
     this.clocks = clocks;
   }
@@ -60,6 +69,11 @@ public final class PeerMemories {
       @Override
       public void remember(ScopeId scope, ScopeAgreement agreement) {
         unwritten.put(name(peer, scope), agreement);
+      }
+
+      @Override
+      public void holds(DocumentId document, long blocks) {
+        events.tell(any -> any.held(peer, document, blocks));
       }
 
       @Override

@@ -9,6 +9,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.internal.scope.Selection;
 import java.util.HashSet;
 import java.util.Optional;
@@ -18,7 +19,8 @@ import java.util.Set;
  * What the store remembers of a replicator, as a state record named {@code replicator/} and the
  * address: DAG-CBOR list of whether it is paused (bool), whether everything is replicated (bool), a
  * list of the ids of the scopes if not (bytes 32 each), and the key of the peer that answered last
- * (bytes 32, or null). Earlier builds wrote one byte 01 for everything.
+ * (bytes 32, or null); then, if documents go one way alone, 1 for pull or 2 for push. Earlier
+ * builds wrote one byte 01 for everything.
  *
  * @param peer remembered so that the selection holds from the first word, whoever dials
  */
@@ -44,7 +46,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
 
   /** Returns what is exchanged with the peer at present. */
   Selection offers() {
-    return isPaused ? Selection.NOTHING : selection;
+    return isPaused ? Selection.NOTHING.with(selection.direction()) : selection;
   }
 
   static StateRecord removal(PeerAddress address) {
@@ -56,11 +58,18 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
         CborWriter.write(
             64 + selection.scopes().size() * (ID_BYTES + 2),
             writer -> {
-              writer.startList(4).bool(isPaused).bool(selection.isAll());
+              Direction way = selection.direction();
+              writer
+                  .startList(way == Direction.BOTH ? 4 : 5)
+                  .bool(isPaused)
+                  .bool(selection.isAll());
               writer.startList(selection.scopes().size());
               selection.scopes().stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
               writer.endList();
               peer.ifPresentOrElse(id -> writer.bytes(id.key().bytes()), writer::nil);
+              if (way != Direction.BOTH) {
+                writer.int64(way == Direction.PULL ? 1 : 2);
+              }
               writer.endList();
             });
     return StateRecord.put(PREFIX + address.text(), value);
@@ -91,7 +100,11 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     } else {
       peer = Optional.of(new PeerId(PublicKey.of(reader.bytesOf("peer key", ID_BYTES))));
     }
+    Direction way = Direction.BOTH;
+    if (!reader.atEnd()) {
+      way = reader.int64("direction", 1, 2) == 1 ? Direction.PULL : Direction.PUSH;
+    }
     reader.endList();
-    return new ReplicatorRecord(new Selection(isAll, scopes), isPaused, peer);
+    return new ReplicatorRecord(new Selection(isAll, scopes, way), isPaused, peer);
   }
 }

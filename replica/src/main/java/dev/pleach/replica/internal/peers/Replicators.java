@@ -6,6 +6,8 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Transport;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
@@ -43,6 +46,7 @@ public final class Replicators {
   private final Map<PeerId, Boolean> greeted = new HashMap<>();
 
   private Runnable afterDial = () -> {};
+  private Consumer<Problem> problems = problem -> {};
   private boolean running = true;
 
   /**
@@ -59,6 +63,11 @@ public final class Replicators {
   /** Calls this from now on whenever a dial has ended. */
   void afterDial(Runnable task) {
     afterDial = task;
+  }
+
+  /** Tells this from now on of each dial that fails. */
+  void reportTo(Consumer<Problem> listener) {
+    problems = listener;
   }
 
   /** Returns true if a peer is being dialled that no dial has failed for yet. */
@@ -105,9 +114,19 @@ public final class Replicators {
     duty.dial();
   }
 
-  /** Takes on a duty for ever, or adds to what is replicated by one that there is. */
-  public void keep(PeerAddress address, Selection selection) {
+  /**
+   * Takes on a duty for ever, or adds to what is replicated by one that there is.
+   *
+   * @param direction empty for the one that it has, and both ways at first
+   */
+  public void keep(PeerAddress address, Selection scopes, Optional<Direction> direction) {
+    if (transportFor(address).isEmpty()) {
+      throw new IllegalArgumentException("no transport dials '" + address + "'");
+    }
     Duty known = duties.get(address);
+    Selection selection =
+        scopes.with(
+            direction.orElse(known == null ? Direction.BOTH : known.terms.selection().direction()));
     if (known == null || !known.isKept) {
       ReplicatorRecord terms = known == null ? ReplicatorRecord.PLAIN : known.terms;
       Duty duty = new Duty(address, terms.withSelection(selection), true);
@@ -120,7 +139,7 @@ public final class Replicators {
       throw new IllegalArgumentException(
           "everything is replicated with '" + address + "': remove that replicator first");
     } else {
-      known.change(known.terms.withSelection(known.terms.selection().and(selection)));
+      known.change(known.terms.withSelection(selection.and(known.terms.selection())));
     }
   }
 
@@ -155,12 +174,24 @@ public final class Replicators {
 
   /**
    * Returns what is exchanged with a peer: all that its duties say, or everything if there is none.
+   * A duty of one way holds against those of both, as an invite may add one.
    */
   Selection offers(PeerId peer) {
-    return about(peer)
-        .map(duty -> duty.terms.offers())
+    List<Selection> all =
+        duties.values().stream()
+            .filter(duty -> duty.limits(peer))
+            .map(duty -> duty.terms.offers())
+            .toList();
+    List<Direction> ways =
+        all.stream()
+            .map(Selection::direction)
+            .filter(way -> way != Direction.BOTH)
+            .distinct()
+            .toList();
+    return all.stream()
         .reduce(Selection::and)
-        .orElse(Selection.ALL);
+        .orElse(Selection.ALL)
+        .with(ways.size() == 1 ? ways.get(0) : Direction.BOTH);
   }
 
   /**
@@ -170,7 +201,7 @@ public final class Replicators {
   Selection offersAtFirst(PeerId peer, boolean isDialler) {
     boolean mayBeAsked =
         isDialler
-            && about(peer).findAny().isEmpty()
+            && duties.values().stream().noneMatch(duty -> duty.limits(peer))
             && duties.values().stream().anyMatch(Duty::isSeekingForSome);
     return mayBeAsked ? Selection.NOTHING : offers(peer);
   }
@@ -261,9 +292,14 @@ public final class Replicators {
       return terms.peer().equals(Optional.of(peer));
     }
 
-    /** True while a dial is under way for some scopes alone, and nobody knows who will answer. */
+    /** As {@link #isAbout}; an address that names the peer does so before anybody has answered. */
+    boolean limits(PeerId peer) {
+      return isAbout(peer) || terms.peer().isEmpty() && address.text().endsWith("/p2p/" + peer);
+    }
+
+    /** True while a dial is under way for less than all, and nobody knows who will answer. */
     boolean isSeekingForSome() {
-      return dialling && terms.peer().isEmpty() && !terms.selection().isAll();
+      return dialling && terms.peer().isEmpty() && !terms.selection().equals(Selection.ALL);
     }
 
     /** True until a dial has succeeded or failed. */
@@ -290,6 +326,7 @@ public final class Replicators {
       }
       if (transportFor(address).isEmpty()) {
         failed("no transport dials " + address);
+        report("no transport dials it", null);
         return;
       }
       dialling = true;
@@ -317,8 +354,22 @@ public final class Replicators {
           LOG.info("{}; trying again", reason);
         }
         failures++;
+        report(reason, failure);
         down(reason, false);
       }
+    }
+
+    private void report(String reason, @Nullable Throwable failure) {
+      problems.accept(
+          new Problem(
+              Problem.Kind.DIAL_FAILED,
+              terms.peer(),
+              terms.selection().direction(),
+              Optional.empty(),
+              Optional.empty(),
+              address + ": " + reason,
+              Optional.ofNullable(failure).map(Replicators::unwrapped),
+              1));
     }
 
     private void met(PeerId remote) {
@@ -387,7 +438,8 @@ public final class Replicators {
           error.map(any -> lastErrorAt),
           terms.selection().scopes(),
           terms.isPaused(),
-          terms.peer().stream().mapToLong(p -> behind.applyAsLong(p, terms.selection())).findAny());
+          terms.peer().stream().mapToLong(p -> behind.applyAsLong(p, terms.selection())).findAny(),
+          terms.selection().direction());
     }
   }
 
@@ -395,10 +447,13 @@ public final class Replicators {
     if (failure == null) {
       return "no answer";
     }
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = unwrapped(failure);
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  private static Throwable unwrapped(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
   }
 }

@@ -13,6 +13,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkSet;
+import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
@@ -306,15 +307,19 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       say(false, status.lastSync(), Optional.empty());
       return;
     } catch (StorageException | StoreException e) { // one of the two is away
-      trouble(String.valueOf(e.getMessage()));
+      trouble(String.valueOf(e.getMessage()), e);
     } catch (RuntimeException e) {
       LOG.error("{}: cannot be kept alike with this device", storage.address(), e);
-      trouble(storage.address() + ": " + e);
+      trouble(storage.address() + ": " + e, e);
     }
     lookLater(isAll);
   }
 
-  private void trouble(String message) {
+  private void trouble(String message, RuntimeException cause) {
+    Problem.Kind kind =
+        cause instanceof StoreException ? Problem.Kind.STORE_FAILED : Problem.Kind.STORAGE_FAILED;
+    Problem problem = Problem.of(kind, message).withCause(cause);
+    ports.scheduler().run(() -> engine.committer().events().report(problem));
     if (isEnding) {
       LOG.warn("{}; what was written last stays on this device until it starts again", message);
     } else if (!status.trouble().equals(Optional.of(message))) {

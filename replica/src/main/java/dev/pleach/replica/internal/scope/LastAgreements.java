@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.Hex;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
@@ -7,6 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,12 +25,15 @@ import java.util.Set;
 public final class LastAgreements {
   static final String RECORD = "agreed/";
 
-  /** Pairs of peer and scope that are remembered; about 200 bytes each. */
+  /** Pairs of peer and scope that are remembered; about 400 bytes each. */
   public static final int REMEMBERED_MAX = 65_536;
 
   private final Map<String, Long> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
   private final Set<String> forgotten = new HashSet<>();
+
+  /** The same by scope, in hexadecimal. */
+  private final Map<String, Map<String, Long>> byScope = new HashMap<>();
 
   /** Takes up what the store remembers. */
   void resume(Store store) {
@@ -38,7 +43,7 @@ public final class LastAgreements {
             RECORD,
             (name, value) -> {
               if (value.length == Long.BYTES) {
-                times.put(name, ByteBuffer.wrap(value).getLong());
+                put(name, ByteBuffer.wrap(value).getLong());
               }
             });
   }
@@ -46,16 +51,37 @@ public final class LastAgreements {
   /** Both have the same now. */
   public void agreed(PublicKey peer, ScopeId scope, long now) {
     String name = name(peer, scope);
-    Long before = times.put(name, now);
+    Long before = times.get(name);
+    put(name, now);
     if (before == null || before != now) {
       unwritten.add(name);
     }
     while (times.size() > REMEMBERED_MAX) {
       String oldest = times.keySet().iterator().next();
       times.remove(oldest);
+      byScope.computeIfPresent(
+          scopeOf(oldest), (any, all) -> all.remove(oldest) != null && all.isEmpty() ? null : all);
       unwritten.remove(oldest);
       forgotten.add(oldest);
     }
+  }
+
+  private void put(String name, long time) {
+    times.put(name, time);
+    byScope.computeIfAbsent(scopeOf(name), any -> new HashMap<>(2)).put(name, time);
+  }
+
+  private static String scopeOf(String name) {
+    return name.substring(name.lastIndexOf('/') + 1);
+  }
+
+  /** Returns who had the same in a scope at this time, or later. */
+  List<PublicKey> since(ScopeId scope, long time) {
+    return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
+        .filter(one -> one.getValue() >= time)
+        .map(one -> one.getKey().substring(RECORD.length(), one.getKey().lastIndexOf('/')))
+        .map(hex -> PublicKey.of(Hex.parse(hex)))
+        .toList();
   }
 
   public Optional<Long> find(PublicKey peer, ScopeId scope) {

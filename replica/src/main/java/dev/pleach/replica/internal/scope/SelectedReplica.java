@@ -3,9 +3,11 @@ package dev.pleach.replica.internal.scope;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.Direction;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -46,6 +48,17 @@ public final class SelectedReplica implements ReplicaView {
   @Override
   public Optional<ScopeView> scopeOf(DocumentId document) {
     return replica.scopeOf(document).filter(this::shows);
+  }
+
+  @Override
+  public Optional<Flow> flow() {
+    Direction way = selection.direction();
+    return Optional.of(Flow.of(way != Direction.PUSH, way != Direction.PULL));
+  }
+
+  @Override
+  public boolean isTwoWay(ScopeId scope) {
+    return replica.isMemberLog(scope);
   }
 
   @Override

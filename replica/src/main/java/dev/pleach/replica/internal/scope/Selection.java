@@ -1,6 +1,7 @@
 package dev.pleach.replica.internal.scope;
 
 import dev.pleach.dag.ScopeId;
+import dev.pleach.replica.Direction;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -9,10 +10,11 @@ import java.util.Set;
  *
  * @param isAll whether all are, those joined later too
  * @param scopes which, if not all
+ * @param direction which way
  */
-public record Selection(boolean isAll, Set<ScopeId> scopes) {
-  public static final Selection ALL = new Selection(true, Set.of());
-  public static final Selection NOTHING = new Selection(false, Set.of());
+public record Selection(boolean isAll, Set<ScopeId> scopes, Direction direction) {
+  public static final Selection ALL = new Selection(true, Set.of(), Direction.BOTH);
+  public static final Selection NOTHING = of(Set.of());
 
   /** Copies the set. */
   public Selection {
@@ -20,20 +22,24 @@ public record Selection(boolean isAll, Set<ScopeId> scopes) {
   }
 
   public static Selection of(Set<ScopeId> scopes) {
-    return new Selection(false, scopes);
+    return new Selection(false, scopes, Direction.BOTH);
+  }
+
+  public Selection with(Direction other) {
+    return new Selection(isAll, scopes, other);
   }
 
   public boolean covers(ScopeId scope) {
     return isAll || scopes.contains(scope);
   }
 
-  /** Returns what at least one of the two covers. */
+  /** Returns what at least one of the two covers, in the direction of this one. */
   public Selection and(Selection other) {
     if (isAll || other.isAll) {
-      return ALL;
+      return ALL.with(direction);
     }
     Set<ScopeId> both = new HashSet<>(scopes);
     both.addAll(other.scopes);
-    return of(both);
+    return of(both).with(direction);
   }
 }

@@ -6,8 +6,10 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.Direction;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
@@ -21,11 +23,14 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 
 /**
  * The replica as its sessions with peers read it: the store, and one tally per joined scope. For
@@ -46,6 +51,8 @@ public final class StoredReplica implements ReplicaView {
   private final List<JoinedScope> sketchDue = new ArrayList<>();
   private BiPredicate<ScopeId, PublicKey> offered = (scope, peer) -> true;
   private final ReplicaEvents events = new ReplicaEvents();
+  private final Set<ScopeId> memberLogs = new HashSet<>();
+  private BooleanSupplier isUnsure = () -> false;
 
   public StoredReplica(Store store) {
     this.store = store;
@@ -134,9 +141,31 @@ public final class StoredReplica implements ReplicaView {
     return blocks;
   }
 
-  /** A peer and this replica have the same in a scope now. */
-  public void agreed(PublicKey peer, ScopeId scope) {
-    agreements.agreed(peer, scope, now());
+  /** Says when the store may hold more than peers are compared with; without this never. */
+  public void unsureWhile(BooleanSupplier condition) {
+    isUnsure = condition;
+  }
+
+  /** Returns the peers that had all that was here of a scope at a time of the store, or later. */
+  public List<PeerId> agreedSince(ScopeId scope, long time) {
+    return agreements.since(scope, time).stream().map(PeerId::new).toList();
+  }
+
+  /** True if blocks of a scope are needed to judge those of others. */
+  boolean isMemberLog(ScopeId scope) {
+    return memberLogs.contains(scope);
+  }
+
+  /**
+   * Nothing is to move between a peer and this replica in a scope now.
+   *
+   * @param isSent false if that is so because nothing of it is sent to the peer
+   */
+  public void agreed(PeerId peer, ScopeId scope, boolean isSent) {
+    if (isSent && !isUnsure.getAsBoolean()) {
+      agreements.agreed(peer.key(), scope, now());
+      events.tell(any -> any.held(peer, scope));
+    }
     events.tell(any -> any.agreed(scope));
   }
 
@@ -148,7 +177,7 @@ public final class StoredReplica implements ReplicaView {
     int count = 0;
     for (ScopeId scope : joined.keySet()) {
       int left = Replicator.BEHIND_MAX - count;
-      if (selection.covers(scope) && left > 0) {
+      if (selection.covers(scope) && selection.direction() != Direction.PULL && left > 0) {
         Position agreed =
             agreements.find(peer, scope).map(MovedDocuments::after).orElse(Position.START);
         count += moved.changes(scope, agreed, left).documents().size();
@@ -169,6 +198,9 @@ public final class StoredReplica implements ReplicaView {
   public void join(ScopeMembership membership) {
     if (!joined.containsKey(membership.scopeId())) {
       closed += membership.closedDatabase().isPresent() ? 1 : 0;
+      if (membership.isMemberLog()) {
+        memberLogs.add(membership.scopeId());
+      }
       joined.put(
           membership.scopeId(),
           new JoinedScope(

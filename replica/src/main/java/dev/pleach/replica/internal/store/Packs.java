@@ -13,6 +13,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -145,6 +146,15 @@ public final class Packs {
           return first < below && found.add(new Row(first, value));
         });
     return found;
+  }
+
+  /** Returns the next document that has packs, or the first, in the order of their ids. */
+  public Optional<DocumentId> documentAfter(Optional<DocumentId> before) {
+    List<DocumentId> found = new ArrayList<>();
+    byte[] from = before.map(document -> key(document, -1)).orElse(new byte[0]);
+    index.scan(
+        PACK, new byte[0], from, (key, value) -> !found.add(DocumentId.of(Arrays.copyOf(key, ID))));
+    return found.stream().findFirst();
   }
 
   /** The packs of a document have changed. */

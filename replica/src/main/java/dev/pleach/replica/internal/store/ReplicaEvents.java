@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -52,6 +53,15 @@ public final class ReplicaEvents {
 
     /** This replica takes part in a scope from now on. */
     default void joined(ScopeId scope) {}
+
+    /** A peer has all that is here of a scope, durably, but for damaged documents. */
+    default void held(PeerId peer, ScopeId scope) {}
+
+    /** A peer has all that was here of a document when it had so many blocks, durably. */
+    default void held(PeerId peer, DocumentId document, long blocks) {}
+
+    /** Something went wrong that the application is to hear of. */
+    default void problem(Problem problem) {}
   }
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -62,6 +72,10 @@ public final class ReplicaEvents {
 
   public void ignore(Listener listener) {
     listeners.remove(listener);
+  }
+
+  public void report(Problem problem) {
+    tell(any -> any.problem(problem));
   }
 
   public void tell(Consumer<Listener> event) {

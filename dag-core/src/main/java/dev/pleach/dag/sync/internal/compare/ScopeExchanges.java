@@ -3,6 +3,7 @@ package dev.pleach.dag.sync.internal.compare;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sketch.SketchSizing;
 import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeView;
@@ -65,6 +66,7 @@ public final class ScopeExchanges {
     for (ScopeView view : context.replica().scopes()) {
       boolean isWorthIt =
           context.isDialler()
+              && context.flow(view.id()) == Flow.BOTH
               && view.documentCount() > LISTED_MAX
               && some.size() < Message.SCOPES_MAX
               && sketches.memory().isKnownToDiffer(view);
@@ -115,8 +117,9 @@ public final class ScopeExchanges {
       if (compareEqual(scope) || scope.isBusy()) {
         continue;
       }
-      if (!scope.isSaid()) {
-        // It has changed since our greeting, which the peer may have found equal.
+      if (!scope.isSaid() || scope.coverage().leads()) {
+        // It has changed since our greeting, which the peer may have found equal; or the peer is to
+        // begin.
         scopes.say(List.of(scope));
       } else if (scope.awaitsSketch(context.now())) {
         scope.compareWithoutSketch();
@@ -154,6 +157,9 @@ public final class ScopeExchanges {
       }
       if (scope.mayBeOnItsWay(context.now())) {
         scope.live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
+      } else if (scope.coverage().leads()) {
+        scopes.say(List.of(scope));
+        scope.sayAgain(context.now(), context::aboutAsLongAs);
       } else if (!scope.mayList(context.now())) {
         scope.compareBy(scope.noListBefore());
       } else if (!isListed(scope)) {
@@ -247,7 +253,7 @@ public final class ScopeExchanges {
       return Optional.empty();
     }
     comparisons.end(scope);
-    ScopeFindings findings = new ScopeFindings(context, documents);
+    ScopeFindings findings = new ScopeFindings(context, documents, List.of(scope));
     ScopeAnswer answer = new ScopeAnswer(context, scope, xid, findings);
     comparisons.begin(answer);
     return Optional.of(answer);

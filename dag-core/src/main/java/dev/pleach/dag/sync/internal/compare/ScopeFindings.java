@@ -1,10 +1,12 @@
 package dev.pleach.dag.sync.internal.compare;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.DocumentState;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.StateKey;
+import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
 import dev.pleach.dag.sync.internal.documents.PastState;
 import dev.pleach.dag.sync.internal.session.Exchange;
@@ -12,7 +14,9 @@ import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -48,7 +52,16 @@ final class ScopeFindings {
   private int inVain;
   private int opened;
 
-  ScopeFindings(SessionContext context, DocumentExchanges documents) {
+  /** Scopes that this side leads in which nothing was found to move, with the sender's digests. */
+  private final Map<SharedScope, Sum128> covered = new LinkedHashMap<>();
+
+  /** Whether a document of the peer is not here and not asked for. */
+  private boolean isLeftOut;
+
+  ScopeFindings(SessionContext context, DocumentExchanges documents, List<SharedScope> scopes) {
+    scopes.stream()
+        .filter(scope -> scope.coverage().leads())
+        .forEach(scope -> covered.put(scope, scope.sendersDigest()));
     this.context = context;
     this.documents = documents;
   }
@@ -62,31 +75,62 @@ final class ScopeFindings {
    */
   void compared(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
-    SessionContext.isReadable(() -> compare(scope, doc8, theirs, ours, key));
+    if (!SessionContext.isReadable(() -> compare(scope, doc8, theirs, ours, key))) {
+      covered.remove(scope);
+    }
   }
 
   private void compare(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
     if (theirs.isEmpty()) {
       ours.forEach(state -> documents.pushWhole(scope, state.document()));
+      toSend(scope);
     } else if (ours.isEmpty()) {
       unknown(List.of(scope), doc8);
     } else if (ours.size() == 1
         && theirs.size() == 1
         && isBehind(scope, ours.get(0), theirs.get(0), key)) {
-      documents.pushNewer(scope, ours.get(0).document(), key, theirs.get(0));
+      if (scope.sends()) {
+        documents.pushNewer(scope, ours.get(0).document(), key, theirs.get(0));
+      }
+      toSend(scope);
+    } else if (scope.coverage().leads()) {
+      ours.forEach(state -> openUnlessCovered(scope, state.document(), theirs.get(0)));
     } else {
       ours.forEach(state -> differing.add(new Differing(scope, state)));
     }
   }
 
+  private void toSend(SharedScope scope) {
+    if (scope.sends()) {
+      covered.remove(scope);
+    }
+  }
+
+  private void openUnlessCovered(SharedScope scope, DocumentId document, long theirs) {
+    if (scope
+        .view()
+        .flatMap(view -> view.document(document))
+        .filter(ours -> scope.coverage().covers(ours, theirs))
+        .isEmpty()) {
+      covered.remove(scope);
+      documents.wishNow(document);
+    }
+  }
+
   /** The other side has documents of this doc8, and none is here that can be read. */
   void unknown(List<SharedScope> scopes, long doc8) {
+    if (scopes.stream().noneMatch(SharedScope::takes)) {
+      return;
+    }
     List<ScopeView> views = scopes.stream().flatMap(scope -> scope.view().stream()).toList();
     boolean isDamaged = views.stream().anyMatch(view -> view.isUnreadable(doc8));
     boolean isErased = views.stream().anyMatch(view -> view.isErased(doc8));
     if (!isErased && (!isDamaged || context.mayMend(doc8))) {
       unknown.add(doc8);
+      covered.keySet().removeIf(SharedScope::takes);
+    } else {
+      isLeftOut = true;
     }
   }
 
@@ -109,6 +153,9 @@ final class ScopeFindings {
 
   /** Says what was found so far. */
   void report(Exchange exchange, boolean isLast) {
+    if (isLast) {
+      covered.forEach((scope, sent) -> scope.covered(sent, !isLeftOut));
+    }
     List<Long> names = List.copyOf(unknown);
     List<Differing> behind = new ArrayList<>();
     if (opened + differing.size() <= OPENS_MAX) {

@@ -127,7 +127,7 @@ public final class SketchExchanges {
   public void audit() {
     List<SharedScope> due = new ArrayList<>();
     for (SharedScope scope : scopes.shared()) {
-      if (scope.roundPasses() >= AUDIT_ROUNDS && !scope.isBusy()) {
+      if (scope.roundPasses() >= AUDIT_ROUNDS && !scope.isBusy() && !scope.coverage().leads()) {
         due.add(scope);
       }
     }
@@ -259,7 +259,7 @@ public final class SketchExchanges {
             memory.differed(scope.id(), count);
           }
         });
-    ScopeFindings findings = new ScopeFindings(context, documents);
+    ScopeFindings findings = new ScopeFindings(context, documents, target.scopes());
     target.findings(findings);
     findings.found(target.found());
     findings.report(target, true);
@@ -286,7 +286,8 @@ public final class SketchExchanges {
 
   private void listInstead(SketchTarget target) {
     comparisons.end(target);
-    if (target.documents() < target.claimed()) {
+    boolean leads = target.scopes().stream().anyMatch(scope -> scope.coverage().leads());
+    if (!leads && target.documents() < target.claimed()) {
       context.resetExchange(target.xid(), ErrorCode.SUPERSEDED);
       target.scopes().forEach(list);
     } else {

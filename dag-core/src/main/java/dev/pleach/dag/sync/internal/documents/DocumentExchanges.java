@@ -418,7 +418,7 @@ public final class DocumentExchanges {
   }
 
   public void appended(DocumentId document, List<SignedBlock> blocks) {
-    Optional<SharedScope> scope = scopes.sharedScopeOf(document);
+    Optional<SharedScope> scope = scopes.sharedScopeOf(document).filter(SharedScope::sends);
     if (scope.isEmpty() || blocks.isEmpty()) {
       return;
     }

@@ -73,12 +73,18 @@ final class NewDocuments implements BulkSource {
   }
 
   void add(SharedScope scope, DocumentId document) {
-    add(scope, Optional.empty(), document, 0);
+    if (scope.sends()) {
+      add(scope, Optional.empty(), document, 0);
+    }
   }
 
   /** Adds a document of which the peer has the state {@code state8}, told under {@code key}. */
   void addNewer(SharedScope scope, DocumentId document, StateKey key, long state8) {
-    add(scope, Optional.of(key), document, state8);
+    if (scope.sends()) {
+      add(scope, Optional.of(key), document, state8);
+    } else {
+      open.accept(document); // the peer may have what is not here
+    }
   }
 
   private void add(SharedScope scope, Optional<StateKey> key, DocumentId document, long state8) {

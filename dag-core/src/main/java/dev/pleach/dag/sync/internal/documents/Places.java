@@ -28,6 +28,17 @@ final class Places {
 
   /** Returns the place; empty if there is none, which the peer is told. */
   Optional<Place> of(DocumentId document, Optional<Message.Intro> intro, long xid) {
+    Optional<Place> place = find(document, intro, xid);
+    if (place.isEmpty() || place.get().scope().takes()) {
+      return place;
+    }
+    if (xid != 0) {
+      context.resetExchange(xid, ErrorCode.NO_DOC);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Place> find(DocumentId document, Optional<Message.Intro> intro, long xid) {
     Optional<SharedScope> known = scopes.sharedScopeOf(document);
     if (known.isPresent()) {
       return known.map(scope -> new Place(scope, Optional.empty()));

@@ -71,6 +71,11 @@ public final class AnnouncedHeads {
     return promised.map(Heads::listed).orElse(List.of());
   }
 
+  /** Returns the heads that the peer has promised, listed or not. */
+  Optional<Heads> promise() {
+    return promised;
+  }
+
   /** Notes that this side announces its heads, and returns them. */
   Heads announce(DocumentView view) {
     return announce(view.heads(), view.blockCount());

@@ -344,6 +344,10 @@ public final class DocumentExchange implements Exchange, BulkSource {
   // ---- transfer and repair ----
 
   private void pack(Message.Pack pack, long now) {
+    if (!record.here.takes()) {
+      passOver(pack, now);
+      return;
+    }
     Optional<List<PackRecord>> records = recordsOf(pack);
     if (records.isEmpty()) {
       return;
@@ -358,6 +362,16 @@ public final class DocumentExchange implements Exchange, BulkSource {
       record.in.expect();
     }
     take(pack, records.get(), now);
+  }
+
+  /** Packs at once in answer to an opening show that the peer has all that is here, and more. */
+  private void passOver(Message.Pack pack, long now) {
+    if (pack.xid() == record.xid && record.state == State.OPENED) {
+      record.promiseIsKnown();
+      record.withdraw();
+    } else if (pack.xid() == record.xid) {
+      take(pack, List.of(), now);
+    }
   }
 
   private Optional<List<PackRecord>> recordsOf(Message.Pack pack) {

@@ -87,6 +87,7 @@ final class ExchangeEnding {
     record.theirBlocks = done.blocks();
     record.heads.heardIn(done);
     isDoneReceived = true;
+    record.promiseIsKnown();
     advance();
   }
 
@@ -96,6 +97,13 @@ final class ExchangeEnding {
   void advance() {
     boolean isMoving = record.state == State.TRANSFER || record.state == State.REPAIR;
     if (!isMoving && !(record.state == State.OPENED && isDoneReceived)) {
+      return;
+    }
+    if (!record.here
+        .takes()) { // it never says DONE, which would mean that it has the peer's blocks
+      if (isDoneReceived) {
+        record.withdraw();
+      }
       return;
     }
     if (isDoneReceived) {
@@ -109,13 +117,20 @@ final class ExchangeEnding {
     }
     if (record.here.isUnreadable()) {
       // It came again, and some of what is damaged here the peer does not have either.
-      record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
-      record.endWith(new ExchangeEffect.Closed(false));
+      record.withdraw();
       return;
     }
     List<Cid> missing = missing();
     if (!missing.isEmpty()) {
       askFor(missing);
+      return;
+    }
+    record
+        .heads
+        .promise()
+        .ifPresent(theirs -> record.here.coverage().pulled(record.here.id(), theirs));
+    if (record.out.hasWithheld()) {
+      record.withdraw();
       return;
     }
     if (!isDoneSent && (isAwaited || !record.out.isOwing())) {
@@ -186,7 +201,7 @@ final class ExchangeEnding {
 
   /** Says how much is durable; heads are left to DONE. */
   void ack() {
-    if (record.isOpen() && !isDoneSent && record.in.durableBelow() > 0) {
+    if (record.isOpen() && record.here.takes() && !isDoneSent && record.in.durableBelow() > 0) {
       PackedItems unsaid = PackedItems.none(PackedItems.DIGEST_BYTES);
       record.send(new Message.Ack(record.xid, record.in.acking(), Optional.of(unsaid)));
     }

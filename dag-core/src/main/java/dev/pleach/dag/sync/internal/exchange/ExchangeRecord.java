@@ -1,7 +1,9 @@
 package dev.pleach.dag.sync.internal.exchange;
 
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.Heads;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
@@ -39,6 +41,9 @@ final class ExchangeRecord {
   /** Number of blocks that the peer claims to have. */
   long theirBlocks;
 
+  /** Number of blocks below the heads that this side promised last, one by one; else 0. */
+  private long promisedBlocks;
+
   /** Reads the peer's tips from what it shows of them. */
   final TipReading reading;
 
@@ -70,8 +75,29 @@ final class ExchangeRecord {
     here.found().ifPresent(view -> heads.settleUnion(mine, view));
     if (heads.areTheirs(mine) && !reported.equals(Optional.of(mine))) {
       reported = Optional.of(mine);
+      here.coverage().peerHolds(here.id(), here.blockCount());
       effects.add(new ExchangeEffect.InSync(mine, heads.movedTo(mine)));
     }
+  }
+
+  /** Announces the heads of now in an opening or a delta: the peer is not done without them. */
+  Heads promise(DocumentView view) {
+    Heads mine = heads.announce(view);
+    promisedBlocks = mine.isListed() ? view.blockCount() : 0;
+    return mine;
+  }
+
+  /** The peer has shown that it knows the heads that were promised. */
+  void promiseIsKnown() {
+    if (promisedBlocks > 0) {
+      here.coverage().peerHolds(here.id(), promisedBlocks);
+    }
+  }
+
+  /** Ends an exchange in which the rest is not to flow; the peer does not try again. */
+  void withdraw() {
+    send(new Message.Reset(xid, ErrorCode.NO_DOC.number()));
+    endWith(new ExchangeEffect.Closed(false));
   }
 
   void fail(ErrorCode code, boolean isPeersFault, String reason) {
@@ -100,6 +126,10 @@ final class ExchangeRecord {
     reading.clear();
     in = new Inbound();
     out = new Outbound(intro.map(given -> here.id()), intro);
+    if (!here.sends()) {
+      out.withhold();
+    }
+    promisedBlocks = 0;
     credit = ExchangeCredit.ofExchange(setup.options());
   }
 

@@ -53,6 +53,9 @@ public final class ExchangeRepair {
     if (record.here.isAbsent()) {
       return;
     }
+    if (!record.here.sends() && !need.digests().isEmpty()) {
+      return; // empty answers would end the exchange, as our fault, before all has come here
+    }
     record.state = State.REPAIR;
     ending.peerNeedsMore();
     Repair repair = Repair.of(record.here.view(), asOftenAsMayBe(need));

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentView;
+import dev.pleach.dag.sync.internal.session.Coverage;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -19,9 +20,19 @@ import java.util.function.Supplier;
  * @param id the document
  * @param find asks anew each time
  * @param unreadable whether it is absent whatever comes: it cannot be read here, or is erased
+ * @param coverage of its scope
  */
 public record LocalDocument(
-    DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
+    DocumentId id,
+    Supplier<Optional<DocumentView>> find,
+    BooleanSupplier unreadable,
+    Coverage coverage) {
+  /** A document whose blocks go both ways. */
+  public LocalDocument(
+      DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
+    this(id, find, unreadable, Coverage.twoWay());
+  }
+
   /** Returns a document of a scope. */
   public static LocalDocument of(SharedScope scope, DocumentId document) {
     Supplier<Optional<DocumentView>> find =
@@ -34,7 +45,15 @@ public record LocalDocument(
                     .view()
                     .filter(view -> view.isUnreadable(doc8) || view.isErased(doc8))
                     .isPresent();
-    return new LocalDocument(document, find, unreadable);
+    return new LocalDocument(document, find, unreadable, scope.coverage());
+  }
+
+  boolean sends() {
+    return coverage.flow().sends();
+  }
+
+  boolean takes() {
+    return coverage.flow().takes();
   }
 
   Optional<DocumentView> found() {

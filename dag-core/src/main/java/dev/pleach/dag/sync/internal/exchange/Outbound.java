@@ -22,6 +22,9 @@ final class Outbound {
   private long ackedBelow;
   private boolean isClosed;
 
+  /** True if packs are empty whatever is asked for. */
+  private boolean isWithholding;
+
   /** Packs without a document belong to an exchange that the other side knows. */
   Outbound(Optional<DocumentId> document, Optional<Message.Intro> intro) {
     this.document = document;
@@ -34,9 +37,21 @@ final class Outbound {
    */
   void send(DocumentView view, Iterable<ChainSegment> segments) {
     SendPlan extended = plan.orElseGet(() -> new SendPlan(view));
-    segments.forEach(extended::add);
+    if (!isWithholding) {
+      segments.forEach(extended::add);
+    }
     plan = Optional.of(extended);
     owedLasts++;
+  }
+
+  /** Sends no blocks: answers are empty packs, which the other side may be waiting for. */
+  void withhold() {
+    isWithholding = true;
+  }
+
+  /** True if the other side lacks blocks, or may, and does not get them. */
+  boolean hasWithheld() {
+    return isWithholding && plan.isPresent();
   }
 
   /** Keeps packs back until {@link #release}: blocks they stand on are still being found out. */

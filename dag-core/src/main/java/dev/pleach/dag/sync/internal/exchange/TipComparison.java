@@ -65,7 +65,7 @@ final class TipComparison {
   void open(DocumentView view) {
     earlier = 0;
     record.heads.beginsWith(view);
-    Heads mine = record.heads.announce(view);
+    Heads mine = record.promise(view);
     shown = ShownTips.of(view);
     sendOpen(mine, view, listOrSketch(mine.digests().raw().length));
   }
@@ -99,6 +99,9 @@ final class TipComparison {
     } else if (open.heads().isListed() && open.heads().listed().stream().allMatch(view::known)) {
       record.state = State.TRANSFER;
       record.out.send(view, Chains.notBelow(view, open.heads().listed()));
+      if (!record.here.sends()) {
+        ending.advance();
+      }
     } else {
       record.state = State.COLLECTING;
       read(record.reading.open(view, open.body()));
@@ -166,18 +169,21 @@ final class TipComparison {
     record.isOpener = true;
     record.state = State.OPENED;
     shown = ShownTips.of(view);
-    Heads mine = record.heads.announce(view);
+    Heads mine = record.promise(view);
     int beside = mine.digests().raw().length;
     sendOpen(mine, view, isUnsaid ? listOrSketch(beside) : shown.list(beside));
   }
 
   private void answerList(DocumentView view, List<TipItem> theirs) {
     TipDifference difference = TipDifference.of(view, theirs);
+    if (!record.here.takes()) {
+      difference.wantNothing();
+    }
     ending.packsAnnounced();
     List<Long> forked = difference.forks();
     record.state = forked.isEmpty() ? State.TRANSFER : State.REPAIR;
     boolean isSending = !difference.sends().isEmpty() || !forked.isEmpty();
-    Heads mine = record.heads.announce(view);
+    Heads mine = record.promise(view);
     Deltas.messages(record.xid, mine, view.blockCount(), difference, isSending)
         .forEach(record::send);
     if (!difference.wants().isEmpty()) {

@@ -45,6 +45,10 @@ final class TipDifference {
     return wants;
   }
 
+  void wantNothing() {
+    wants.clear();
+  }
+
   /** Authors to be repaired by showing each other all of their blocks. */
   List<Long> forks() {
     return forks;

@@ -1,7 +1,9 @@
 package dev.pleach.dag.sync.internal.session;
 
 import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeMemory;
@@ -131,6 +133,11 @@ public final class SessionContext {
     return outbox;
   }
 
+  /** Returns now if the next frame was not looked for to the end, else the greatest long. */
+  public long interruptedAt() {
+    return outbox.isInterrupted() ? now : Long.MAX_VALUE;
+  }
+
   public ScopeMemory memory() {
     return memory;
   }
@@ -178,7 +185,28 @@ public final class SessionContext {
     return Message.CAP_DEFLATE
         | Message.CAP_COLUMNS
         | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
-        | (replica().erases() ? Message.CAP_ERASES : 0);
+        | (replica().erases() ? Message.CAP_ERASES : 0)
+        | replica().flow().map(SessionContext::capsOf).orElse(0L);
+  }
+
+  private static long capsOf(Flow flow) {
+    return Message.CAP_FLOWS
+        | (flow.sends() ? 0 : Message.CAP_SENDS_NONE)
+        | (flow.takes() ? 0 : Message.CAP_TAKES_NONE);
+  }
+
+  /** Returns which way both sides let the blocks of a scope go. */
+  public Flow flow(ScopeId scope) {
+    Flow flow =
+        replica
+            .flow()
+            .map(
+                own ->
+                    Flow.of(
+                        own.takes() && !peerHas(Message.CAP_SENDS_NONE),
+                        own.sends() && !peerHas(Message.CAP_TAKES_NONE)))
+            .orElse(Flow.BOTH);
+    return flow == Flow.BOTH || replica.isTwoWay(scope) ? Flow.BOTH : flow;
   }
 
   public PackTarget packTarget() {

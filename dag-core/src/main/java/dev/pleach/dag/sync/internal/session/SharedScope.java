@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ReplicaView;
 import dev.pleach.dag.sync.ScopeDigest;
@@ -78,6 +79,7 @@ public final class SharedScope {
   private boolean isClaimOld;
 
   private final Consumer<SharedScope> stirred;
+  private final Coverage coverage;
 
   /**
    * Begins with a claim of the peer.
@@ -90,6 +92,17 @@ public final class SharedScope {
       Sum128 ownTag,
       Message.ScopeClaim theirs,
       Consumer<SharedScope> stirred) {
+    this(replica, id, ownTag, theirs, stirred, Coverage.twoWay());
+  }
+
+  SharedScope(
+      ReplicaView replica,
+      ScopeId id,
+      Sum128 ownTag,
+      Message.ScopeClaim theirs,
+      Consumer<SharedScope> stirred,
+      Coverage coverage) {
+    this.coverage = coverage;
     this.stirred = stirred;
     this.replica = replica;
     this.id = id;
@@ -169,8 +182,59 @@ public final class SharedScope {
     return view().map(ScopeView::documentCount).orElse(0L);
   }
 
+  public Coverage coverage() {
+    return coverage;
+  }
+
+  /** True if blocks of the scope go to the peer. */
+  public boolean sends() {
+    return coverage.flow().sends();
+  }
+
+  /** True if blocks of the scope are taken from the peer. */
+  public boolean takes() {
+    return coverage.flow().takes();
+  }
+
+  /** True if nothing is to move: both have the same, or the receiver all that the sender has. */
   public boolean isEqual() {
-    return theirs.digest().equals(digest());
+    if (!coverage.leads()) {
+      return coverage.flow() == Flow.NONE || theirs.digest().equals(digest());
+    }
+    return sends()
+        ? coverage.isCovered(digest(), theirs.digest(), theirs.documents())
+        : coverage.isCovered(theirs.digest(), digest(), documents());
+  }
+
+  /** Returns the digest of the side that sends, in a scope that flows one way. */
+  public Sum128 sendersDigest() {
+    return sends() ? digest() : theirs.digest();
+  }
+
+  /**
+   * A comparison that began when the sender had this digest has left nothing to move.
+   *
+   * @param isWhole false if the receiver does without some of the sender's documents
+   */
+  public void covered(Sum128 sent, boolean isWhole) {
+    if (sends()) {
+      coverage.found(sent, theirs.digest(), theirs.documents(), isWhole);
+    } else {
+      coverage.found(sent, digest(), documents(), isWhole);
+    }
+  }
+
+  /**
+   * Returns what is to be said of the scope. Who leads claims no fewer documents than the peer has,
+   * so that the peer begins to compare.
+   */
+  Message.ScopeClaim toSay() {
+    if (!coverage.leads()) {
+      return new Message.ScopeClaim(ownTag, documents(), digest());
+    }
+    return takes() && isEqual() && coverage.isWhole()
+        ? new Message.ScopeClaim(ownTag, theirs.documents(), theirs.digest())
+        : new Message.ScopeClaim(ownTag, Math.max(documents(), theirs.documents()), digest());
   }
 
   /** True if the digest may be said for what has just been settled; not again for a moment then. */
@@ -186,9 +250,9 @@ public final class SharedScope {
 
   /** Returns what is to be said of the scope, and notes that it is. */
   Message.ScopeClaim claim() {
-    Sum128 digest = digest();
-    said(digest);
-    return new Message.ScopeClaim(ownTag, documents(), digest);
+    Message.ScopeClaim claim = toSay();
+    said(claim.digest());
+    return claim;
   }
 
   void said(Sum128 digest) {
@@ -198,7 +262,7 @@ public final class SharedScope {
 
   /** True if the peer has been told the present digest. */
   public boolean isSaid() {
-    return said.equals(Optional.of(digest()));
+    return said.equals(Optional.of(toSay().digest()));
   }
 
   public boolean isBusy() {

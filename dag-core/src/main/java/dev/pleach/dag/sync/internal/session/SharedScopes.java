@@ -150,8 +150,12 @@ public final class SharedScopes {
 
   /** Returns a claim as the peer is to get it. */
   private Message.ScopeClaim claimOf(ScopeView scope) {
+    SharedScope known = shared.get(scope.id());
     return masked(
-        scope, new Message.ScopeClaim(ownTag(scope), scope.documentCount(), scope.digest()));
+        scope,
+        known != null
+            ? known.toSay()
+            : new Message.ScopeClaim(ownTag(scope), scope.documentCount(), scope.digest()));
   }
 
   private Message.ScopeClaim masked(ScopeView scope, Message.ScopeClaim claim) {
@@ -268,7 +272,11 @@ public final class SharedScopes {
     List<OwnClaim> own = new ArrayList<>();
     for (ScopeView view : context.replica().scopes()) {
       Sum128 tag = theirTag(view, nonce);
-      Message.ScopeClaim claim = new Message.ScopeClaim(tag, view.documentCount(), view.digest());
+      SharedScope known = shared.get(view.id());
+      Message.ScopeClaim claim =
+          known != null && known.coverage().leads() && known.isEqual()
+              ? known.theirs()
+              : new Message.ScopeClaim(tag, view.documentCount(), view.digest());
       own.add(new OwnClaim(view, claim));
     }
     return own;
@@ -388,7 +396,14 @@ public final class SharedScopes {
     Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
     return expected.computeIfAbsent(
         view.id(),
-        id -> new SharedScope(context.replica(), id, ownTag(view), nothing, stirred::add));
+        id ->
+            new SharedScope(
+                context.replica(), id, ownTag(view), nothing, stirred::add, coverageOf(id)));
+  }
+
+  private Coverage coverageOf(ScopeId id) {
+    return new Coverage(
+        () -> context.flow(id), () -> context.peerHas(Message.CAP_FLOWS), context.memory());
   }
 
   private SharedScope share(ScopeView view, Message.ScopeClaim claim) {

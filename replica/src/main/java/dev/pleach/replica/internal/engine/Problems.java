@@ -1,0 +1,154 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CommitResult;
+import dev.pleach.port.ForwardingStore;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.Subscription;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands problems to listeners, none of which holds up the engine or another. For any thread. */
+public final class Problems implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+
+  /** Problems that wait for one listener; further ones are counted. */
+  public static final int WAITING_MAX = 1_024;
+
+  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+
+  /** The failure that was told last: it passes several places on its way up. */
+  private volatile @Nullable Throwable lastOfStore;
+
+  /** Calls a listener by an executor, for one problem after the other. */
+  public Subscription watch(Executor executor, Consumer<Problem> listener) {
+    Watcher watcher = new Watcher(executor, listener);
+    watchers.add(watcher);
+    return watcher;
+  }
+
+  @Override
+  public void problem(Problem problem) {
+    if (problem.kind() == Problem.Kind.STORE_FAILED) {
+      Throwable cause = problem.cause().orElse(null);
+      if (cause != null && cause.equals(lastOfStore)) {
+        return;
+      }
+      lastOfStore = cause;
+    }
+    watchers.forEach(watcher -> watcher.add(problem));
+  }
+
+  @Override
+  public void damaged(ScopeId scope, DocumentId document) {
+    problem(
+        Problem.of(
+                Problem.Kind.DOCUMENT_DAMAGED,
+                "document " + document.hex() + " is damaged, and left out until a peer sends it")
+            .withDocument(scope, document));
+  }
+
+  /** Returns a store that tells of each commit that fails. */
+  public Store watched(Store store) {
+    return new ForwardingStore() {
+      @Override
+      public Store inner() {
+        return store;
+      }
+
+      @Override
+      public CommitResult commit(Batch batch) {
+        try {
+          return store.commit(batch);
+        } catch (StoreException e) {
+          problem(
+              Problem.of(Problem.Kind.STORE_FAILED, String.valueOf(e.getMessage())).withCause(e));
+          throw e;
+        }
+      }
+    };
+  }
+
+  private final class Watcher implements Subscription {
+    private final Executor executor;
+    private final Consumer<Problem> listener;
+    private final ArrayDeque<Problem> waiting = new ArrayDeque<>();
+    private long missed;
+    private boolean isTelling;
+    private volatile boolean isClosed;
+
+    Watcher(Executor executor, Consumer<Problem> listener) {
+      this.executor = executor;
+      this.listener = listener;
+    }
+
+    void add(Problem problem) {
+      if (queue(problem)) {
+        try {
+          executor.execute(this::tell);
+        } catch (RuntimeException e) {
+          LOG.warn("a listener of problems is dropped, as its executor refuses: {}", e.toString());
+          close();
+        }
+      }
+    }
+
+    /** Returns true if nobody is telling yet. */
+    private synchronized boolean queue(Problem problem) {
+      if (waiting.size() < WAITING_MAX) {
+        noteMissed();
+        waiting.add(problem);
+      } else {
+        missed++;
+      }
+      boolean isFirst = !isTelling;
+      isTelling = true;
+      return isFirst;
+    }
+
+    private void noteMissed() {
+      if (missed > 0) {
+        waiting.add(
+            Problem.of(Problem.Kind.MISSED, missed + " problems came faster than they were heard")
+                .withCount(missed));
+        missed = 0;
+      }
+    }
+
+    private synchronized Optional<Problem> next() {
+      if (waiting.isEmpty()) {
+        noteMissed();
+      }
+      isTelling = !waiting.isEmpty();
+      return Optional.ofNullable(waiting.poll());
+    }
+
+    private void tell() {
+      for (Optional<Problem> next = next(); next.isPresent() && !isClosed; next = next()) {
+        try {
+          listener.accept(next.get());
+        } catch (RuntimeException e) {
+          LOG.error("a listener of problems failed", e);
+        }
+      }
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      watchers.remove(this);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.pleach.replica.internal.peers;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.port.BlockStore;
+import dev.pleach.replica.internal.store.Packs;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the documents of commits, a step at a time. A block has a record of its own for some
+ * seconds at least; later it may lie in a pack, and then the documents that have packs are looked
+ * through. For the engine's lane alone.
+ */
+final class CommitSearch {
+  private final BlockStore blocks;
+  private final Packs packs;
+  private final Iterator<Cid> commits;
+  private final Set<Cid> packed = new HashSet<>();
+  private final Set<DocumentId> found = new LinkedHashSet<>();
+  private Optional<DocumentId> last = Optional.empty();
+
+  CommitSearch(BlockStore blocks, Packs packs, List<Cid> commits) {
+    this.blocks = blocks;
+    this.packs = packs;
+    this.commits = commits.iterator();
+  }
+
+  /** Takes a step; returns false if there is none left. */
+  boolean step() {
+    if (commits.hasNext()) {
+      Cid commit = commits.next();
+      blocks
+          .get(commit)
+          .ifPresentOrElse(
+              signed -> found.add(signed.block().document()), () -> packed.add(commit));
+      return true;
+    }
+    last = packed.isEmpty() ? Optional.empty() : packs.documentAfter(last);
+    last.filter(document -> packed.removeIf(packs.of(document)::has)).ifPresent(found::add);
+    return last.isPresent();
+  }
+
+  /** Returns the documents after the last step; empty if a commit is not here. */
+  Optional<Set<DocumentId>> documents() {
+    return packed.isEmpty() ? Optional.of(found) : Optional.empty();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.pleach.replica.internal.peers;
+
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.ErrorCode;
+import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Direction;
+import dev.pleach.replica.Problem;
+import dev.pleach.replica.internal.scope.StoredReplica;
+
+/** Makes one problem of each thing that goes wrong on a connection. For the engine's lane alone. */
+final class LinkProblems {
+  private final PeerId peer;
+  private final StoredReplica replica;
+
+  /** Why blocks were rejected last: the intake has told of it, and the session says it again. */
+  private String rejected = "";
+
+  /** True if an exchange is about to fail for a fault that was told. */
+  private boolean isFailureTold;
+
+  LinkProblems(PeerId peer, StoredReplica replica) {
+    this.peer = peer;
+    this.replica = replica;
+  }
+
+  void stored(DeliveryResult result) {
+    if (!result.rejections().isEmpty()) {
+      rejected = result.rejections().get(0).reason();
+    }
+  }
+
+  void output(SessionOutput output) {
+    if (output instanceof SessionOutput.PeerFault fault) {
+      fault(fault);
+    } else if (output instanceof SessionOutput.ExchangeFailed failed && !isFailureTold) {
+      failed(failed);
+    }
+    isFailureTold =
+        output instanceof SessionOutput.PeerFault fault
+            && fault.severity() == SessionOutput.Severity.GRAVE;
+  }
+
+  void fault(SessionOutput.PeerFault fault) {
+    if (!fault.reason().equals(rejected)) {
+      report(
+          Problem.of(Problem.Kind.RULE_BROKEN, fault.cause() + ": " + fault.reason())
+              .withPeer(peer, Direction.PULL));
+    }
+  }
+
+  private void failed(SessionOutput.ExchangeFailed failed) {
+    Problem problem =
+        failed.code() == ErrorCode.GARBAGE
+            ? Problem.of(Problem.Kind.BLOCKS_REJECTED, "the peer rejects blocks from here")
+                .withPeer(peer, Direction.PUSH)
+            : Problem.of(Problem.Kind.EXCHANGE_FAILED, "an exchange ended with " + failed.code())
+                .withPeer(peer, Direction.BOTH);
+    report(
+        replica
+            .scopeOf(failed.document())
+            .map(scope -> problem.withDocument(scope.id(), failed.document()))
+            .orElse(problem));
+  }
+
+  void storeFailed(StoreException cause) {
+    report(
+        Problem.of(Problem.Kind.STORE_FAILED, String.valueOf(cause.getMessage()))
+            .withPeer(peer, Direction.BOTH)
+            .withCause(cause));
+  }
+
+  private void report(Problem problem) {
+    replica.events().report(problem);
+  }
+}

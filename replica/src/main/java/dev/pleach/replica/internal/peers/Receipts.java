@@ -1,0 +1,300 @@
+package dev.pleach.replica.internal.peers;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Store;
+import dev.pleach.replica.ReplicaClosedException;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreTime;
+import dev.pleach.replica.internal.turns.TimedLane;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Who waits until peers have documents as they were here when the wait began. Two things prove
+ * that, and peers say both of what is durable alone: an agreement on the scope since the document
+ * moved, which is remembered over restarts; and the end of an exchange of the document. The second
+ * is asked for, since a scope in which somebody writes all the time is never agreed on. For the
+ * engine's lane alone.
+ */
+public final class Receipts implements ReplicaEvents.Listener {
+  /** Documents that one peer is asked about at a time; an agreement does for any number. */
+  private static final int ASKED_MAX = 128;
+
+  private static final Duration AGAIN_FIRST = Duration.ofSeconds(1);
+  private static final Duration AGAIN_MAX = Duration.ofSeconds(30);
+
+  private final TimedLane lane;
+  private final Store store;
+  private final StoredReplica replica;
+  private final Supplier<List<PeerLink>> links;
+  private final Set<Wait> waits = new LinkedHashSet<>();
+  private final Map<DocumentId, Set<Need>> byDocument = new HashMap<>();
+  private final Map<ScopeId, Set<Need>> byScope = new LinkedHashMap<>();
+  private Optional<Scheduler.Cancellation> asking = Optional.empty();
+  private Duration again = AGAIN_FIRST;
+  private boolean isAskedSoon;
+
+  private static final class Wait {
+    private final int peers;
+    private final CompletableFuture<Boolean> result;
+    private final List<Need> needs = new ArrayList<>();
+
+    /** How many of the needs each peer has met. */
+    private final Map<PeerId, Integer> met = new HashMap<>();
+
+    /** Whether all needs are known. */
+    private boolean isListed;
+
+    /** Whether a document has left the store too early. */
+    private boolean isLost;
+
+    Wait(int peers, CompletableFuture<Boolean> result) {
+      this.peers = peers;
+      this.result = result;
+    }
+
+    boolean isMet() {
+      return isListed
+          && !isLost
+          && (needs.isEmpty()
+              || met.values().stream().filter(count -> count == needs.size()).count() >= peers);
+    }
+  }
+
+  /** A document as it was when a wait began. */
+  private static final class Need {
+    private final Wait wait;
+    private final DocumentId document;
+    private final ScopeId scope;
+    private final long blocks;
+    private final Set<PeerId> holders = new HashSet<>(2);
+
+    Need(Wait wait, DocumentId document, DocumentRows.Entry entry) {
+      this.wait = wait;
+      this.document = document;
+      this.scope = entry.name().scope();
+      this.blocks = entry.blockCount();
+    }
+  }
+
+  Receipts(TimedLane lane, Store store, StoredReplica replica, Supplier<List<PeerLink>> links) {
+    this.lane = lane;
+    this.store = store;
+    this.replica = replica;
+    this.links = links;
+  }
+
+  /** Completes the result with whether so many peers have a document in time. */
+  public void await(
+      DocumentId document, int peers, Duration timeout, CompletableFuture<Boolean> result) {
+    Wait wait = begin(peers, result);
+    inSlices(wait, () -> false, () -> list(wait, Set.of(document), timeout));
+  }
+
+  /** As above, of the documents of commits. */
+  public void await(
+      List<Cid> commits, int peers, Duration timeout, CompletableFuture<Boolean> result) {
+    Wait wait = begin(peers, result);
+    CommitSearch search = new CommitSearch(store.blocks(), replica.rows().packs(), commits);
+    inSlices(
+        wait,
+        search::step,
+        () ->
+            search
+                .documents()
+                .ifPresentOrElse(all -> list(wait, all, timeout), () -> end(wait, false)));
+  }
+
+  private Wait begin(int peers, CompletableFuture<Boolean> result) {
+    if (peers < 1) {
+      throw new IllegalArgumentException("the number of peers must be positive: " + peers);
+    }
+    Wait wait = new Wait(peers, result);
+    waits.add(wait);
+    var unused = result.whenComplete((any, failure) -> lane.run(() -> forget(wait)));
+    return wait;
+  }
+
+  private void inSlices(Wait wait, BooleanSupplier step, Runnable then) {
+    try {
+      while (!wait.result.isDone()) {
+        if (!step.getAsBoolean()) {
+          then.run();
+          return;
+        }
+        if (lane.isTimeUp()) {
+          lane.run(() -> inSlices(wait, step, then));
+          return;
+        }
+      }
+    } catch (RuntimeException e) {
+      wait.result.completeExceptionally(e);
+    }
+  }
+
+  private void list(Wait wait, Set<DocumentId> documents, Duration timeout) {
+    Iterator<DocumentId> next = documents.iterator();
+    inSlices(wait, () -> next.hasNext() && add(wait, next.next()), () -> listed(wait, timeout));
+  }
+
+  private boolean add(Wait wait, DocumentId document) {
+    Optional<DocumentRows.Entry> entry = replica.rows().entry(document);
+    if (entry.isEmpty()) {
+      end(wait, false);
+      return true;
+    }
+    Need need = new Need(wait, document, entry.get());
+    wait.needs.add(need);
+    byDocument.computeIfAbsent(document, any -> new LinkedHashSet<>()).add(need);
+    byScope.computeIfAbsent(need.scope, any -> new LinkedHashSet<>()).add(need);
+    long moved = entry.get().moved();
+    // Who wrote it without recording that did so before moves were recorded.
+    long time = moved > 0 ? moved : StoreTime.read(store.indexes()).since();
+    replica.agreedSince(need.scope, time).forEach(peer -> agreed(need, peer));
+    return true;
+  }
+
+  /** The time begins here, so that what is known already counts however short it is. */
+  private void listed(Wait wait, Duration timeout) {
+    wait.isListed = true;
+    if (wait.isMet()) {
+      end(wait, true);
+      return;
+    }
+    Scheduler.Cancellation timer = lane.runAfter(bounded(timeout), () -> end(wait, false));
+    var unused = wait.result.whenComplete((any, failure) -> timer.cancel());
+    if (!isAskedSoon) {
+      isAskedSoon = true;
+      again = AGAIN_FIRST;
+      askAfter(Duration.ZERO);
+    }
+  }
+
+  /** Schedulers count in nanoseconds, of which "for ever" has too many. */
+  private static Duration bounded(Duration timeout) {
+    Duration most = Duration.ofDays(36_500);
+    if (timeout.isNegative()) {
+      return Duration.ZERO;
+    }
+    return timeout.compareTo(most) > 0 ? most : timeout;
+  }
+
+  private void askAfter(Duration delay) {
+    asking.ifPresent(Scheduler.Cancellation::cancel);
+    asking = Optional.of(lane.runAfter(delay, this::ask));
+  }
+
+  private void ask() {
+    isAskedSoon = false;
+    if (!waits.isEmpty()) {
+      askAfter(again);
+      Duration doubled = again.multipliedBy(2);
+      again = doubled.compareTo(AGAIN_MAX) > 0 ? AGAIN_MAX : doubled;
+      links.get().forEach(link -> unproven(link).forEach(link::ask));
+    }
+  }
+
+  private Set<DocumentId> unproven(PeerLink link) {
+    Set<DocumentId> some = new LinkedHashSet<>();
+    byScope.forEach(
+        (scope, needs) -> {
+          if (link.shares(scope) && link.flow(scope).sends()) {
+            for (Iterator<Need> all = needs.iterator();
+                all.hasNext() && some.size() < ASKED_MAX; ) {
+              Need need = all.next();
+              if (!need.holders.contains(link.peer())) {
+                some.add(need.document);
+              }
+            }
+          }
+        });
+    return some;
+  }
+
+  @Override
+  public void held(PeerId peer, ScopeId scope) {
+    byScope.getOrDefault(scope, Set.of()).forEach(need -> agreed(need, peer));
+  }
+
+  /** A damaged document has no part in what peers agree on. */
+  private void agreed(Need need, PeerId peer) {
+    if (!replica.damage().isDamaged(need.document)) {
+      meet(need, peer);
+    }
+  }
+
+  @Override
+  public void held(PeerId peer, DocumentId document, long blocks) {
+    for (Need need : byDocument.getOrDefault(document, Set.of())) {
+      if (need.blocks <= blocks) {
+        meet(need, peer);
+      }
+    }
+  }
+
+  private void meet(Need need, PeerId peer) {
+    Wait wait = need.wait;
+    if (need.holders.add(peer)
+        && wait.met.merge(peer, 1, Integer::sum) == wait.needs.size()
+        && wait.isMet()) {
+      again = AGAIN_FIRST;
+      lane.run(() -> end(wait, true)); // not in the middle of a session's step
+    }
+  }
+
+  /** What has left the store is agreed on without being anywhere. */
+  @Override
+  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
+    for (DocumentName name : documents) {
+      for (Need need : List.copyOf(byDocument.getOrDefault(name.documentId(), Set.of()))) {
+        forget(need.wait);
+        need.wait.isLost = !need.wait.isMet();
+        lane.run(() -> end(need.wait, !need.wait.isLost));
+      }
+    }
+  }
+
+  private static void end(Wait wait, boolean isMet) {
+    wait.result.complete(isMet);
+  }
+
+  private void forget(Wait wait) {
+    waits.remove(wait);
+    for (Need need : wait.needs) {
+      remove(byDocument, need.document, need);
+      remove(byScope, need.scope, need);
+    }
+  }
+
+  private static <K> void remove(Map<K, Set<Need>> all, K key, Need need) {
+    Set<Need> needs = all.get(key);
+    if (needs != null && needs.remove(need) && needs.isEmpty()) {
+      all.remove(key);
+    }
+  }
+
+  void close() {
+    asking.ifPresent(Scheduler.Cancellation::cancel);
+    List.copyOf(waits)
+        .forEach(wait -> wait.result.completeExceptionally(new ReplicaClosedException()));
+  }
+}

@@ -1,0 +1,158 @@
+package dev.pleach.replica;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.MessageCodec;
+import dev.pleach.port.Connection;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Store;
+import dev.pleach.port.Transport;
+import dev.pleach.port.TransportListener;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A replica on a lane that is turned by hand, whose frames are looked at on their way out. */
+final class TappedDevice {
+  static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
+
+  /** Where the last byte of {@code caps} stands in the frame of a greeting. */
+  private static final int CAPS_AT = 5;
+
+  private final HandTurnedLane lane;
+  private final InMemNetwork network;
+  private final Random random;
+  private final KeyStore keys;
+  private Transport transport;
+  private int written;
+
+  final List<Problem> problems = new ArrayList<>();
+  Store store = InMemStore.create();
+  Replica replica;
+  UnaryOperator<Transport> around = inner -> inner;
+  UnaryOperator<byte[]> change = frame -> frame;
+
+  /** Whether greetings say nothing of directions, so that the peer acts as an earlier release. */
+  boolean hidesFlows;
+
+  long framesSent;
+  long bytesSent;
+  long packsSent;
+
+  TappedDevice(HandTurnedLane lane, InMemNetwork network, long seed) {
+    this.lane = lane;
+    this.network = network;
+    random = new Random(seed);
+    keys = InMemKeyStore.create(random::nextBytes);
+    open();
+    lane.await(replica.join(SCOPE));
+  }
+
+  void open() {
+    transport = network.transport(new PeerId(keys.peerKey().publicKey()));
+    Transport tapped =
+        passing(
+            Transport.class,
+            transport,
+            given -> given instanceof TransportListener listener ? tap(listener) : given);
+    replica =
+        Replica.open(
+            lane.ports(store, keys, random, around.apply(tapped)), ReplicaOptions.defaults());
+    replica.watchProblems(lane::run, problems::add);
+  }
+
+  private TransportListener tap(TransportListener listener) {
+    return connection ->
+        listener.connected(
+            passing(
+                Connection.class,
+                connection,
+                given -> given instanceof byte[] frame ? sent(frame) : given));
+  }
+
+  private static <T> T passing(Class<T> port, T inner, UnaryOperator<Object> argument) {
+    return port.cast(
+        Proxy.newProxyInstance(
+            port.getClassLoader(),
+            new Class<?>[] {port},
+            (self, method, given) ->
+                method.invoke(
+                    inner, given == null ? null : Stream.of(given).map(argument).toArray())));
+  }
+
+  private byte[] sent(byte[] frame) {
+    framesSent++;
+    bytesSent += frame.length;
+    Message message = messageOf(frame).orElse(null);
+    if (message instanceof Message.Hello && hidesFlows) {
+      frame[CAPS_AT] &= (byte) (Message.CAP_FLOWS - 1);
+    }
+    if (message instanceof Message.Push
+        || message instanceof Message.Pack pack && pack.body().length > 0) {
+      packsSent++;
+    }
+    return change.apply(frame);
+  }
+
+  static Optional<Message> messageOf(byte[] frame) {
+    return frame[0] == 0
+        ? MessageCodec.decode(Arrays.copyOfRange(frame, 1, frame.length)).value()
+        : Optional.empty();
+  }
+
+  void close() {
+    lane.await(replica.closeAsync());
+    transport.close();
+    lane.turn();
+  }
+
+  void restart() {
+    close();
+    open();
+    lane.turn();
+  }
+
+  PeerAddress address() {
+    return replica.listenAddresses().get(0);
+  }
+
+  static DocumentId id(String document) {
+    return SCOPE.document(document).documentId();
+  }
+
+  List<Cid> write(String document) {
+    Value value = Value.of(++written);
+    return lane.await(
+            replica.edit(
+                SCOPE.document(document), (editor, now) -> editor.set(Path.of("n"), value)))
+        .commits();
+  }
+
+  /** Returns the blocks of all documents. */
+  Set<Cid> blocks() {
+    Set<Cid> all = new HashSet<>();
+    for (DocumentId document : lane.await(replica.documents(SCOPE.scopeId()))) {
+      lane.await(replica.history(document)).forEach(block -> all.add(block.cid()));
+    }
+    return all;
+  }
+
+  ReplicaStatus status() {
+    return lane.await(replica.status());
+  }
+}
