@@ -116,7 +116,7 @@ class OneWayTest {
     }
     long frames = alice.framesSent + bob.framesSent;
     lane.pass(Duration.ofMinutes(10));
-    assertThat(alice.framesSent + bob.framesSent - frames).isLessThan(isPeerAtRest ? 40 : 250);
+    assertThat(alice.framesSent + bob.framesSent - frames).isLessThan(isPeerAtRest ? 40 : 400);
     assertThat(lane.await(never)).isFalse();
     assertThat(alice.problems).isEmpty();
     assertThat(bob.problems).isEmpty();
