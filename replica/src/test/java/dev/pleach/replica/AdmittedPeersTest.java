@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Alice asks her application about each peer. */
-class AdmissionTest {
+class AdmittedPeersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final HandTurnedLane lane = new HandTurnedLane();
