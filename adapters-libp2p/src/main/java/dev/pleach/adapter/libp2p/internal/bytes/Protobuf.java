@@ -19,6 +19,8 @@ public final class Protobuf {
   private static final int VARINT = 0;
   private static final int I64 = 1;
   private static final int LEN = 2;
+  private static final int GROUP_START = 3;
+  private static final int GROUP_END = 4;
   private static final int I32 = 5;
 
   private Protobuf() {}
@@ -80,7 +82,8 @@ public final class Protobuf {
             case VARINT, LEN -> varint(in);
             case I64 -> Long.BYTES;
             case I32 -> Integer.BYTES;
-            default -> throw WireFault.malformed("protobuf group, or wire type " + type);
+            case GROUP_START, GROUP_END -> throw WireFault.malformed("protobuf group");
+            default -> throw WireFault.malformed("protobuf wire type " + type);
           };
       if (type != VARINT) {
         if (number < 0 || number > in.remaining()) {
