@@ -52,12 +52,16 @@ public final class Aggregation {
 
   /** Runs it and returns the documents. */
   public List<Document> toList() {
-    return stream().toList();
+    return source().whole(() -> stream().toList());
   }
 
   /** Runs it and returns the first document, or empty. */
   public Optional<Document> first() {
-    return stream().findFirst();
+    return source().whole(() -> stream().findFirst());
+  }
+
+  private FindSource source() {
+    return new FindSource(collection.scope, collection.uncommitted);
   }
 
   /** Runs it and returns the documents one by one; up to a group or sort, as they are found. */

@@ -212,6 +212,7 @@ final class CollectionScope {
   /** Stops following the scope and deletes what follows from its documents. */
   CompletionStage<Void> forget() {
     closed = true;
+    observations.forEach(Observation::gone);
     Subscription opened = subscription;
     if (opened != null) {
       opened.close();

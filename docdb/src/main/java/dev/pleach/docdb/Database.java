@@ -311,7 +311,8 @@ public final class Database {
    * @param peers at least 1
    * @param timeout zero to ask what is known already
    * @return false if the time is over first, or a document is erased; the write goes on to peers
-   *     all the same. True at once if it changed nothing
+   *     all the same. False at once for a result without commits: it changed nothing, or is of a
+   *     call within a transaction, whose own result is the one to wait for
    */
   public boolean awaitPeers(WriteResult write, int peers, Duration timeout) {
     return engine.lane().await(() -> awaitPeersAsync(write, peers, timeout));
@@ -319,7 +320,10 @@ public final class Database {
 
   /** As {@link #awaitPeers}; no thread waits. */
   public CompletionStage<Boolean> awaitPeersAsync(WriteResult write, int peers, Duration timeout) {
-    return engine.replica().awaitPeers(write.commits(), peers, timeout);
+    return engine
+        .replica()
+        .awaitPeers(write.commits(), peers, timeout)
+        .thenApply(isSafe -> isSafe && !write.commits().isEmpty());
   }
 
   /**

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * <p>An immutable value, safe to share between threads. It may be run anywhere, on the engine's
  * thread too, and reads the store there. It uses the indexes of the collection that serve it
  * ({@link #explain}), and memory for what it returns, or has to sort. A query that runs beside a
- * commit sees each document whole, either before or after it.
+ * commit sees each document whole, either before or after it. {@link #toList} and {@link #count}
+ * see a transaction whole too; a {@link #stream} may not.
  */
 public final class Find {
   private final FindSource source;
@@ -96,7 +97,9 @@ public final class Find {
 
   /** Runs it and returns the documents. */
   public List<Document> toList() {
-    return stream().toList();
+    return filter.requiredId().isPresent()
+        ? stream().toList()
+        : source.whole(() -> stream().toList());
   }
 
   /** Runs it and returns the first document, or empty. */
@@ -111,6 +114,10 @@ public final class Find {
 
   /** Runs it and returns how many documents there are. */
   public long count() {
+    return source.whole(this::countOnce);
+  }
+
+  private long countOnce() {
     boolean isWhole = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
     return isWhole && source.uncommitted().isEmpty()
         ? Query.count(source.scope(), filter)
@@ -138,7 +145,7 @@ public final class Find {
     return LiveResult.begin(
         source.scope(),
         filter,
-        count -> new Find(source, filter, sort, 0, count, Projection.ALL).toList(),
+        count -> new Find(source, filter, sort, 0, count, Projection.ALL).stream().toList(),
         new ResultWindow(sort, skip, limit, projection),
         listener);
   }

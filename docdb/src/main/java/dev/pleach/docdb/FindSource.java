@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,13 @@ record FindSource(CollectionScope scope, Optional<Uncommitted> uncommitted) {
     return uncommitted
         .map(own -> found.peek(one -> own.seen(one.id().orElseThrow(), Optional.of(one))))
         .orElse(found);
+  }
+
+  /**
+   * Runs a query so that it sees no transaction in part; one within a transaction has its own care.
+   */
+  <T> T whole(Supplier<T> query) {
+    return uncommitted.isEmpty() ? scope.engine().transactions().whole(query) : query.get();
   }
 
   /** Returns what matches in the order of a sort: all, or at least so many as are wanted. */

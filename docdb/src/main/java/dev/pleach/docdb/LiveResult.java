@@ -75,6 +75,7 @@ final class LiveResult implements Watch {
                       if (failure != null) {
                         throw EngineLane.unwrapped(failure);
                       }
+                      begun.whenGone(() -> live.offLane(live::gone));
                       live.refill(window.room());
                     }));
     return live;
@@ -158,6 +159,12 @@ final class LiveResult implements Watch {
     }
     told = Optional.of(now);
     scope.engine().lane().run(this::goOn);
+  }
+
+  /** What was erased must not stay on a screen. */
+  private void gone() {
+    tell(List.of(), ResultDifference.between(told.orElse(List.of()), List.of()));
+    throw new UnknownCollectionException(scope.name());
   }
 
   private void tell(List<Document> documents, List<ResultChange> changes) {

@@ -17,6 +17,7 @@ final class Observation {
   }
 
   private final Observer observer;
+  private volatile Runnable whenGone = () -> {};
   private Optional<Value> upTo = Optional.empty();
   private boolean isWhole;
 
@@ -38,5 +39,14 @@ final class Observation {
     if (isWhole || upTo.filter(last -> DocumentOrder.INSTANCE.compare(id, last) <= 0).isPresent()) {
       observer.changed(id, before, after, isLocal);
     }
+  }
+
+  /** Says what to do if the collection is dropped or erased, which tells of no document. */
+  void whenGone(Runnable task) {
+    whenGone = task;
+  }
+
+  void gone() {
+    whenGone.run();
   }
 }

@@ -18,7 +18,10 @@ public interface ResultListener {
    */
   void changed(List<Document> documents, List<ResultChange> changes);
 
-  /** The query could not be run, and the watch has ended. Unless overridden, this logs it. */
+  /**
+   * The query could not be run, or its collection is gone, and the watch has ended. Unless
+   * overridden, this logs it.
+   */
   default void failed(RuntimeException failure) {
     LoggerFactory.getLogger(ResultListener.class).error("a watched query has ended", failure);
   }

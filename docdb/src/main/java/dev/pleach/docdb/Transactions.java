@@ -7,19 +7,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the transactions of a node, and runs them again if their documents change meanwhile. */
 final class Transactions {
   static final int TRIES_MAX = 100;
+  private static final int QUERY_REPEATS_MAX = 4;
 
   private final Replica replica;
   private final EngineLane lane;
 
   private volatile @Nullable Thread runner;
+
+  /** Complete when queries end that transactions have come between. */
+  private final List<CompletableFuture<Void>> repeated = new CopyOnWriteArrayList<>();
 
   Transactions(Replica replica, EngineLane lane) {
     this.replica = replica;
@@ -44,7 +50,7 @@ final class Transactions {
         } finally {
           transaction.end();
         }
-        Optional<List<Cid>> commits = lane.await(transaction::commit);
+        Optional<List<Cid>> commits = lane.await(() -> afterQueries(transaction));
         if (commits.isPresent()) {
           return commits.orElseThrow();
         }
@@ -65,8 +71,7 @@ final class Transactions {
     return call.apply(transaction.collection(scope))
         .thenCompose(
             done ->
-                transaction
-                    .commit()
+                afterQueries(transaction)
                     .thenCompose(
                         commits -> {
                           if (commits.isEmpty() && triesLeft == 1) {
@@ -77,6 +82,46 @@ final class Transactions {
                               : CompletableFuture.completedFuture(
                                   result.apply(done, commits.orElseThrow()));
                         }));
+  }
+
+  private CompletionStage<Optional<List<Cid>>> afterQueries(Transaction transaction) {
+    CompletionStage<Void> quiet = CompletableFuture.completedFuture(null);
+    for (CompletableFuture<Void> query : repeated) {
+      quiet = quiet.thenCompose(before -> query);
+    }
+    return quiet.thenCompose(nothing -> transaction.commit());
+  }
+
+  /**
+   * Runs a query so that it sees no transaction in part. A long one would never find a gap between
+   * the commits of a busy program, so these wait for it from its second run on. Those of peers do
+   * not: the sync waits for nobody.
+   */
+  <T> T whole(Supplier<T> query) {
+    long before = replica.transactionStamp();
+    T result = query.get();
+    if (isSame(before) || lane.isCurrent()) {
+      return result;
+    }
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    repeated.add(end);
+    try {
+      for (int i = 0; i < QUERY_REPEATS_MAX; i++) {
+        before = lane.await(() -> lane.call(replica::transactionStamp));
+        result = query.get();
+        if (isSame(before)) {
+          break;
+        }
+      }
+      return result;
+    } finally {
+      repeated.remove(end);
+      end.complete(null);
+    }
+  }
+
+  private boolean isSame(long stamp) {
+    return stamp >= 0 && stamp == replica.transactionStamp();
   }
 
   /**

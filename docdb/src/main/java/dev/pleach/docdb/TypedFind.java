@@ -39,7 +39,7 @@ public final class TypedFind<T> {
 
   /** Runs it and returns the objects. */
   public List<T> toList() {
-    return stream().toList();
+    return find.toList().stream().flatMap(one -> reader.apply(one).stream()).toList();
   }
 
   /** Runs it and returns the first object, or empty. */

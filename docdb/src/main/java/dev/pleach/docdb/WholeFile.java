@@ -39,6 +39,9 @@ public final class WholeFile {
         return content.writeTo(out);
       }
     }
+    if (Files.exists(file.resolveSibling(file.getFileName() + "-lock"))) {
+      throw new IOException(file + " is a store, and would be lost: name another file");
+    }
     String name =
         file.getFileName() + "." + Long.toHexString(new SecureRandom().nextLong()) + ".part";
     Path part = file.resolveSibling(name);

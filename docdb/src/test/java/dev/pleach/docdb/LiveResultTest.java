@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,5 +121,39 @@ class LiveResultTest {
     insert(1);
     screen.await(defects.find().toList());
     assertThat(told).isEmpty();
+  }
+
+  @Test
+  void erasedCollection_leavesTheScreen() {
+    defects.insertOne(Document.of("_id", 1));
+    BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+    defects
+        .find()
+        .watch(
+            new ResultListener() {
+              @Override
+              public void changed(List<Document> documents, List<ResultChange> changes) {
+                heard.add(documents.size());
+              }
+
+              @Override
+              public void failed(RuntimeException failure) {
+                heard.add(failure.getClass());
+              }
+            });
+    assertThat(next(heard)).isEqualTo(1);
+
+    database.eraseCollection("defects");
+
+    assertThat(List.of(next(heard), next(heard)))
+        .containsExactly(0, UnknownCollectionException.class);
+  }
+
+  private static Object next(BlockingQueue<Object> heard) {
+    try {
+      return heard.poll(1, TimeUnit.MINUTES);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 }

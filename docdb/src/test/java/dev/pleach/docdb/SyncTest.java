@@ -19,6 +19,7 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -169,5 +170,18 @@ class SyncTest {
       assertThatThrownBy(guarded.replica().connect(address(bob)).toCompletableFuture()::join)
           .hasMessageContaining("not admitted");
     }
+  }
+
+  @Test
+  void furtherCollections_doNotTurnTheDirectionOfTheFirst() {
+    Database database = alice.pleach().createDatabase();
+    database.createCollection("out");
+    database.createCollection("in");
+    PeerAddress office = bob.pleach().replica().listenAddresses().get(0);
+    database.addReplicator(office, List.of("out"), Direction.PUSH);
+
+    assertThatThrownBy(() -> database.addReplicator(office, List.of("in"), Direction.PULL))
+        .hasMessageContaining("one direction");
+    database.addReplicator(office, List.of("in", "out"), Direction.PULL);
   }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -136,6 +138,45 @@ class TransactionTest {
     Collection own = tx.collection("stock");
     long n = ((Value.Int) own.findById(1).orElseThrow().fields().get("n")).big().longValue();
     own.updateOne(id(1), Update.set("n", n + 1));
+  }
+
+  @Test
+  void queries_seeNoTransactionInPart() throws InterruptedException {
+    stock.insertMany(IntStream.range(0, 600).mapToObj(i -> Document.of("_id", i, "n", 0)).toList());
+    AtomicBoolean isOver = new AtomicBoolean();
+    Thread writer =
+        new Thread(
+            () -> {
+              while (!isOver.get()) {
+                database.commit(
+                    tx -> {
+                      tx.collection("stock").updateOne(id(0), Update.inc("n", 1));
+                      tx.collection("stock").updateOne(id(599), Update.inc("n", -1));
+                    });
+              }
+            });
+    writer.start();
+
+    try {
+      for (int i = 0; i < 30; i++) {
+        assertThat(
+                stock.find().toList().stream().mapToLong(one -> one.int64("n").orElseThrow()).sum())
+            .isZero();
+        Aggregation sum = stock.aggregate(Stage.group("none", Accumulator.sum("n", "n")));
+        assertThat(sum.first().orElseThrow().int64("n")).hasValue(0);
+      }
+    } finally {
+      isOver.set(true);
+      writer.join();
+    }
+  }
+
+  @Test
+  void resultOfACallWithin_isNeverSaidToBeSafe() {
+    List<WriteResult> results = new ArrayList<>();
+    database.commit(tx -> results.add(tx.collection("stock").insertOne(Document.EMPTY)));
+
+    assertThat(database.awaitPeers(results.get(0), 1, Duration.ZERO)).isFalse();
   }
 
   private void beside(Update update) {

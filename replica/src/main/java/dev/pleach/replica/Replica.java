@@ -147,6 +147,15 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
     return new Transaction(lane, engine.rehearsal());
   }
 
+  /**
+   * Returns, at once, a number that changes with each transaction that is shown, and is negative
+   * while one is being written. Whoever gets the same other number before and after reading views
+   * has seen none in part.
+   */
+  public long transactionStamp() {
+    return engine.committer().holds().stamp().get();
+  }
+
   /** Makes one edit; as {@link #edit(List)}. */
   public CompletionStage<EditResult> edit(DocumentName name, DocumentEdit.Edit edit) {
     return edit(List.of(new DocumentEdit(name, edit))).thenApply(results -> results.get(0));

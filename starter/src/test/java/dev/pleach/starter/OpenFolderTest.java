@@ -142,6 +142,14 @@ class OpenFolderTest {
   }
 
   @Test
+  void backup_doesNotReplaceTheStore() {
+    try (Pleach pleach = open("a")) {
+      assertThatThrownBy(() -> pleach.backup(devices.resolve("a/pleach.db")))
+          .hasMessageContaining("is a store");
+    }
+  }
+
+  @Test
   void offline_hasNoTransport() {
     try (Pleach pleach = Pleach.open(devices, options -> options.offline())) {
       assertThat(pleach.replica().listenAddresses()).isEmpty();

@@ -66,6 +66,8 @@ public final class Holds implements ReplicaEvents.Listener {
   private WallClock clock = () -> 0;
   private Optional<Scheduler> lane = Optional.empty();
   private boolean isLooking;
+  private final TransactionStamp stamp = new TransactionStamp();
+  private boolean isShowing;
 
   /** True until the records are read, and after a batch that may not have been written. */
   private boolean isStale = true;
@@ -99,6 +101,10 @@ public final class Holds implements ReplicaEvents.Listener {
 
   public void close() {
     lane = Optional.empty();
+  }
+
+  public TransactionStamp stamp() {
+    return stamp;
   }
 
   boolean contains(DocumentId document) {
@@ -153,7 +159,19 @@ public final class Holds implements ReplicaEvents.Listener {
         RECORD + document.hex(), value.putLong(hold.sinceMillis()).put(heads).array());
   }
 
+  private void setShowing(boolean isSo) {
+    if (isSo != isShowing) {
+      isShowing = isSo;
+      if (isSo) {
+        stamp.begin();
+      } else {
+        stamp.end();
+      }
+    }
+  }
+
   private Change release(Set<DocumentId> ready) {
+    setShowing(!ready.isEmpty());
     Change change = new Change(new LinkedHashMap<>(), new ArrayList<>());
     for (DocumentId document : ready) {
       Held hold = held.remove(document);
@@ -167,6 +185,7 @@ public final class Holds implements ReplicaEvents.Listener {
 
   /** What was planned may not be in the store. */
   void failed() {
+    setShowing(false);
     isStale = true;
   }
 
@@ -185,6 +204,7 @@ public final class Holds implements ReplicaEvents.Listener {
 
   /** The batch is durable: subscribers are told of what it has released. */
   void written(Change change) {
+    setShowing(false);
     change.released().forEach((id, shown) -> name(id).ifPresent(name -> tell(name, shown)));
     if (!held.isEmpty() && !isLooking && lane.isPresent()) {
       isLooking = true;

@@ -100,11 +100,14 @@ public final class Rehearsal {
               document -> again(step, document, mark),
               (document, made) -> blocks.addAll(made.stream().map(Block::cid).toList())));
     }
+    committer.holds().stamp().begin();
     try {
       commits.commitNow(edits, List.of());
       return Optional.of(blocks);
     } catch (Changed e) {
       return Optional.empty();
+    } finally {
+      committer.holds().stamp().end();
     }
   }
 

@@ -138,6 +138,14 @@ public final class Replicators {
     } else if (known.terms.selection().isAll() && !selection.isAll()) {
       throw new IllegalArgumentException(
           "everything is replicated with '" + address + "': remove that replicator first");
+    } else if (selection.direction() != known.terms.selection().direction()
+        && !known.terms.selection().scopes().stream().allMatch(selection::covers)) {
+      throw new IllegalArgumentException(
+          "a replicator has one direction, and that to '"
+              + address
+              + "' has other collections with "
+              + known.terms.selection().direction()
+              + ": name them too, to change it for all");
     } else {
       known.change(known.terms.withSelection(selection.and(known.terms.selection())));
     }
