@@ -169,6 +169,7 @@ class MappingTest {
   /**
    * What kotlinc makes of {@code data class Defect(val title: String, val note: String? = "-")}.
    */
+  @SuppressWarnings("UnusedVariable") // read by reflection
   static final class Defect {
     private final String title;
     private final String note;
@@ -196,6 +197,7 @@ class MappingTest {
         .hasMessageContaining("title");
   }
 
+  @SuppressWarnings("UnusedVariable") // read by reflection
   static final class Turned {
     private final String first;
     private final String last;
