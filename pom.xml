@@ -584,6 +584,13 @@
           </executions>
           <configuration>
             <argLine>@{argLine} ${pleach.test.jvmArgs}</argLine>
+            <!-- Surefire's usual names, and those of the classes of properties. -->
+            <includes>
+              <include>**/Test*.java</include>
+              <include>**/*Test.java</include>
+              <include>**/*Tests.java</include>
+              <include>**/*Properties.java</include>
+            </includes>
             <forkCount>${pleach.test.forks}</forkCount>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
