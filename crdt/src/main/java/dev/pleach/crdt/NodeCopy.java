@@ -10,10 +10,13 @@ import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what nodes show into containers that hold nothing. */
@@ -38,14 +41,31 @@ final class NodeCopy {
   /** Is told of each op that sets a number. */
   private final BiConsumer<Name, Node.OfNumber> numbers;
 
+  /** True if the originals may show again, as they do where their delete is overruled. */
+  private final boolean mayMeetOriginals;
+
   NodeCopy(OpWriter out, boolean isOnce) {
     this(out, isOnce, (op, number) -> {});
   }
 
   NodeCopy(OpWriter out, boolean isOnce, BiConsumer<Name, Node.OfNumber> numbers) {
+    this(out, isOnce, numbers, false);
+  }
+
+  private NodeCopy(
+      OpWriter out,
+      boolean isOnce,
+      BiConsumer<Name, Node.OfNumber> numbers,
+      boolean mayMeetOriginals) {
+    this.mayMeetOriginals = mayMeetOriginals;
     this.out = out;
     this.numbers = numbers;
     this.isOnce = isOnce;
+  }
+
+  /** The same, for what a delete of the document has taken. */
+  NodeCopy ofDeleted() {
+    return new NodeCopy(out, isOnce, numbers, true);
   }
 
   /** Writes to a key or element, of which {@code place} names the container of each type. */
@@ -68,7 +88,7 @@ final class NodeCopy {
       target.plain(OpKind.MAKE);
       fields(target, map);
     } else if (node instanceof Node.OfList list) {
-      list(target, list.slots().stream().map(Node.Slot::shown).toList());
+      list(target, ListRedo.shown(list), twins(list));
     } else if (node instanceof Node.OfText text) {
       target.plain(OpKind.MAKE);
       type(target, 0, text.text());
@@ -149,33 +169,66 @@ final class NodeCopy {
     }
   }
 
+  /**
+   * The elements that are to give way to their originals. No clear reaches what a delete has taken,
+   * and only an array that was written whole loses against the copy. An element that equals an
+   * earlier one is none of them: it would give way to that.
+   */
+  private IntPredicate twins(Node.OfList list) {
+    if (!mayMeetOriginals) {
+      return index -> false;
+    }
+    Set<Value> seen = new HashSet<>();
+    boolean[] twins = new boolean[list.slots().size()];
+    for (int i = 0; i < twins.length; i++) {
+      twins[i] = seen.add(list.slots().get(i).shown().value()) && list.standsAlone(i);
+    }
+    return index -> twins[index];
+  }
+
   /** What the block that clears and makes a list inserts is one value; so that is all it can be. */
-  private void list(Target list, List<Node> nodes) {
+  private void list(Target list, List<Node> nodes, IntPredicate twins) {
     List<Node> whole = nodes.subList(0, Math.min(nodes.size(), ELEMENTS_MAX));
     List<Value> values = plain(whole);
     list.prepare();
     out.reserve(2 + values.size(), LIST_BYTES + OpWriter.size(Value.of(values)));
     list.plain(OpKind.CLEAR);
     list.plain(OpKind.MAKE);
-    insert(list, 0, whole, values);
+    insert(list, 0, whole, values, twins);
     insert(list, whole.size(), nodes.subList(whole.size(), nodes.size()));
   }
 
   void insert(Target list, int place, List<Node> nodes) {
     for (int done = 0; done < nodes.size(); done += ELEMENTS_MAX) {
       List<Node> run = nodes.subList(done, Math.min(nodes.size(), done + ELEMENTS_MAX));
-      insert(list, place + done, run, plain(run));
+      insert(list, place + done, run, plain(run), index -> false);
     }
   }
 
-  private void insert(Target list, int place, List<Node> nodes, List<Value> values) {
-    if (nodes.isEmpty()) {
-      return;
+  private void insert(
+      Target list, int place, List<Node> nodes, List<Value> values, IntPredicate twins) {
+    List<Name> elements = new ArrayList<>(nodes.size());
+    while (elements.size() < nodes.size()) {
+      int from = elements.size();
+      boolean isTwin = twins.test(from);
+      int to = from + 1;
+      while (to < nodes.size() && twins.test(to) == isTwin) {
+        to++;
+      }
+      List<Value> run = values.subList(from, to);
+      Name first =
+          list.emit(
+              ref ->
+                  isTwin
+                      ? Op.insertOnce(ref, place + from, run)
+                      : Op.insert(ref, place + from, run));
+      for (int i = 0; i < run.size(); i++) {
+        elements.add(first.plus(i));
+      }
     }
-    Name first = list.emit(ref -> Op.insert(ref, place, values));
     for (int i = 0; i < nodes.size(); i++) {
       Node node = nodes.get(i);
-      Name element = first.plus(i);
+      Name element = elements.get(i);
       Target target = list.child(() -> element, node.type());
       if (node.type() == ContainerType.REGISTER && node.value().equals(values.get(i))) {
         mark(target.child(() -> element, ContainerType.TEXT), node.spans());

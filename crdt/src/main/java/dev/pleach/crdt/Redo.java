@@ -115,7 +115,7 @@ sealed class Redo permits Undo {
 
   void replace(Place place, Node own) {
     place.nodes().forEach(node -> place.target(node.type()).plain(OpKind.CLEAR));
-    copy.fill(place.target(own.type()), own);
+    copy.put(place::target, own);
   }
 
   private static Target made(Place place, ContainerType type) {

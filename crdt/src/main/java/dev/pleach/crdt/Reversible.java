@@ -78,6 +78,11 @@ public final class Reversible {
     return new Start(editor);
   }
 
+  /** Returns true if the document has another value after this than before; marks aside. */
+  public boolean changesValue() {
+    return before.exists() != after.exists() || !before.root().value().equals(after.root().value());
+  }
+
   /** Returns this and the next as one, unless something else was written between them. */
   @SuppressWarnings("ReferenceEquality") // a snapshot shares its root with the next until a change
   public Optional<Reversible> joined(Reversible next) {
@@ -95,6 +100,8 @@ public final class Reversible {
    *       against it, that one is written instead. What was added to a number is subtracted.
    *   <li>Letters, marks, members, elements and nodes are put in, moved and taken out among those
    *       of others. What others have taken out does not come back.
+   *   <li>A text that comes back as a whole is a string with its marks, a counter a number: one
+   *       value, which does not join what is written concurrently.
    *   <li>A document, element, node or string that others have written into is not taken out.
    * </ul>
    *

@@ -20,7 +20,9 @@ final class Undo extends Redo {
   private final Since since;
 
   Undo(OpWriter out, Since since) {
-    super(out, new NodeCopy(out, false, (op, number) -> since.copy(op, number.write())));
+    // A text comes back as a string: letters would join those that another undo puts back, or the
+    // old ones where a delete is overruled.
+    super(out, new NodeCopy(out, true, (op, number) -> since.copy(op, number.write())));
     this.since = since;
   }
 
@@ -36,7 +38,7 @@ final class Undo extends Redo {
     }
     if (!after.exists()) {
       if (before.exists()) {
-        copy.fill(out.root(), before.root());
+        copy.ofDeleted().fill(out.root(), before.root());
       }
     } else if (before.exists()) {
       place(new Place(type -> out.root(), List.of(now.root()), false), after.root(), before.root());
@@ -87,7 +89,8 @@ final class Undo extends Redo {
         replace(place, before);
       }
     } else if (after == null) {
-      if (hasParts(before) && before.type() == now.type()) {
+      // What is the same as before was put back by another who had removed it too.
+      if (hasParts(before) && before.type() == now.type() && !isSame(before, now)) {
         within(place, Node.empty(before.type()), before, now);
       }
     } else if (isEdited(place, before, after) && !hasWon(before, after, now)) {

@@ -137,7 +137,8 @@ public final class CanonicalReader {
     List<List<Node.Slot>> others = new ArrayList<>();
     lost.forEach(array -> others.add(slots(array)));
     long[] unknown = new long[slots.size()];
-    return new Node.OfList(slots, unknown, unknown, new TreeMap<>(), others);
+    return new Node.OfList(
+        slots, unknown, unknown, new boolean[slots.size()], new TreeMap<>(), others);
   }
 
   private static List<Node.Slot> slots(Value places) {

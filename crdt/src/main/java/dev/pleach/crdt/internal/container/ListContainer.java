@@ -200,6 +200,7 @@ final class ListContainer extends SequenceContainer {
     List<Node.Slot> slots = new ArrayList<>(ids.size());
     long[] ops = new long[ids.size()];
     long[] fingerprints = new long[ids.size()];
+    boolean[] alone = new boolean[ids.size()];
     SortedMap<Integer, Node.Hidden> hidden = new TreeMap<>();
     SortedMap<Long, List<Node.Slot>> lost =
         new TreeMap<>((left, right) -> causality.compare(right, left));
@@ -217,10 +218,11 @@ final class ListContainer extends SequenceContainer {
       } else {
         ops[slots.size()] = element.op;
         fingerprints[slots.size()] = element.fingerprint;
+        alone[slots.size()] = element.whole < 0;
         slots.add(element.node());
       }
     }
-    return new Node.OfList(slots, ops, fingerprints, hidden, List.copyOf(lost.values()));
+    return new Node.OfList(slots, ops, fingerprints, alone, hidden, List.copyOf(lost.values()));
   }
 
   private @Nullable Element standingAt(int id) {

@@ -58,7 +58,9 @@ public sealed interface Node {
   static Node empty(ContainerType type) {
     return switch (type) {
       case MAP -> new OfMap(new TreeMap<>(Value.KEY_ORDER));
-      case LIST -> new OfList(List.of(), new long[0], new long[0], new TreeMap<>(), List.of());
+      case LIST ->
+          new OfList(
+              List.of(), new long[0], new long[0], new boolean[0], new TreeMap<>(), List.of());
       case TEXT -> new OfText("", List.of(), List.of());
       case REGISTER -> new OfRegister(List.of(), -1, Map.of());
       case NUMBER -> new OfNumber(List.of(), 0);
@@ -180,6 +182,7 @@ public sealed interface Node {
     private final List<Slot> slots;
     private final long[] ids;
     private final long[] fingerprints;
+    private final boolean[] alone;
     private final SortedMap<Integer, Hidden> hidden;
     private final List<List<Slot>> lost;
 
@@ -196,11 +199,13 @@ public sealed interface Node {
         List<Slot> slots,
         long[] ids,
         long[] fingerprints,
+        boolean[] alone,
         SortedMap<Integer, Hidden> hidden,
         List<List<Slot>> lost) {
       this.slots = List.copyOf(slots);
       this.ids = ids;
       this.fingerprints = fingerprints;
+      this.alone = alone;
       this.hidden = hidden;
       this.lost = lost;
     }
@@ -230,6 +235,11 @@ public sealed interface Node {
       return fingerprints[index];
     }
 
+    /** True if it is known that the element was inserted by itself, not with a whole array. */
+    public boolean standsAlone(int index) {
+      return alone[index];
+    }
+
     @Override
     public ContainerType type() {
       return ContainerType.LIST;
@@ -255,7 +265,12 @@ public sealed interface Node {
           .map(
               one ->
                   new OfList(
-                      one, new long[one.size()], new long[one.size()], new TreeMap<>(), List.of()))
+                      one,
+                      new long[one.size()],
+                      new long[one.size()],
+                      new boolean[one.size()],
+                      new TreeMap<>(),
+                      List.of()))
           .toList();
     }
 
