@@ -277,7 +277,8 @@ public final class Database {
   /**
    * Returns a manager that can undo what this device writes from now on, until it is closed.
    *
-   * @param collections the names of those that it follows, which need not exist yet; none for all
+   * @param collections the names of those that it follows, which need not exist yet; none for all.
+   *     A transaction that writes to one of them is followed in all its collections
    * @throws NotAMemberException if this device cannot read the database
    */
   public UndoManager undoManager(String... collections) {

@@ -53,10 +53,14 @@ final class Recording {
     parts.clear();
   }
 
-  /** Makes it a step of the undo managers. */
+  /** Makes it a step of the undo managers, as a transaction. */
   void tell() {
+    tell(true);
+  }
+
+  void tell(boolean isTransaction) {
     if (!parts.isEmpty()) {
-      parts.get(0).scope().engine().undoManagers().written(parts());
+      parts.get(0).scope().engine().undoManagers().written(parts(), isTransaction);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Undoing is a new edit: it is durable, checked by schemas and rights, and synced like any
  * other, and a step over several documents is one transaction. A document that was erased, or whose
- * history was forgotten, is left as it is.
+ * history was forgotten, is left as it is. A step with a transaction in it is taken back in all the
+ * documents that it has changed, or in none.
  *
  * <p>The steps are in memory, each with its documents as they were before and after it, and end
  * with {@link #close}. No manager counts what another one undoes as a step.
@@ -60,10 +62,12 @@ public final class UndoManager implements AutoCloseable {
 
   /**
    * Takes the last step back, durably. Steps of which others have left nothing to take back are
-   * passed over. If it throws, nothing is written and the step stays.
+   * passed over, as are transactions with one such document. If it throws, nothing is written and
+   * the step stays.
    *
    * @return false if there was nothing to take back
-   * @throws InvalidDocumentException if the result would not fit a schema; that step is given up
+   * @throws InvalidDocumentException if the result would not fit a schema; {@link #skipUndo} leads
+   *     on to the earlier steps
    */
   public boolean undo() {
     return takeBack(done, undone);
@@ -72,6 +76,20 @@ public final class UndoManager implements AutoCloseable {
   /** Takes the last {@link #undo} back, in the same way; any new step ends that possibility. */
   public boolean redo() {
     return takeBack(undone, done);
+  }
+
+  /**
+   * Gives up the step that {@link #undo} would try next, and leaves what it has written.
+   *
+   * @return false if there was none
+   */
+  public boolean skipUndo() {
+    return skip(done);
+  }
+
+  /** As {@link #skipUndo}, for {@link #redo}. */
+  public boolean skipRedo() {
+    return skip(undone);
   }
 
   /** Returns true if there is a step to undo; others may have left nothing of it, though. */
@@ -132,15 +150,16 @@ public final class UndoManager implements AutoCloseable {
 
   // ---------------------------------------------------------------- noting
 
-  boolean follows(CollectionScope scope) {
-    return scope.erasureList().equals(catalogue)
-        && !scope.id().equals(catalogue)
-        && (collections.isEmpty() || collections.contains(scope.name()));
+  boolean isOfDatabase(CollectionScope scope) {
+    return scope.erasureList().equals(catalogue) && !scope.id().equals(catalogue);
   }
 
-  synchronized void written(List<UndoStep.Part> parts) {
-    List<UndoStep.Part> own = parts.stream().filter(part -> follows(part.scope())).toList();
-    if (own.isEmpty() || isClosed) {
+  boolean follows(CollectionScope scope) {
+    return isOfDatabase(scope) && (collections.isEmpty() || collections.contains(scope.name()));
+  }
+
+  synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
+    if (isClosed || parts.stream().noneMatch(part -> follows(part.scope()))) {
       return;
     }
     UndoStep step = growing;
@@ -149,7 +168,7 @@ public final class UndoManager implements AutoCloseable {
       done.push(step);
       trim();
     }
-    own.forEach(step::add);
+    step.add(parts, isTransaction);
     growing = isBegun || calls > 0 ? step : null;
     undone.clear();
   }
@@ -180,23 +199,36 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** A step, and its parts whose documents are still there. */
-  private record Next(UndoStep step, List<UndoStep.Part> parts) {}
+  private record Next(UndoStep step, List<UndoStep.Part> parts, boolean isAllOrNone) {}
+
+  /** Ends the undo of a transaction, of which a document stays as it is. */
+  private static final class NotWhole extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private boolean skip(Deque<UndoStep> steps) {
+    Optional<Next> next = newest(steps);
+    next.ifPresent(one -> drop(steps, one.step()));
+    return next.isPresent();
+  }
 
   /** Drops steps whose documents are gone. Asking for that reads the store, so nobody waits. */
   private Optional<Next> newest(Deque<UndoStep> steps) {
     while (true) {
       UndoStep step;
       List<UndoStep.Part> parts;
+      boolean isAllOrNone;
       synchronized (this) {
         step = steps.peek();
         if (step == null) {
           return Optional.empty();
         }
         parts = step.newestFirst();
+        isAllOrNone = step.hasTransaction();
       }
       List<UndoStep.Part> left = parts.stream().filter(part -> !part.isGone()).toList();
-      if (!left.isEmpty()) {
-        return Optional.of(new Next(step, left));
+      if (isAllOrNone ? left.size() == parts.size() : !left.isEmpty()) {
+        return Optional.of(new Next(step, left, isAllOrNone));
       }
       drop(steps, step);
     }
@@ -217,14 +249,17 @@ public final class UndoManager implements AutoCloseable {
       for (Optional<Next> next = newest(from); next.isPresent(); next = newest(from)) {
         List<UndoStep.Part> written;
         try {
-          written = commit(next.get().parts());
+          written = commit(next.get());
+        } catch (NotWhole e) {
+          written = List.of();
         } catch (InvalidDocumentException e) {
-          drop(from, next.get().step()); // else it would bar all earlier ones
-          throw e;
+          throw new InvalidDocumentException(
+              e.getMessage()
+                  + "; the step stays: try again later, or give it up with skipUndo() or skipRedo()");
         }
         drop(from, next.get().step());
         if (!written.isEmpty()) {
-          keep(to, written);
+          keep(to, written, next.get().isAllOrNone());
           return true;
         }
       }
@@ -232,9 +267,10 @@ public final class UndoManager implements AutoCloseable {
     }
   }
 
-  private synchronized void keep(Deque<UndoStep> steps, List<UndoStep.Part> written) {
+  private synchronized void keep(
+      Deque<UndoStep> steps, List<UndoStep.Part> written, boolean isTransaction) {
     UndoStep back = new UndoStep();
-    written.forEach(back::add);
+    back.add(written, isTransaction);
     if (!isClosed) {
       steps.push(back);
       growing = null;
@@ -247,11 +283,12 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** It takes no turn among transactions, since it waits for nobody. */
-  private List<UndoStep.Part> commit(List<UndoStep.Part> parts) {
+  private List<UndoStep.Part> commit(Next next) {
+    List<UndoStep.Part> parts = next.parts();
     Writer.requireFewEnough(parts.size(), 2); // each document is in memory twice
     for (int tries = 0; tries < Transactions.TRIES_MAX; tries++) {
       Recording recording = new Recording();
-      List<DocumentEdit> edits = edits(parts, recording);
+      List<DocumentEdit> edits = edits(next, recording);
       if (parts.size() == 1) { // a transaction would copy the document, and work twice
         engine.lane().await(() -> engine.replica().editMany(edits));
         return recording.parts();
@@ -267,7 +304,8 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** A schema judges what all parts of a document leave together. */
-  private List<DocumentEdit> edits(List<UndoStep.Part> parts, Recording recording) {
+  private List<DocumentEdit> edits(Next next, Recording recording) {
+    List<UndoStep.Part> parts = next.parts();
     List<DocumentEdit> edits = new ArrayList<>();
     List<DocumentEdit> checks = new ArrayList<>();
     for (UndoStep.Part part : parts) {
@@ -281,7 +319,20 @@ public final class UndoManager implements AutoCloseable {
       edits.add(recording.look(part.scope(), part.first(), () -> start[0]));
       checks.addAll(checked.subList(1, checked.size()));
     }
+    if (next.isAllOrNone() && parts.size() > 1) { // as an edit, so that nothing comes in between
+      edits.add(
+          new DocumentEdit(parts.get(0).first(), (editor, now) -> requireWhole(parts, recording)));
+    }
     edits.addAll(checks);
     return edits;
+  }
+
+  private static void requireWhole(List<UndoStep.Part> parts, Recording recording) {
+    Set<DocumentName> written = new HashSet<>();
+    recording.parts().forEach(part -> written.add(part.name()));
+    if (parts.stream()
+        .anyMatch(part -> !written.contains(part.name()) && part.change().changesValue())) {
+      throw new NotWhole();
+    }
   }
 }

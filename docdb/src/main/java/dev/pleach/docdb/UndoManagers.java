@@ -18,13 +18,18 @@ final class UndoManagers {
     open.remove(manager);
   }
 
-  boolean follow(CollectionScope scope) {
-    return !open.isEmpty() && open.stream().anyMatch(manager -> manager.follows(scope));
+  /**
+   * True if a write is to be noted: a transaction may yet go on to a collection that is followed.
+   */
+  boolean follow(CollectionScope scope, boolean isTransaction) {
+    return !open.isEmpty()
+        && open.stream()
+            .anyMatch(one -> isTransaction ? one.isOfDatabase(scope) : one.follows(scope));
   }
 
   /** Tells of one commit, which is durable. */
-  void written(List<UndoStep.Part> parts) {
-    open.forEach(manager -> manager.written(parts));
+  void written(List<UndoStep.Part> parts, boolean isTransaction) {
+    open.forEach(manager -> manager.written(parts, isTransaction));
   }
 
   /** Makes one step of the commits of a call. */

@@ -13,6 +13,8 @@ final class UndoStep {
   /** Of each document its parts, oldest first: several if others have written in between. */
   private final Map<DocumentName, List<Part>> documents = new LinkedHashMap<>();
 
+  private boolean hasTransaction;
+
   /**
    * What was written to one document.
    *
@@ -26,7 +28,17 @@ final class UndoStep {
     }
   }
 
-  void add(Part part) {
+  void add(List<Part> parts, boolean isTransaction) {
+    parts.forEach(this::add);
+    hasTransaction |= isTransaction;
+  }
+
+  /** True if it is taken back in all its documents or in none. */
+  boolean hasTransaction() {
+    return hasTransaction;
+  }
+
+  private void add(Part part) {
     List<Part> parts = documents.computeIfAbsent(part.name(), any -> new ArrayList<>(1));
     Optional<Reversible> joined =
         parts.isEmpty()

@@ -435,7 +435,7 @@ final class Writer {
       int count,
       List<DocumentEdit> edits,
       Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
-    if (!scope.engine().undoManagers().follow(scope)) {
+    if (!scope.engine().undoManagers().follow(scope, uncommitted.isPresent())) {
       return write.apply(edits).thenApply(done -> done.subList(0, count));
     }
     Recording recording = uncommitted.map(Uncommitted::recording).orElseGet(Recording::new);
@@ -444,7 +444,7 @@ final class Writer {
         .thenApply(
             done -> {
               if (uncommitted.isEmpty()) {
-                recording.tell();
+                recording.tell(false);
               }
               return IntStream.range(0, count).mapToObj(i -> done.get(2 * i)).toList();
             });

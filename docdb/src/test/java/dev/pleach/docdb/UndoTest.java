@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.crdt.TreePlace;
+import dev.pleach.dag.Value;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -144,8 +146,128 @@ class UndoTest {
     assertThat(other.countDocuments()).isZero();
     all.redo();
     one.undo();
-    assertThat(hers.countDocuments() + other.countDocuments()).isZero();
+    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(other.countDocuments()).isZero();
     assertThat(one.canUndo()).isFalse();
+  }
+
+  private void book(String entry) {
+    database.commit(
+        tx -> {
+          tx.collection("c").insertOne(Document.of("_id", entry));
+          tx.collection("c").updateOne(A, Update.inc("n", 500));
+          tx.collection("c").insertOne(json("{'_id':'draft'}"));
+          tx.collection("c").deleteOne(Filter.eq("_id", "draft"));
+        });
+  }
+
+  @Test
+  void transaction_isTakenBackInAllItsDocumentsOrInNone() {
+    UndoManager undo = beginWith("'n':0");
+    List.of("first", "ticked", "erased").forEach(this::book);
+    pair.meet();
+    his.updateOne(Filter.eq("_id", "ticked"), Update.set("ok", true));
+    pair.meet();
+    hers.eraseById("erased");
+
+    assertThat(undo.undo()).isTrue();
+    assertThat(hers.find().toList())
+        .containsExactlyInAnyOrder(
+            json("{'_id':'a','n':1000}"), json("{'_id':'ticked','ok':true}"));
+    assertThat(undo.canUndo()).isFalse();
+
+    pair.meet();
+    his.insertOne(json("{'_id':'first','by':'he'}"));
+    pair.meet();
+    assertThat(undo.redo()).isFalse();
+    assertBothShow("'n':1000");
+  }
+
+  @Test
+  void upsertThatCreated_countsAsAnInsert() {
+    UndoManager undo = database.undoManager();
+    hers.updateOne(A, Update.inc("n", 5), UpdateOptions.upsert());
+    pair.meet();
+    his.updateOne(A, Update.inc("n", 7));
+    pair.meet();
+    assertThat(undo.undo()).isFalse();
+    assertBothShow("'n':12");
+  }
+
+  /** Texts that began empty, at every kind of place, and all else that merges by its parts. */
+  private Document typedEverywhere() {
+    hers.insertOne(json("{'_id':'a','blank':'','l':[{},0,0]}"));
+    hers.updateOne(A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
+    for (String path : List.of("t", "blank", "o.t", "l.0.t", "tree.p.t")) {
+      hers.updateOne(A, Update.text(path, "beer"));
+    }
+    hers.updateOne(
+        A, Update.editText("t", List.of(json("{'retain':2,'attributes':{'bold':true}}"))));
+    hers.updateOne(A, json("{'$addToSet':{'set':1},'$push':{'o.l':1,'l':{'k':1}},'$inc':{'n':5}}"));
+    pair.meet();
+    return hers.findById("a").orElseThrow();
+  }
+
+  @Test
+  void undoneDelete_thatAnotherOverrules_doublesNothing() {
+    Document whole = typedEverywhere();
+    var marks = hers.spans("a", "t");
+    UndoManager undo = database.undoManager();
+    his.updateOne(A, Update.set("seen", true));
+    hers.deleteOne(A);
+    undo.undo();
+    pair.meet();
+    assertThat(his.findById("a")).contains(whole.with("seen", true));
+    assertThat(his.spans("a", "t")).isEqualTo(marks);
+
+    hers.updateOne(A, json("{'$push':{'o.l':2,'l':3}}"));
+    hers.updateOne(A, Update.editText("t", 4, 0, "s"));
+    Document next = hers.findById("a").orElseThrow();
+    assertThat(next.text("t")).contains("beers");
+    pair.meet();
+    his.updateOne(A, Update.set("again", true));
+    hers.deleteOne(A);
+    undo.undo();
+    pair.meet();
+    assertThat(his.findById("a")).contains(next.with("again", true));
+  }
+
+  @Test
+  void undoneDelete_besideTyping_isAConflictOfWholeTexts() {
+    typedEverywhere();
+    UndoManager undo = database.undoManager();
+    his.updateOne(A, Update.text("t", "beer!"));
+    hers.deleteOne(A);
+    undo.undo();
+    pair.meet();
+    assertThat(his.conflicts("a", "t"))
+        .containsExactlyInAnyOrder(Value.of("beer"), Value.of("beer!"));
+  }
+
+  @Test
+  void whatBothRemoveAndBothUndo_isThereOnce() {
+    List<Consumer<Collection>> removals =
+        List.of(
+            all -> all.deleteOne(A),
+            all -> all.updateOne(A, json("{'$unset':{'t':1,'o':1,'l':1,'set':1,'n':1,'tree':1}}")),
+            all -> all.updateOne(A, json("{'$unset':{'tree.p':1},'$set':{'t':0,'o':0}}")));
+    UndoManager undo = database.undoManager();
+    UndoManager hisUndo = pair.bob().pleach().databases().get(0).undoManager();
+    for (Consumer<Collection> removal : removals) {
+      for (boolean isApart : List.of(true, false)) {
+        hers.deleteOne(A);
+        Document whole = typedEverywhere();
+        removal.accept(hers);
+        removal.accept(his);
+        hisUndo.undo();
+        if (!isApart) {
+          pair.meet();
+        }
+        undo.setDepth(1).undo();
+        pair.meet();
+        assertThat(his.findById("a")).contains(whole);
+      }
+    }
   }
 
   @Test
@@ -185,13 +307,18 @@ class UndoTest {
   }
 
   @Test
-  void stepThatASchemaRefuses_isGivenUp() {
+  void stepThatASchemaRefuses_staysUntilItIsSkipped() {
     UndoManager undo = beginWith("'n':0");
     hers.updateOne(A, Update.inc("n", 1));
     hers.updateOne(A, Update.set("title", "x"));
     hers.setSchema(json("{'required':['title']}"));
     assertThatThrownBy(undo::undo).isInstanceOf(InvalidDocumentException.class);
+    assertThatThrownBy(undo::undo).hasMessageContaining("title").hasMessageContaining("skipUndo()");
+    assertBothShow("'n':1,'title':'x'");
+    assertThat(undo.skipUndo()).isTrue();
     assertThat(undo.undo()).isTrue();
+    assertThat(List.of(undo.skipUndo(), undo.skipRedo(), undo.redo()))
+        .containsExactly(false, true, false);
     assertBothShow("'n':0,'title':'x'");
   }
 
