@@ -159,13 +159,18 @@ final class JoinedCollections {
 
   /** Leaves a collection and deletes what follows from its documents, which stay in the store. */
   CompletionStage<Void> leave(String name) {
-    Supplier<CollectionScope> going = take(name);
+    Supplier<CompletionStage<CollectionScope>> going = take(name);
     return inTurn(
         name,
-        () -> {
-          CollectionScope scope = going.get();
-          return scope.leave().thenCompose(left -> scope.forget()).thenCompose(gone -> went(name));
-        });
+        () ->
+            going
+                .get()
+                .thenCompose(
+                    scope ->
+                        scope
+                            .leave()
+                            .thenCompose(left -> scope.forget())
+                            .thenCompose(gone -> went(name))));
   }
 
   /**
@@ -173,27 +178,34 @@ final class JoinedCollections {
    * all of them, or they go.
    */
   CompletionStage<Void> drop(String name) {
-    Supplier<CollectionScope> going = take(name);
+    Supplier<CompletionStage<CollectionScope>> going = take(name);
     return inTurn(
         name,
-        () -> {
-          CollectionScope scope = going.get();
-          return scope
-              .forget()
-              .thenCompose(gone -> choices.drop(name))
-              .thenCompose(noted -> engine.replica().discard(scope.id()))
-              .thenCompose(gone -> went(name));
-        });
+        () ->
+            going
+                .get()
+                .thenCompose(
+                    scope ->
+                        scope
+                            .forget()
+                            .thenCompose(gone -> choices.drop(name))
+                            .thenCompose(noted -> engine.replica().discard(scope.id()))
+                            .thenCompose(gone -> went(name))));
   }
 
-  /** Takes a name out; what is returned gives its scope once it is its turn. */
-  private Supplier<CollectionScope> take(String name) {
+  /**
+   * Takes a name out; what is returned gives its scope once it is its turn. That begins a moment
+   * before an opening in the turn before completes, so the lane must not wait for it.
+   */
+  private Supplier<CompletionStage<CollectionScope>> take(String name) {
     names.remove(name);
     CompletableFuture<CollectionScope> open = opened.remove(name);
+    Supplier<CollectionScope> unopened =
+        () -> new CollectionScope(engine, secrets.with(this::life), name);
     return () ->
-        open == null || open.isCompletedExceptionally()
-            ? new CollectionScope(engine, secrets.with(this::life), name)
-            : open.join();
+        open == null
+            ? CompletableFuture.completedFuture(unopened.get())
+            : open.exceptionally(failure -> unopened.get());
   }
 
   private int life(String name) {
