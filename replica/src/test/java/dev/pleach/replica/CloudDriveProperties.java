@@ -13,11 +13,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Three devices, hardly ever on, and a tool between them that brings files late and in no order:
  * whatever happens, all of them have everything in the end.
  */
+@Tag("long")
 class CloudDriveProperties {
   private static final int STEPS = 15;
   private static final List<String> DOCUMENTS = List.of("a", "b");

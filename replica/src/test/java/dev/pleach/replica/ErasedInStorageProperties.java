@@ -17,11 +17,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * Devices that are never on together erase documents, and a tool brings their files late and in no
  * order. A sealed file shows nothing anyway, so what counts is what a newcomer can read there.
  */
+@Tag("long")
 class ErasedInStorageProperties {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final List<String> KEPT = List.of("a", "b");

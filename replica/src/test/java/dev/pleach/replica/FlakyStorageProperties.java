@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /**
  * A storage that fails at any call, before or after it has done what it was asked for, as a network
  * does; and devices that go out then. Nothing is lost, and nothing stays half there.
  */
+@Tag("long")
 class FlakyStorageProperties {
   private static final int STEPS = 12;
 

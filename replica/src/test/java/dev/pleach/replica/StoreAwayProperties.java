@@ -31,7 +31,7 @@ class StoreAwayProperties {
     new Story(random).tell();
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Property(tries = 300)
   void manyMoreStories_endSoAsWell(@ForAll Random random) {
     new Story(random).tell();

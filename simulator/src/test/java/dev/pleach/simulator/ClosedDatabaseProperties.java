@@ -37,7 +37,7 @@ class ClosedDatabaseProperties {
     ClosedStory.tell(moves);
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void manyMoreStories_endSoAsWell(@ForAll("stories") List<Integer> moves) {
     ClosedStory.tell(moves);
@@ -49,7 +49,7 @@ class ClosedDatabaseProperties {
     ClosedStory.tell(moves);
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void manyMoreWithLimitedReaders_endSoAsWell(
       @ForAll("storiesWithLimitedReaders") List<Integer> moves) {

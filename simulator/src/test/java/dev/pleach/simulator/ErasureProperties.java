@@ -21,7 +21,7 @@ class ErasureProperties {
     ErasureStory.tell(40);
   }
 
-  @Tag("long")
+  @Tag("soak")
   @Test
   void manyMoreStories_endSoAsWell() {
     LongStream.range(10, 200).forEach(ErasureStory::tell);

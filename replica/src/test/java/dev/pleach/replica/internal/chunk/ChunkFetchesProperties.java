@@ -20,9 +20,11 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** Peers that lose frames, go, come back and have some of the chunks. */
+@Tag("long")
 class ChunkFetchesProperties {
   private static final int CHUNKS = 30;
 

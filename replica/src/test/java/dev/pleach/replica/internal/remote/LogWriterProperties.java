@@ -24,9 +24,11 @@ import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /** A log is one record, contents or many pages, by its length; whoever reads it notices nothing. */
+@Tag("long")
 class LogWriterProperties {
   private static final DocumentName NAME = Histories.name("doc");
   private static final ScopeId SCOPE = NAME.scope();
