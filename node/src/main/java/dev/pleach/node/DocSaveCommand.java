@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.WholeFile;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
