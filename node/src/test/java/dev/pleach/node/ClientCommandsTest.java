@@ -115,7 +115,7 @@ class ClientCommandsTest {
     Run run = Run.of("client", "database", "address", "--http", alice.http());
     assertThat(run.output()).as(run.messages()).contains(database);
     Run one = Run.of("client", "collection", "list", "--database", "x", "--http", alice.http());
-    assertThat(one.ownLines().get(0)).contains("a database address");
+    assertThat(one.ownLines().get(0)).contains("no database has the name or address 'x'");
   }
 
   @Test
