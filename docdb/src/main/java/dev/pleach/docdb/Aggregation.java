@@ -131,12 +131,12 @@ public final class Aggregation {
     long skipped = 0;
     for (Step step : steps.subList(at, steps.size())) {
       if (step instanceof Step.Limit limit) {
-        return ResultWindow.sum(skipped, limit.count());
+        return Find.saturatedAdd(skipped, limit.count());
       }
       if (!(step instanceof Step.Skip skip)) {
         break;
       }
-      skipped = ResultWindow.sum(skipped, skip.count());
+      skipped = Find.saturatedAdd(skipped, skip.count());
     }
     return Long.MAX_VALUE;
   }

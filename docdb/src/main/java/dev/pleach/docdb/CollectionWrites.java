@@ -286,12 +286,11 @@ abstract class CollectionWrites {
   /** As {@link #bulkWrite(List, BulkWriteOptions)}. */
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
-    List<WriteModel> own = List.copyOf(writes);
     return start(
         () ->
             options.isAtomic() && uncommitted.isEmpty()
-                ? BulkWrite.atomic(scope, own)
-                : new BulkWrite(self(), own, options).run());
+                ? BulkWrite.atomic(scope, List.copyOf(writes))
+                : new BulkWrite(self(), List.copyOf(writes), options).run());
   }
 
   // ---------------------------------------------------------------- below

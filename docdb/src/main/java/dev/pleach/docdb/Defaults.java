@@ -22,7 +22,8 @@ final class Defaults implements AutoCloseable {
     if (!found.hasNext()) {
       throw new IllegalStateException(
           "store, keys and transport come with the dependency dev.pleach:pleach: add it, or give"
-              + " your own to PleachOptions.builder(store, keys); a jar of all dependencies needs their META-INF/services");
+              + " your own to PleachOptions.builder(store, keys); a jar of all dependencies"
+              + " needs their META-INF/services");
     }
     return found.next();
   }

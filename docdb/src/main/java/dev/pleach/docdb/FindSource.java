@@ -47,7 +47,7 @@ record FindSource(CollectionScope scope, Optional<Uncommitted> uncommitted) {
             filter,
             sort,
             more -> {
-              long most = wanted > Long.MAX_VALUE - more ? Long.MAX_VALUE : wanted + more;
+              long most = Find.saturatedAdd(wanted, more);
               Stream<Document> found = Query.in(scope, filter, sort, most).run();
               return most > Integer.MAX_VALUE ? found : found.limit(most);
             });

@@ -142,7 +142,7 @@ final class LiveResult implements Watch {
     Consumer<Map<Value, Optional<Document>>> fill =
         changes -> {
           window.fill(found, found.size() < count, changes);
-          tellOrRefill(ResultWindow.sum(count, count));
+          tellOrRefill(Find.saturatedAdd(count, count));
         };
     scope.engine().lane().run(() -> handOver(fill));
   }

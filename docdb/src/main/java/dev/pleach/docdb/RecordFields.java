@@ -33,7 +33,8 @@ final class RecordFields {
                     new InvalidDocumentException(
                         "the parameters of "
                             + type.getName()
-                            + " have lost their names; compile it with -parameters, and keep its members from R8"));
+                            + " have lost their names; compile it with -parameters, and keep"
+                            + " its members from R8"));
     return names.stream().map(fields::get).toList();
   }
 

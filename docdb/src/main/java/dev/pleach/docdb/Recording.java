@@ -53,11 +53,7 @@ final class Recording {
     parts.clear();
   }
 
-  /** Makes it a step of the undo managers, as a transaction. */
-  void tell() {
-    tell(true);
-  }
-
+  /** Makes it a step of the undo managers. */
   void tell(boolean isTransaction) {
     if (!parts.isEmpty()) {
       parts.get(0).scope().engine().undoManagers().written(parts(), isTransaction);

@@ -41,14 +41,9 @@ final class ResultWindow {
     this.order = sort.comparator();
     this.projection = projection;
     this.skip = skip;
-    this.needed = sum(skip, limit);
-    this.room = sum(needed, Math.max(SPARE_MIN, limit));
+    this.needed = Find.saturatedAdd(skip, limit);
+    this.room = Find.saturatedAdd(needed, Math.max(SPARE_MIN, limit));
     this.rows = new TreeSet<>(Comparator.comparing(Row::document, order));
-  }
-
-  /** Adds counts; what is too much for a long is as good as all. */
-  static long sum(long one, long other) {
-    return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
   }
 
   /** Returns how many documents it holds at most. */

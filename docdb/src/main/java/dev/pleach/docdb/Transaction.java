@@ -106,7 +106,7 @@ public final class Transaction {
             })
         .thenApply(
             commits -> {
-              commits.ifPresent(any -> recording.tell());
+              commits.ifPresent(any -> recording.tell(true));
               return commits;
             });
   }

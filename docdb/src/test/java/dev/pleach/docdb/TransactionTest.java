@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.Value;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -275,5 +276,12 @@ class TransactionTest {
 
     assertThat(done.commits()).isEqualTo(stock.history(1).stream().map(Revision::commit).toList());
     assertThat(stock.findById(1)).contains(Document.of("_id", 1).with("n", 1));
+  }
+
+  @Test
+  void bulkWriteAsync_ofANull_failsItsStageAndThrowsNothing() {
+    List<WriteModel> writes = Collections.singletonList(null);
+
+    assertThat(stock.bulkWriteAsync(writes, BulkWriteOptions.atomic())).isCompletedExceptionally();
   }
 }

@@ -48,10 +48,12 @@ final class Natives {
     } catch (Exception | UnsatisfiedLinkError e) {
       String remedy =
           IS_ANDROID
-              ? "put the libraries of org.xerial:sqlite-jdbc, classifier natives-android, into the app's jniLibs"
-              : "on other systems than Linux and macOS (x86_64, aarch64) and Windows (x86_64) add the dependency"
-                  + " org.xerial:sqlite-jdbc with the classifier natives-all; if programs may not run from the"
-                  + " temporary folder, name another with -Dorg.sqlite.tmpdir";
+              ? "put the libraries of org.xerial:sqlite-jdbc, classifier natives-android,"
+                  + " into the app's jniLibs"
+              : "on other systems than Linux and macOS (x86_64, aarch64) and Windows (x86_64) add"
+                  + " the dependency org.xerial:sqlite-jdbc with the classifier natives-all; if"
+                  + " programs may not run from the temporary folder, name another with"
+                  + " -Dorg.sqlite.tmpdir";
       throw new StoreException("SQLite cannot be loaded (" + e + "): " + remedy, e);
     }
   }

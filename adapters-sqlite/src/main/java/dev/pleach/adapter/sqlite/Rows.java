@@ -34,7 +34,12 @@ final class Rows implements StoreTables.Records<Table> {
       byte[] from,
       Supplier<String> what,
       BiPredicate<byte[], byte[]> visitor) {
-    visit(table.scan, isLess(from, prefix) ? prefix : from, after(prefix), what, visitor);
+    visit(
+        table.scan,
+        Arrays.compareUnsigned(from, prefix) < 0 ? prefix : from,
+        after(prefix),
+        what,
+        visitor);
   }
 
   @Override
@@ -45,7 +50,12 @@ final class Rows implements StoreTables.Records<Table> {
       Supplier<String> what,
       BiPredicate<byte[], byte[]> visitor) {
     byte[] end = after(prefix);
-    visit(table.scanDown, prefix, isLess(before, end) ? before : end, what, visitor);
+    visit(
+        table.scanDown,
+        prefix,
+        Arrays.compareUnsigned(before, end) < 0 ? before : end,
+        what,
+        visitor);
   }
 
   private void visit(
@@ -81,15 +91,5 @@ final class Rows implements StoreTables.Records<Table> {
       }
     }
     return END;
-  }
-
-  /** Android has {@code Arrays.compareUnsigned} only from level 33. */
-  private static boolean isLess(byte[] one, byte[] other) {
-    for (int i = 0; i < one.length && i < other.length; i++) {
-      if (one[i] != other[i]) {
-        return (one[i] & 0xFF) < (other[i] & 0xFF);
-      }
-    }
-    return one.length < other.length;
   }
 }

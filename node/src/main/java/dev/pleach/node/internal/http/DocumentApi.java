@@ -29,10 +29,9 @@ import java.util.stream.Stream;
 /** The calls that read and write the documents of a collection. */
 final class DocumentApi {
   private final Function<JsonNode, Collection> collections;
-
-  /** Takes what finds the collection that a call names. */
   private final DocumentFiles files;
 
+  /** Takes what finds the collection that a call names. */
   DocumentApi(DocumentFiles files, Function<JsonNode, Collection> collections) {
     this.files = files;
     this.collections = collections;

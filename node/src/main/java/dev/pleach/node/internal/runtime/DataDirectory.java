@@ -163,7 +163,8 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
       throw new Failures.BadInputException(
           "the documents in '"
               + path
-              + "' are in SQLite, which is not encrypted here: encrypt the disk, or export them and import the archive into an encrypted directory");
+              + "' are in SQLite, which is not encrypted here: encrypt the disk, or export them"
+              + " and import the archive into an encrypted directory");
     }
     if (!isEncrypted() && Files.isDirectory(path.resolve("store"))) {
       requireOwn();

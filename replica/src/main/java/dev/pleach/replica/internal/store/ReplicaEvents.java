@@ -60,7 +60,7 @@ public final class ReplicaEvents {
     /** A peer has all that was here of a document when it had so many blocks, durably. */
     default void held(PeerId peer, DocumentId document, long blocks) {}
 
-    /** Something went wrong that the application is to hear of. */
+    /** Something went wrong that the application is to be told of. */
     default void problem(Problem problem) {}
   }
 

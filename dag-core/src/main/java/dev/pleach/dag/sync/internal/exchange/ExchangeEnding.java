@@ -99,8 +99,8 @@ final class ExchangeEnding {
     if (!isMoving && !(record.state == State.OPENED && isDoneReceived)) {
       return;
     }
-    if (!record.here
-        .takes()) { // it never says DONE, which would mean that it has the peer's blocks
+    // A side that takes nothing never says DONE, which would mean that it has the peer's blocks.
+    if (!record.here.takes()) {
       if (isDoneReceived) {
         record.withdraw();
       }
