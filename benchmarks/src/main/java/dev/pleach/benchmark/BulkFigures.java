@@ -1,0 +1,111 @@
+package dev.pleach.benchmark;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
+import dev.pleach.docdb.Json;
+import dev.pleach.docdb.Update;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Many documents at once, in RocksDB: processor time of the whole process from a cold start, with
+ * the JVM's compilers and the store's own threads, and the room that they take.
+ *
+ * <pre>
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.BulkFigures [DOCUMENTS]
+ * </pre>
+ */
+public final class BulkFigures {
+  private static final int PART = 1_000;
+  private static final int WORDS = 5_000;
+
+  private BulkFigures() {}
+
+  /** Takes the number of documents (50,000). */
+  public static void main(String[] arguments) throws InterruptedException {
+    int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 50_000;
+    List<String> words = words();
+    try (ScratchDirectory scratch = ScratchDirectory.create();
+        Device device = Device.overLibp2p(scratch.path().resolve("first"))) {
+      Database database = device.pleach().createDatabase();
+      Collection people = database.createCollection("people");
+      long json = 0;
+      long nanos = 0;
+      for (int from = 0; from < count; from += PART) {
+        List<Document> part =
+            IntStream.range(from, Math.min(count, from + PART))
+                .mapToObj(number -> person(number, words))
+                .toList();
+        json += part.stream().mapToInt(one -> Json.write(one.toValue()).length()).sum();
+        nanos += timed(() -> people.insertMany(part));
+      }
+      print(count + " documents of " + json / count + " bytes are inserted", nanos);
+      device.pleach().compact();
+      long bytes = device.pleach().usage().store().orElseThrow();
+      System.out.printf(
+          Locale.ROOT, "store: %.1f MB, %.2f times the JSON%n", bytes / 1e6, 1.0 * bytes / json);
+      print("an index is made", timed(() -> people.createIndex(Index.ascending("city"))));
+      try (Device empty = Device.overLibp2p(scratch.path().resolve("second"))) {
+        long began = CpuClock.processNow();
+        Collection copy =
+            empty.pleach().join(database.invite()).awaitCollection("people", Device.PATIENCE);
+        Device.await(100, () -> isInSync(empty, device));
+        print("they fill an empty peer, both sides", CpuClock.processNow() - began);
+        Device.await(100, () -> copy.countDocuments() == count);
+      }
+      print("all are updated", timed(() -> people.updateMany(Filter.all(), Update.inc("age", 1))));
+    }
+  }
+
+  private static boolean isInSync(Device one, Device other) {
+    return documents(one) == documents(other);
+  }
+
+  private static long documents(Device device) {
+    return device.pleach().replica().status().toCompletableFuture().join().documents();
+  }
+
+  private static List<String> words() {
+    Random random = new Random(1);
+    return IntStream.range(0, WORDS)
+        .mapToObj(
+            any ->
+                random
+                    .ints(2 + random.nextInt(8), 'a', 'z' + 1)
+                    .mapToObj(Character::toString)
+                    .collect(Collectors.joining()))
+        .toList();
+  }
+
+  /** Returns some 270 bytes of JSON; words are as unequally frequent as in a language. */
+  private static Document person(int number, List<String> words) {
+    Random random = new Random(number * 0x9e3779b97f4a7c15L);
+    List<String> own =
+        random.doubles(20).mapToObj(u -> words.get((int) Math.pow(WORDS, u) - 1)).toList();
+    return Document.of("_id", "person" + number)
+        .with("name", own.get(0) + " " + own.get(1))
+        .with("email", own.get(0) + number + "@example.org")
+        .with("age", 18 + random.nextInt(70))
+        .with("city", words.get(random.nextInt(500)))
+        .with("active", random.nextBoolean())
+        .with("tags", Value.of(List.of(Value.of(own.get(2)), Value.of(own.get(3)))))
+        .with("note", String.join(" ", own.subList(4, own.size())));
+  }
+
+  private static long timed(Runnable work) {
+    long began = CpuClock.processNow();
+    work.run();
+    return CpuClock.processNow() - began;
+  }
+
+  private static void print(String what, long nanos) {
+    System.out.printf(Locale.ROOT, "%s: %.1f s%n", what, nanos / 1e9);
+  }
+}
