@@ -1,7 +1,6 @@
 package dev.pleach.crdt;
 
 import dev.pleach.dag.Value;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +42,7 @@ public final class ContainerRef {
     this.element = element;
     this.type = type;
     this.depth = depth;
-    this.hash = Objects.hash(parent.map(p -> p.hash).orElse(0), key, element, type);
+    this.hash = ((parent.hashCode() * 31 + key.hashCode()) * 31 + element.hashCode()) * 31 + type;
   }
 
   /** Names the child of a map under a text key. */

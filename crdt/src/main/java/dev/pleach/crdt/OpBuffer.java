@@ -33,7 +33,12 @@ final class OpBuffer {
     List<Op> joined = new ArrayList<>();
     int at = 0;
     while (at < ops.size()) {
-      Run run = new Run(ops.get(at++));
+      Op first = ops.get(at++);
+      if (!KindShape.isRun(first.kind())) {
+        joined.add(first);
+        continue;
+      }
+      Run run = new Run(first);
       while (at < ops.size() && run.takes(ops.get(at))) {
         at++;
       }
@@ -59,9 +64,7 @@ final class OpBuffer {
     }
 
     boolean takes(Op next) {
-      if (!KindShape.isRun(kind)
-          || !next.container().equals(first.container())
-          || !continues(next)) {
+      if (!next.container().equals(first.container()) || !continues(next)) {
         return false;
       }
       length += next.length();

@@ -1,15 +1,11 @@
 package dev.pleach.dag;
 
-import com.google.common.base.Utf8;
 import java.math.BigInteger;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +36,7 @@ public sealed interface Value {
   Kind kind();
 
   /** The order of map keys in DAG-CBOR: by length of the UTF-8 bytes, then by those bytes. */
-  Comparator<String> KEY_ORDER = Value::compareKeys;
+  Comparator<String> KEY_ORDER = Texts::compareKeys;
 
   /** The one null. */
   Value NULL = new Null();
@@ -86,7 +82,17 @@ public sealed interface Value {
 
   /** Returns a map in canonical key order. */
   static Value of(Map<String, ? extends Value> entries) {
-    return new MapValue(entries);
+    return new MapValue(SortedEntries.of(entries));
+  }
+
+  /**
+   * Returns the map of each key to the value at its index; of two equal keys the later counts. It
+   * is made fastest of keys in {@link #KEY_ORDER}. The arrays are copied.
+   *
+   * @throws IllegalArgumentException if they are not equally long
+   */
+  static Value of(String[] keys, Value[] values) {
+    return new MapValue(SortedEntries.copyOf(keys, values));
   }
 
   /** Null. */
@@ -165,7 +171,7 @@ public sealed interface Value {
   record Text(String value) implements Value {
     /** Refuses text that UTF-8 cannot hold. */
     public Text {
-      checkUtf8("text", value);
+      Texts.utf8Length("text", value);
     }
 
     @Override
@@ -238,12 +244,8 @@ public sealed interface Value {
   final class MapValue implements Value {
     private final SortedMap<String, Value> entries;
 
-    private MapValue(Map<String, ? extends Value> entries) {
-      TreeMap<String, Value> sorted = new TreeMap<>(KEY_ORDER);
-      // Linear for a map that is in this order already, as the reader's is.
-      sorted.putAll(entries);
-      sorted.forEach((key, value) -> Objects.requireNonNull(value, key));
-      this.entries = Collections.unmodifiableSortedMap(sorted);
+    private MapValue(SortedEntries entries) {
+      this.entries = entries;
     }
 
     /** Returns the entries, unmodifiable, in canonical key order. */
@@ -270,39 +272,5 @@ public sealed interface Value {
     public String toString() {
       return entries.toString();
     }
-  }
-
-  private static int checkUtf8(String what, String text) {
-    try {
-      return Utf8.encodedLength(text);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(what + " has an unpaired surrogate", e);
-    }
-  }
-
-  /** Compares without encoding; both sides are checked for surrogates on the way. */
-  private static int compareKeys(String left, String right) {
-    int byLength = Integer.compare(checkUtf8("key", left), checkUtf8("key", right));
-    if (byLength != 0) {
-      return byLength;
-    }
-    int units = Math.min(left.length(), right.length());
-    for (int i = 0; i < units; i++) {
-      if (left.charAt(i) != right.charAt(i)) {
-        return compareUnits(left.charAt(i), right.charAt(i));
-      }
-    }
-    return 0;
-  }
-
-  /**
-   * The order of UTF-8 bytes is that of code points. UTF-16 units differ from it in one point:
-   * surrogates stand for the greatest code points and are not the greatest units.
-   */
-  private static int compareUnits(char left, char right) {
-    boolean leftIsHigh = Character.isSurrogate(left);
-    return leftIsHigh != Character.isSurrogate(right)
-        ? (leftIsHigh ? 1 : -1)
-        : Character.compare(left, right);
   }
 }

@@ -3,8 +3,6 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.IndexRow;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -16,13 +14,19 @@ final class RowValue {
   private static final byte WHOLE = 0;
   private static final byte NAMED = 1;
 
-  private final byte[] id;
+  private final Value id;
   private final Optional<byte[]> whole;
 
   /** Encodes a document once for all rows that it gets. */
   RowValue(Document document) {
-    id = value(NAMED, DagCbor.encode(document.id().orElseThrow()));
+    id = document.id().orElseThrow();
     whole = whole(document);
+  }
+
+  /** Takes the value that a document was read from. */
+  RowValue(Document document, byte[] value) {
+    id = document.id().orElseThrow();
+    whole = Optional.of(value);
   }
 
   private static Optional<byte[]> whole(Document document) {
@@ -42,7 +46,9 @@ final class RowValue {
 
   /** Returns the value for a row that takes so many bytes. */
   byte[] upTo(int bytesMax) {
-    return whole.filter(value -> value.length <= bytesMax).orElse(id);
+    return whole
+        .filter(value -> value.length <= bytesMax)
+        .orElseGet(() -> value(NAMED, DagCbor.encode(id)));
   }
 
   /**
@@ -59,9 +65,7 @@ final class RowValue {
 
   /** Returns what a value holds: the document, or its {@code _id}. */
   static Value content(byte[] value) {
-    byte[] content = Arrays.copyOfRange(value, 1, value.length);
-    return DagCbor.decodeLenient(
-            content, IndexRow.VALUE_BYTES_MAX, reader -> reader.value(DagCbor.NESTING_MAX))
+    return DagCbor.decodeValueLenient(value, 1, DagCbor.NESTING_MAX)
         .value()
         .orElseThrow(() -> new CorruptDataException("a row of a collection is damaged"));
   }

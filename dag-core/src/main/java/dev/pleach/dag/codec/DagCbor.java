@@ -35,7 +35,7 @@ public final class DagCbor {
    * @throws IllegalArgumentException if it is nested deeper than {@link #NESTING_MAX}
    */
   public static byte[] encode(Value value) {
-    return CborWriter.write(64, writer -> writer.value(value));
+    return ValueWriter.write(value);
   }
 
   /** Reads exactly one value, at most so many bytes long. */
@@ -106,6 +106,20 @@ public final class DagCbor {
     } catch (RuntimeException e) {
       // The library's or a value's own refusal of something no check of ours foresaw.
       return new Decoded.Bad<>("malformed: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Reads the one value that fills the bytes from an index on, without asking for the canonical
+   * form: for what we wrote ourselves, or write again and compare.
+   *
+   * @param nestingMax refused if nested deeper, or deeper than {@link #NESTING_MAX}
+   */
+  public static Decoded<Value> decodeValueLenient(byte[] bytes, int from, int nestingMax) {
+    try {
+      return new Decoded.Ok<>(ValueReader.read(bytes, from, Math.min(nestingMax, NESTING_MAX)));
+    } catch (MalformedException | IllegalArgumentException e) {
+      return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }
   }
 

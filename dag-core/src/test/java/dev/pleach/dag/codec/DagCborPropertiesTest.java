@@ -6,7 +6,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
@@ -14,6 +16,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class DagCborPropertiesTest {
@@ -43,6 +46,47 @@ class DagCborPropertiesTest {
         .isEqualTo(DagCbor.decode(bytes, bytes.length));
   }
 
+  @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
+  void wholeValuesAreWrittenAndReadAsByTheLibrary(
+      @ForAll("values") Value value, @ForAll @IntRange(max = 4) int nestingMax) {
+    byte[] bytes = CborWriter.write(64, writer -> writer.value(value));
+
+    assertThat(DagCbor.encode(value)).isEqualTo(bytes);
+    assertThat(DagCbor.decodeValueLenient(bytes, 0, nestingMax).value())
+        .isEqualTo(
+            DagCbor.decodeLenient(bytes, ANY_LENGTH, reader -> reader.value(nestingMax)).value());
+  }
+
+  @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+  void entriesOfAMapAreThoseOfATree(
+      @ForAll("keys") List<String> keys, @ForAll("keys") List<String> others) {
+    TreeMap<String, Value> tree = new TreeMap<>(Value.KEY_ORDER);
+    Value[] values = new Value[keys.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = Value.of(i);
+      tree.put(keys.get(i), values[i]);
+    }
+
+    Value.MapValue map = (Value.MapValue) Value.of(keys.toArray(new String[0]), values);
+
+    assertThat(map).isEqualTo(Value.of(tree));
+    assertThat(map.entries()).isEqualTo(tree).hasSameHashCodeAs(tree).hasToString(tree.toString());
+    for (String key : others) {
+      assertThat(map.entries().get(key)).isEqualTo(tree.get(key));
+      assertThat(map.entries().headMap(key)).isEqualTo(tree.headMap(key));
+    }
+  }
+
+  @Provide
+  Arbitrary<List<String>> keys() {
+    return Arbitraries.of("a", "b", "é", "\uffff", "😀")
+        .list()
+        .ofMaxSize(3)
+        .map(parts -> String.join("", parts))
+        .list()
+        .ofMaxSize(40);
+  }
+
   @Property(tries = 5_000)
   void randomBytesNeverThrow(@ForAll @Size(max = 64) byte[] bytes) {
     judge(bytes);
@@ -68,6 +112,12 @@ class DagCborPropertiesTest {
     verdict.value().ifPresent(value -> assertThat(DagCbor.encode(value)).isEqualTo(bytes));
     verdict.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
     DagCbor.decodeLenient(bytes, ANY_LENGTH, reader -> reader.value(128));
+    // Payloads are read so and written again: their verdict must be that of the library's reader.
+    assertThat(
+            DagCbor.decodeValueLenient(bytes, 0, DagCbor.NESTING_MAX)
+                .value()
+                .filter(value -> Arrays.equals(DagCbor.encode(value), bytes)))
+        .isEqualTo(verdict.value());
   }
 
   private static byte[] mutated(byte[] bytes, Random random) {

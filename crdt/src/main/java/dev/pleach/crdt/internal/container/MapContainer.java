@@ -1,6 +1,5 @@
 package dev.pleach.crdt.internal.container;
 
-import com.google.common.collect.Maps;
 import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
@@ -8,6 +7,7 @@ import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,7 +116,12 @@ final class MapContainer extends Container {
 
   @Override
   boolean hasContent() {
-    return slots.values().stream().anyMatch(Slot::isVisible);
+    for (Slot slot : slots.values()) {
+      if (slot.isVisible()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -138,14 +143,17 @@ final class MapContainer extends Container {
   @Override
   Node build() {
     if (changes > CHANGES_MAX) {
-      for (Slot slot : slots.values()) {
-        slot.node(causality);
-      }
-      built =
-          SlotMap.copyOf(
-              Maps.transformValues(
-                  Maps.filterValues(slots, slot -> slot.shown().isPresent()),
-                  slot -> slot.shown().orElseThrow()));
+      List<String> keys = new ArrayList<>(slots.size());
+      List<Node.Slot> shown = new ArrayList<>(slots.size());
+      slots.forEach(
+          (key, slot) -> {
+            Optional<Node.Slot> node = slot.node(causality);
+            if (node.isPresent()) {
+              keys.add(key);
+              shown.add(node.get());
+            }
+          });
+      built = SlotMap.of(keys, shown);
     } else {
       for (String key : changed) {
         Optional<Node.Slot> shown =
@@ -182,7 +190,10 @@ final class MapContainer extends Container {
             hidden.add(key);
           }
         });
-    return new Node.OfMap(SlotMap.copyOf(shown), List.copyOf(all.values()), hidden);
+    return new Node.OfMap(
+        SlotMap.of(List.copyOf(shown.keySet()), List.copyOf(shown.values())),
+        List.copyOf(all.values()),
+        hidden);
   }
 
   /** An object as its block wrote it. */
@@ -197,7 +208,9 @@ final class MapContainer extends Container {
 
   /** Whatever is written below a key has found its way through here. */
   private void changes(String key) {
-    if (changes <= CHANGES_MAX && changed.add(key)) {
+    if (built.isEmpty()) {
+      changes = CHANGES_MAX + 1; // all of a new map is built at once
+    } else if (changes <= CHANGES_MAX && changed.add(key)) {
       changes++;
     }
   }

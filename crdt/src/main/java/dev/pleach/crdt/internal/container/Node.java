@@ -136,7 +136,14 @@ public sealed interface Node {
     public Value value() {
       Value known = value;
       if (known == null) {
-        known = Value.of(Maps.transformValues(slots, slot -> slot.shown().value()));
+        String[] keys = new String[slots.size()];
+        Value[] values = new Value[keys.length];
+        int at = 0;
+        for (Map.Entry<String, Slot> entry : slots.entrySet()) {
+          keys[at] = entry.getKey();
+          values[at++] = entry.getValue().shown().value();
+        }
+        known = Value.of(keys, values);
         value = known;
       }
       return known;

@@ -73,6 +73,10 @@ final class NumberContainer extends Container {
     if (writes.isEmpty()) {
       return new Node.OfNumber(List.of(adds.total()), 0);
     }
+    if (writes.size() == 1) {
+      BigDecimal total = writes.content(0).add(adds.totalBeside(writes.op(0)));
+      return new Node.OfNumber(List.of(total), causality.fingerprint(writes.op(0)));
+    }
     List<BigDecimal> totals = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
       totals.add(writes.content(i).add(adds.totalBeside(writes.op(i))));

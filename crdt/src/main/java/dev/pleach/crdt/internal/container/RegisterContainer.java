@@ -114,6 +114,9 @@ public final class RegisterContainer extends Container {
 
   @Override
   Node build() {
+    if (writes.size() == 1 && writes.content(0) instanceof Plain only) { // nearly all
+      return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
+    }
     List<Integer> ranked =
         writes.outcomes(
             Comparator.comparing(i -> writes.content(i).value(), ValueOrder.INSTANCE), causality);

@@ -79,7 +79,12 @@ public final class Slot {
   }
 
   boolean isVisible() {
-    return containers.stream().anyMatch(Container::isVisible);
+    for (Container container : containers) {
+      if (container.isVisible()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The container that is shown. */

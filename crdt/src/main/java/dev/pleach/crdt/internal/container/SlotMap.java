@@ -6,6 +6,7 @@ import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -38,20 +39,18 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
   }
 
   /** Copies a map of the same order. */
-  static SlotMap copyOf(SortedMap<String, Node.Slot> entries) {
-    int count = entries.size();
+  static SlotMap of(List<String> ascending, List<Node.Slot> shown) {
+    int count = ascending.size();
     int pieces = (count + PIECE_MAX / 2 - 1) / (PIECE_MAX / 2);
     String[][] keys = new String[pieces][];
     Node.Slot[][] slots = new Node.Slot[pieces][];
-    Iterator<Map.Entry<String, Node.Slot>> next = entries.entrySet().iterator();
     for (int piece = 0; piece < pieces; piece++) {
       int length = Math.min(PIECE_MAX / 2, count - piece * (PIECE_MAX / 2));
       keys[piece] = new String[length];
       slots[piece] = new Node.Slot[length];
       for (int i = 0; i < length; i++) {
-        Map.Entry<String, Node.Slot> entry = next.next();
-        keys[piece][i] = entry.getKey();
-        slots[piece][i] = entry.getValue();
+        keys[piece][i] = ascending.get(piece * (PIECE_MAX / 2) + i);
+        slots[piece][i] = shown.get(piece * (PIECE_MAX / 2) + i);
       }
     }
     return new SlotMap(keys, slots, count);

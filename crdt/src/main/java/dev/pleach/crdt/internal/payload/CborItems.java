@@ -5,7 +5,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -34,19 +33,9 @@ final class CborItems {
     byte[] head = head(count);
     byte[] list = Arrays.copyOf(head, head.length + bytes.length);
     System.arraycopy(bytes, 0, list, head.length, bytes.length);
-    return DagCbor.<List<Value>>decodeLenient(
-            list,
-            list.length,
-            reader -> {
-              List<Value> values = new ArrayList<>(count);
-              reader.startList();
-              while (!reader.atEnd()) {
-                values.add(reader.value(Op.VALUE_NESTING_MAX));
-              }
-              reader.endList();
-              return values;
-            })
+    return DagCbor.decodeValueLenient(list, 0, Op.VALUE_NESTING_MAX + 1)
         .value()
+        .map(all -> ((Value.ListValue) all).values())
         .orElseThrow(() -> new MalformedException("the values are not DAG-CBOR"));
   }
 

@@ -221,7 +221,7 @@ public final class PayloadDecoder {
   /** The canonical form is held by encoding the whole payload again, not item by item. */
   private static Value key(byte[] item) {
     Value key =
-        DagCbor.<Value>decodeLenient(item, item.length, reader -> reader.value(DagCbor.NESTING_MAX))
+        DagCbor.decodeValueLenient(item, 0, DagCbor.NESTING_MAX)
             .value()
             .orElseThrow(() -> new MalformedException("a key is not DAG-CBOR"));
     if (key instanceof Value.Int number && !number.isInt64()) {

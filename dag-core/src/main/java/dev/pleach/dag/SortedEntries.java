@@ -1,0 +1,197 @@
+package dev.pleach.dag;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of a {@link Value.MapValue}: two arrays in {@link Value#KEY_ORDER}, unmodifiable.
+ * Most maps are small, made once and read once, and a tree costs more than all else for these.
+ */
+final class SortedEntries extends AbstractMap<String, Value> implements SortedMap<String, Value> {
+  /** Up to so many keys are looked through, since a comparison by their order takes longer. */
+  private static final int LOOKED_THROUGH_MAX = 16;
+
+  private final String[] keys;
+  private final Value[] values;
+
+  private SortedEntries(String[] keys, Value[] values) {
+    this.keys = keys;
+    this.values = values;
+  }
+
+  /** Copies a map; in linear time if it is in order already. */
+  static SortedEntries of(Map<String, ? extends Value> entries) {
+    if (entries instanceof SortedEntries same) {
+      return same;
+    }
+    Object[] all = entries.entrySet().toArray();
+    String[] keys = new String[all.length];
+    Value[] values = new Value[all.length];
+    for (int i = 0; i < all.length; i++) {
+      Map.Entry<?, ?> entry = (Map.Entry<?, ?>) all[i];
+      keys[i] = (String) entry.getKey();
+      values[i] = (Value) Objects.requireNonNull(entry.getValue(), keys[i]);
+    }
+    return of(keys, values);
+  }
+
+  static SortedEntries copyOf(String[] keys, Value[] values) {
+    if (keys.length != values.length) {
+      throw new IllegalArgumentException(keys.length + " keys and " + values.length + " values");
+    }
+    String[] ownKeys = new String[keys.length];
+    Value[] ownValues = new Value[keys.length];
+    for (int i = 0; i < keys.length; i++) {
+      ownKeys[i] = keys[i];
+      ownValues[i] = Objects.requireNonNull(values[i], keys[i]);
+    }
+    return of(ownKeys, ownValues);
+  }
+
+  /** Takes the arrays as its own; of two equal keys the later counts. */
+  private static SortedEntries of(String[] keys, Value[] values) {
+    if (isAscending(keys)) {
+      return new SortedEntries(keys, values);
+    }
+    TreeMap<String, Value> sorted = new TreeMap<>(Value.KEY_ORDER);
+    for (int i = 0; i < keys.length; i++) {
+      sorted.put(keys[i], values[i]);
+    }
+    return new SortedEntries(
+        sorted.keySet().toArray(new String[0]), sorted.values().toArray(new Value[0]));
+  }
+
+  /** Each key is measured, so one that UTF-8 cannot hold is refused. */
+  private static boolean isAscending(String[] keys) {
+    int lengthBefore = -1;
+    for (int i = 0; i < keys.length; i++) {
+      int length = Texts.utf8Length("key", keys[i]);
+      if (length < lengthBefore
+          || (length == lengthBefore && Texts.compareCodePoints(keys[i - 1], keys[i]) >= 0)) {
+        return false;
+      }
+      lengthBefore = length;
+    }
+    return true;
+  }
+
+  @Override
+  public @Nullable Value get(@Nullable Object key) {
+    if (!(key instanceof String name)) {
+      return null;
+    }
+    if (keys.length > LOOKED_THROUGH_MAX) {
+      int at = Arrays.binarySearch(keys, name, Value.KEY_ORDER);
+      return at < 0 ? null : values[at];
+    }
+    for (int i = 0; i < keys.length; i++) {
+      if (keys[i].equals(name)) {
+        return values[i];
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public boolean containsKey(@Nullable Object key) {
+    return get(key) != null;
+  }
+
+  @Override
+  public int size() {
+    return keys.length;
+  }
+
+  @Override
+  public void forEach(BiConsumer<? super String, ? super Value> action) {
+    for (int i = 0; i < keys.length; i++) {
+      action.accept(keys[i], values[i]);
+    }
+  }
+
+  @Override
+  public Set<Map.Entry<String, Value>> entrySet() {
+    return new AbstractSet<>() {
+      @Override
+      public Iterator<Map.Entry<String, Value>> iterator() {
+        return new Entries();
+      }
+
+      @Override
+      public int size() {
+        return keys.length;
+      }
+    };
+  }
+
+  private final class Entries implements Iterator<Map.Entry<String, Value>> {
+    private int at;
+
+    @Override
+    public boolean hasNext() {
+      return at < keys.length;
+    }
+
+    @Override
+    public Map.Entry<String, Value> next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      at++;
+      return new SimpleImmutableEntry<>(keys[at - 1], values[at - 1]);
+    }
+  }
+
+  @Override
+  public Comparator<? super String> comparator() {
+    return Value.KEY_ORDER;
+  }
+
+  @Override
+  public SortedMap<String, Value> subMap(String from, String below) {
+    return tree().subMap(from, below);
+  }
+
+  @Override
+  public SortedMap<String, Value> headMap(String below) {
+    return tree().headMap(below);
+  }
+
+  @Override
+  public SortedMap<String, Value> tailMap(String from) {
+    return tree().tailMap(from);
+  }
+
+  private SortedMap<String, Value> tree() {
+    return Collections.unmodifiableSortedMap(new TreeMap<>(this));
+  }
+
+  @Override
+  public String firstKey() {
+    return key(0);
+  }
+
+  @Override
+  public String lastKey() {
+    return key(keys.length - 1);
+  }
+
+  private String key(int at) {
+    if (keys.length == 0) {
+      throw new NoSuchElementException();
+    }
+    return keys[at];
+  }
+}

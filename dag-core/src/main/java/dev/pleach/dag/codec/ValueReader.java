@@ -1,0 +1,162 @@
+package dev.pleach.dag.codec;
+
+import static dev.pleach.dag.codec.ValueWriter.BYTES;
+import static dev.pleach.dag.codec.ValueWriter.FALSE;
+import static dev.pleach.dag.codec.ValueWriter.FLOAT_64;
+import static dev.pleach.dag.codec.ValueWriter.LINK_TAG;
+import static dev.pleach.dag.codec.ValueWriter.LIST;
+import static dev.pleach.dag.codec.ValueWriter.MAP;
+import static dev.pleach.dag.codec.ValueWriter.NEGATIVE;
+import static dev.pleach.dag.codec.ValueWriter.NULL;
+import static dev.pleach.dag.codec.ValueWriter.TAG;
+import static dev.pleach.dag.codec.ValueWriter.TEXT;
+import static dev.pleach.dag.codec.ValueWriter.TRUE;
+import static dev.pleach.dag.codec.ValueWriter.UNSIGNED;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Reads back what {@link ValueWriter} writes, for the same reason: most of a query is reading rows.
+ * Other bytes are refused or read as some value, which is not written to the same bytes again.
+ */
+final class ValueReader {
+  private final byte[] bytes;
+  private int at;
+
+  /** Items that open lists and maps still wait for: each takes a byte, so claims are bounded. */
+  private long owed;
+
+  private ValueReader(byte[] bytes, int from) {
+    this.bytes = bytes;
+    this.at = from;
+  }
+
+  /**
+   * Reads the one value that fills the bytes from an index on.
+   *
+   * @throws MalformedException if there is none
+   * @throws IllegalArgumentException if it holds what no {@link Value} can
+   */
+  static Value read(byte[] bytes, int from, int nestingMax) {
+    ValueReader reader = new ValueReader(bytes, from);
+    Value value = reader.value(nestingMax);
+    if (reader.at != bytes.length) {
+      throw new MalformedException("bytes follow after the end");
+    }
+    return value;
+  }
+
+  private Value value(int nestingMax) {
+    int head = next();
+    long number = argument(head);
+    return switch (head >> 5) {
+      case UNSIGNED -> new Value.Int(unsigned(number));
+      case NEGATIVE -> new Value.Int(unsigned(number).not());
+      case BYTES -> Value.of(Arrays.copyOfRange(bytes, skip(number), at));
+      case TEXT -> Value.of(text(number));
+      case LIST -> list(open(number, 1, nestingMax), nestingMax - 1);
+      case MAP -> map(open(number, 2, nestingMax), nestingMax - 1);
+      case TAG -> link(number);
+      default -> other(head, number);
+    };
+  }
+
+  private static BigInteger unsigned(long number) {
+    BigInteger signed = BigInteger.valueOf(number);
+    return number >= 0 ? signed : signed.add(BigInteger.ONE.shiftLeft(Long.SIZE));
+  }
+
+  private int open(long count, int itemsEach, int nestingMax) {
+    if (nestingMax <= 0) {
+      throw new MalformedException("nested too deep");
+    }
+    if (count < 0 || count > bytes.length || owed + itemsEach * count > bytes.length - at) {
+      throw new MalformedException("the bytes end early: more items claimed than bytes are left");
+    }
+    owed += itemsEach * count;
+    return (int) count;
+  }
+
+  private Value list(int size, int nestingMax) {
+    Value[] items = new Value[size];
+    for (int i = 0; i < size; i++) {
+      owed--;
+      items[i] = value(nestingMax);
+    }
+    return Value.of(List.of(items));
+  }
+
+  private Value map(int size, int nestingMax) {
+    String[] keys = new String[size];
+    Value[] values = new Value[size];
+    for (int i = 0; i < size; i++) {
+      owed -= 2;
+      keys[i] = text(length(TEXT, "a key that is no text"));
+      values[i] = value(nestingMax);
+    }
+    return Value.of(keys, values);
+  }
+
+  private Value link(long tag) {
+    int from = skip(length(BYTES, "a tag before other than bytes"));
+    if (tag != LINK_TAG || from == at || bytes[from] != 0) {
+      throw new MalformedException("only tag 42 before 00 and a CID is allowed");
+    }
+    return Value.of(Cid.of(Arrays.copyOfRange(bytes, from + 1, at)));
+  }
+
+  private static Value other(int head, long number) {
+    return switch (head) {
+      case FALSE, TRUE -> Value.of(head == TRUE);
+      case NULL -> Value.NULL;
+      case FLOAT_64 -> Value.of(Double.longBitsToDouble(number));
+      default -> throw new MalformedException("a simple value, or a float of other than 64 bits");
+    };
+  }
+
+  private String text(long length) {
+    int from = skip(length);
+    return new String(bytes, from, at - from, StandardCharsets.UTF_8);
+  }
+
+  private long length(int type, String otherwise) {
+    int head = next();
+    if (head >> 5 != type) {
+      throw new MalformedException(otherwise);
+    }
+    return argument(head);
+  }
+
+  private long argument(int head) {
+    int info = head & 0x1f;
+    if (info < 24) {
+      return info;
+    }
+    if (info > 27) {
+      throw new MalformedException("an indefinite length or a reserved head");
+    }
+    long number = 0;
+    for (int i = 1 << (info - 24); i > 0; i--) {
+      number = number << Byte.SIZE | next();
+    }
+    return number;
+  }
+
+  private int next() {
+    return bytes[skip(1)] & 0xff;
+  }
+
+  /** Passes over so many bytes and returns where they begin. */
+  private int skip(long length) {
+    if (length < 0 || length > bytes.length - at) {
+      throw new MalformedException("the bytes end early");
+    }
+    at += (int) length;
+    return at - (int) length;
+  }
+}
