@@ -1,7 +1,5 @@
 package dev.pleach.dag;
 
-import java.nio.charset.StandardCharsets;
-
 /**
  * What a document's id is derived from, so that whoever receives a block of an unknown document can
  * check that it belongs to a scope: {@code d = SHA-256("doc1" ++ scopeId ++ root type ++ idHash)}.
@@ -20,11 +18,6 @@ public record DocumentName(ScopeId scope, int rootType, Digest idHash) {
 
   /** Returns the document's id. */
   public DocumentId documentId() {
-    return DocumentId.of(
-        Hashing.sha256(
-            "doc1".getBytes(StandardCharsets.US_ASCII),
-            scope.raw(),
-            new byte[] {(byte) rootType},
-            idHash.raw()));
+    return scope.documentId(rootType, idHash);
   }
 }

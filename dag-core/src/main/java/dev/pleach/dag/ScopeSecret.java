@@ -3,6 +3,7 @@ package dev.pleach.dag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of a scope share: 32 bytes from which its id, tags and document ids are derived
@@ -12,6 +13,10 @@ import java.util.Arrays;
  */
 public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<ScopeSecret> {
   private static final int NONCE_BYTES = 16;
+  private static final byte[] ID = ascii("id1");
+
+  /** Made when the first document is named; two threads that do so at once make equal ones. */
+  private @Nullable KeyedHash ids;
 
   private ScopeSecret(byte[] bytes) {
     super(bytes);
@@ -38,7 +43,12 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
 
   /** Returns the keyed hash of a document's {@code _id}, given as canonical DAG-CBOR. */
   public Digest idHash(byte[] canonicalId) {
-    return Digest.of(Hashing.hmacSha256(raw(), ascii("id1"), canonicalId));
+    KeyedHash known = ids;
+    if (known == null) {
+      known = new KeyedHash(raw());
+      ids = known;
+    }
+    return Digest.of(known.of(ID, canonicalId));
   }
 
   /**
