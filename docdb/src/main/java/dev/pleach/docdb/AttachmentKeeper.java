@@ -12,8 +12,10 @@ import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,13 +93,9 @@ final class AttachmentKeeper implements AutoCloseable {
         DocumentSnapshot state,
         Supplier<List<Block>> history,
         ViewFunction.Rows rows) {
-      shown
-          .find(document, state, history)
-          .ifPresent(
-              found ->
-                  forEach(
-                      found.toValue(),
-                      one -> rows.put(one.chunk().bytes(), DagCbor.encode(one.toValue()))));
+      for (Attachment one : named(state, () -> shown.find(document, state, history))) {
+        rows.put(one.chunk().bytes(), DagCbor.encode(one.toValue()));
+      }
     }
   }
 
@@ -112,12 +110,18 @@ final class AttachmentKeeper implements AutoCloseable {
   }
 
   private void changed(PleachParts engine, Shown shown, DocumentChange change) {
-    shown
-        .find(
-            change.document(),
-            change.after(),
-            () -> engine.replica().historyOnLane(change.document()))
-        .ifPresent(found -> forEach(found.toValue(), one -> want(engine, change.document(), one)));
+    DocumentId document = change.document();
+    Supplier<List<Block>> history = () -> engine.replica().historyOnLane(document);
+    named(change.after(), () -> shown.find(document, change.after(), history))
+        .forEach(one -> want(engine, document, one));
+  }
+
+  /** Most documents name none, and it takes longer to find out whether one is shown. */
+  private static List<Attachment> named(
+      DocumentSnapshot state, Supplier<Optional<Document>> shown) {
+    List<Attachment> found = new ArrayList<>();
+    forEach(state.toValue(), found::add);
+    return found.isEmpty() || shown.get().isPresent() ? found : List.of();
   }
 
   private static void forEach(Value value, Consumer<Attachment> consumer) {

@@ -7,10 +7,12 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.ViewOfView;
+import dev.pleach.replica.ViewRow;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
  *
  * <p>Those of a text index are as {@link WordIndex} says.
  */
-final class IndexRows implements ViewFunction {
+final class IndexRows implements ViewOfView {
   static final byte SINGLE = 1;
   static final byte SEVERAL = 2;
   static final byte MANY = 3;
@@ -85,6 +87,21 @@ final class IndexRows implements ViewFunction {
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
     derived.incrementAndGet();
     shown.of(document, state, history).ifPresent(found -> put(found, rows));
+  }
+
+  @Override
+  public String source() {
+    return Documents.VIEW;
+  }
+
+  @Override
+  public boolean deriveFrom(ViewRow source, Rows rows) {
+    Optional<Shown.One> found = Shown.inRow(source.value());
+    if (found.isPresent()) {
+      derived.incrementAndGet();
+      put(found.get(), rows);
+    }
+    return found.isPresent();
   }
 
   private void put(Shown.One found, Rows rows) {

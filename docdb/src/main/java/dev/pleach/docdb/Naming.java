@@ -61,7 +61,10 @@ final class Naming {
 
   /** Finds the {@code _id} in what is merged. */
   Optional<Value> inState(DocumentId document, DocumentSnapshot state) {
-    return find(document, state.conflicts(ID_PATH).stream());
+    Optional<Value> shown = state.get(ID_PATH);
+    return shown.isPresent() && isOf(document, shown.get())
+        ? shown
+        : find(document, state.conflicts(ID_PATH).stream());
   }
 
   /** Returns the {@code _id} that a document had, whose name has passed to another one. */
@@ -84,10 +87,11 @@ final class Naming {
   }
 
   private Optional<Value> find(DocumentId document, Stream<Value> candidates) {
-    return candidates
-        .filter(Ids::isValid)
-        .filter(id -> name(id).documentId().equals(document))
-        .findFirst();
+    return candidates.filter(id -> isOf(document, id)).findFirst();
+  }
+
+  private boolean isOf(DocumentId document, Value id) {
+    return Ids.isValid(id) && name(id).documentId().equals(document);
   }
 
   /** Returns a document as it is shown: what is merged, under its true {@code _id}. */

@@ -151,6 +151,7 @@ final class RowCursor implements Iterator<Document> {
   }
 
   private void take(List<ViewRow> found) {
+    List<Document> equal = new ArrayList<>();
     int from = 0;
     while (from < found.size()) {
       int to = from + 1;
@@ -158,12 +159,18 @@ final class RowCursor implements Iterator<Document> {
       while (to < found.size() && Arrays.equals(found.get(to).key(), key)) {
         to++;
       }
-      List<Document> equal = new ArrayList<>(to - from);
-      found.subList(from, to).forEach(row -> rows.document().apply(row).ifPresent(equal::add));
-      if (equal.size() > 1) {
-        equal.sort(order);
+      java.util.Collection<Document> into = to - from == 1 ? ready : equal;
+      for (int i = from; i < to; i++) {
+        Optional<Document> document = rows.document().apply(found.get(i));
+        if (document.isPresent()) {
+          into.add(document.get());
+        }
       }
-      ready.addAll(equal);
+      if (!equal.isEmpty()) {
+        equal.sort(order);
+        ready.addAll(equal);
+        equal.clear();
+      }
       from = to;
     }
   }

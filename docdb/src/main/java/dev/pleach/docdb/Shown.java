@@ -49,6 +49,12 @@ final class Shown {
     return answer;
   }
 
+  /** Returns the document of a row of {@link Documents}, or empty if it is too long to be there. */
+  static Optional<One> inRow(byte[] value) {
+    return RowValue.read(value, id -> Optional.empty())
+        .map(found -> new One(found, new RowValue(found, value)));
+  }
+
   /** As {@link #of}, for those who write no rows. */
   Optional<Document> find(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {

@@ -106,7 +106,7 @@ final class Writer {
     Set<Value> taken = new HashSet<>();
     for (Document document : documents) {
       Value id = document.id().map(Ids::require).orElseGet(this::newId);
-      Document full = document.with(Document.ID, id);
+      Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
       int bytes = Stored.requireDocument(full);
       if (!taken.add(id)) {
         throw new DuplicateIdException(scope.name(), id);

@@ -1,8 +1,12 @@
 package dev.pleach.port;
 
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -28,8 +32,11 @@ public record Batch(
     headMoves = List.copyOf(headMoves);
     indexRows = List.copyOf(indexRows);
     states = List.copyOf(states);
-    if (headMoves.stream().map(HeadMove::document).distinct().count() < headMoves.size()) {
-      throw new IllegalArgumentException("a document's heads move twice in one batch");
+    Set<DocumentId> moved = new HashSet<>();
+    for (HeadMove move : headMoves) {
+      if (!moved.add(move.document())) {
+        throw new IllegalArgumentException("a document's heads move twice in one batch");
+      }
     }
   }
 
@@ -55,7 +62,9 @@ public record Batch(
   }
 
   private static <T> List<T> joined(List<Batch> parts, Function<Batch, List<T>> list) {
-    return parts.stream().flatMap(part -> list.apply(part).stream()).toList();
+    List<T> all = new ArrayList<>();
+    parts.forEach(part -> all.addAll(list.apply(part)));
+    return all;
   }
 
   /** Returns a batch of state records alone. */

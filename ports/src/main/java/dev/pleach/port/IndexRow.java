@@ -1,7 +1,6 @@
 package dev.pleach.port;
 
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An index row to put, or to delete.
@@ -12,7 +11,7 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("ArrayRecordComponent") // handed on to the store, never compared
 public record IndexRow(String index, byte[] key, Optional<byte[]> value) {
-  private static final Pattern INDEX_NAME = Pattern.compile("[a-z0-9-]{1,32}");
+  private static final int NAME_CHARS_MAX = 32;
 
   /** Longest key. */
   public static final int KEY_BYTES_MAX = 1_024;
@@ -22,12 +21,22 @@ public record IndexRow(String index, byte[] key, Optional<byte[]> value) {
 
   /** Checks the bounds. */
   public IndexRow {
-    if (!INDEX_NAME.matcher(index).matches()) {
+    if (!isName(index)) {
       throw new IllegalArgumentException("index name '" + index + "'");
     }
-    if (key.length > KEY_BYTES_MAX || value.map(v -> v.length).orElse(0) > VALUE_BYTES_MAX) {
+    if (key.length > KEY_BYTES_MAX || (value.isPresent() && value.get().length > VALUE_BYTES_MAX)) {
       throw new IllegalArgumentException("index row of " + index + " too long");
     }
+  }
+
+  private static boolean isName(String index) {
+    for (int i = 0; i < index.length(); i++) {
+      char one = index.charAt(i);
+      if ((one < 'a' || one > 'z') && (one < '0' || one > '9') && one != '-') {
+        return false;
+      }
+    }
+    return !index.isEmpty() && index.length() <= NAME_CHARS_MAX;
   }
 
   /** Returns a row to put. */

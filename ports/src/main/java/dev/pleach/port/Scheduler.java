@@ -2,6 +2,7 @@ package dev.pleach.port;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the engine's tasks: one at a time, in the order given, never inside the call that hands them
@@ -13,6 +14,17 @@ public interface Scheduler {
 
   /** Runs a task once the delay has passed, in its turn; to be cancelled from any thread. */
   Cancellation runAfter(Duration delay, Runnable task);
+
+  /**
+   * Lets another thread begin work that touches nothing of the engine's, if there is one. Without a
+   * way of its own a scheduler leaves the work to whoever asks for its result.
+   *
+   * @return to be asked once at most: it returns the result or throws what the work threw, and does
+   *     the work itself if nobody has begun
+   */
+  default <T> Supplier<T> beside(Supplier<T> work) {
+    return work;
+  }
 
   /**
    * Returns a scheduler on one daemon thread, which ends while nothing is to be done: nobody need

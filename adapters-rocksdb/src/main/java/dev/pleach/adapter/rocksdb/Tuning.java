@@ -34,6 +34,8 @@ import org.rocksdb.WriteBufferManager;
  *   <li>The manifest is written anew with each change of tables, or it would keep the first and
  *       last keys of all tables that there ever were. It has some 200 bytes for a table.
  *   <li>Tables are merged in small steps, so that compacting needs little free room.
+ *   <li>The oldest tables, which hold most, are compressed harder: a ninth less room.
+ *   <li>What is not yet in tables has a filter too: a new document is looked for several times.
  *   <li>No more than a few background jobs: a peer shares its machine.
  * </ul>
  */
@@ -42,6 +44,7 @@ final class Tuning {
   static final long MERGED_BYTES_MAX = 256 << 20;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
+  private static final double MEMTABLE_FILTER_SHARE = 0.01;
   private static final int BACKGROUND_JOBS_MAX = 2;
   private static final long LOG_FILE_BYTES_MAX = 1 << 20;
   private static final int LOG_FILES_MAX = 2;
@@ -92,6 +95,9 @@ final class Tuning {
             .setWriteBufferSize(options.writeBufferBytes())
             .setMaxCompactionBytes(MERGED_BYTES_MAX)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
+            .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+            .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+            .setMemtableWholeKeyFiltering(true)
             .setForceConsistencyChecks(true)
             .setTableFormatConfig(tables());
     return new ArrayList<>(

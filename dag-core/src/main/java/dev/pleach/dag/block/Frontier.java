@@ -50,7 +50,8 @@ public final class Frontier {
 
   /** Sorts the heads and leaves out doubles. */
   public static Frontier of(Collection<Cid> heads) {
-    return new Frontier(heads.stream().sorted().distinct().toList());
+    return new Frontier(
+        heads.size() < 2 ? List.copyOf(heads) : heads.stream().sorted().distinct().toList());
   }
 
   /** Returns the heads, sorted, without doubles, unmodifiable. */

@@ -4,7 +4,9 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.sketch.Symbols;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -54,6 +56,22 @@ public interface ScopeView {
         return new DocumentState(id, key.state8(document(id).orElseThrow().heads()));
       }
     };
+  }
+
+  /**
+   * Returns the documents with this {@link DocumentState#doc8}, in the order of their ids: one at
+   * most, unless somebody has made more on purpose. Worth overriding, since no state is asked for.
+   */
+  default List<DocumentId> named(long doc8) {
+    List<DocumentId> found = new ArrayList<>();
+    for (Iterator<DocumentState> states = documents(doc8); states.hasNext(); ) {
+      DocumentState next = states.next();
+      if (next.doc8() != doc8) {
+        break;
+      }
+      found.add(next.document());
+    }
+    return found;
   }
 
   /**

@@ -118,9 +118,8 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
    * @throws CorruptDataException if it holds none
    */
   public static Frontier heads(DocumentId document, byte[] value) {
-    String damaged = "the heads of document " + document.hex() + " are damaged: ";
     if (value.length == 0 || value.length % ID_BYTES != 0) {
-      throw new CorruptDataException(damaged + value.length + " bytes");
+      throw new CorruptDataException(damaged(document) + value.length + " bytes");
     }
     List<Cid> found = new ArrayList<>(value.length / ID_BYTES);
     for (int at = 0; at < value.length; at += ID_BYTES) {
@@ -129,8 +128,12 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
     try {
       return new Frontier(found);
     } catch (IllegalArgumentException e) {
-      throw new CorruptDataException(damaged + "not in order", e);
+      throw new CorruptDataException(damaged(document) + "not in order", e);
     }
+  }
+
+  private static String damaged(DocumentId document) {
+    return "the heads of document " + document.hex() + " are damaged: ";
   }
 
   // ---- indexes

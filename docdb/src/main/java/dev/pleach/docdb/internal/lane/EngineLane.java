@@ -33,6 +33,11 @@ public final class EngineLane implements Scheduler {
   }
 
   @Override
+  public <T> Supplier<T> beside(Supplier<T> work) {
+    return scheduler.beside(work);
+  }
+
+  @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
     return scheduler.runAfter(delay, () -> onLane(task));
   }

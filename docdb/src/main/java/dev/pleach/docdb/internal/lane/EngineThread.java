@@ -2,6 +2,8 @@ package dev.pleach.docdb.internal.lane;
 
 import dev.pleach.port.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -9,17 +11,21 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A scheduler on a thread of its own, and a second one that only keeps time. Both are daemons: a
- * program that forgets to close its databases can still end, and what was acknowledged is durable.
+ * A scheduler on a thread of its own, a second one that only keeps time, and a third for work
+ * beside the lane, from when there is some. All are daemons: a program that forgets to close its
+ * databases can still end, and what was acknowledged is durable.
  */
 public final class EngineThread implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
 
   private final ExecutorService lane = Executors.newSingleThreadExecutor(named("pleach-engine"));
+  private final ExecutorService side = Executors.newSingleThreadExecutor(named("pleach-beside"));
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(named("pleach-timer"));
 
@@ -60,10 +66,43 @@ public final class EngineThread implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Ends both threads once what was handed in has run; what waits for its time is dropped. */
+  @Override
+  public <T> Supplier<T> beside(Supplier<T> work) {
+    AtomicBoolean isBegun = new AtomicBoolean();
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      side.execute(
+          () -> {
+            try {
+              if (isBegun.compareAndSet(false, true)) {
+                result.complete(work.get());
+              }
+            } catch (RuntimeException | Error e) {
+              result.completeExceptionally(e);
+            }
+          });
+    } catch (RejectedExecutionException e) {
+      return work;
+    }
+    return () -> isBegun.compareAndSet(false, true) ? work.get() : joined(result);
+  }
+
+  private static <T> T joined(CompletableFuture<T> result) {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException known ? known : e;
+    }
+  }
+
+  /** Ends the threads once what was handed in has run; what waits for its time is dropped. */
   @Override
   public void close() {
     timer.shutdownNow();
+    side.shutdown();
     lane.shutdown();
   }
 }

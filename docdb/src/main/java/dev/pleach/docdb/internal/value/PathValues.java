@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -19,6 +20,10 @@ import java.util.Set;
  */
 public record PathValues(List<Value> values, boolean isLacking) {
   public static PathValues of(FieldPath path, Value root) {
+    if (path.parts().size() == 1 && root instanceof Value.MapValue) { // most paths are fields
+      Optional<Value> field = FieldPath.step(root, path.parts().get(0));
+      return new PathValues(field.isPresent() ? List.of(field.get()) : List.of(), field.isEmpty());
+    }
     List<Value> at = List.of(root);
     boolean isLacking = false;
     for (String part : path.parts()) {

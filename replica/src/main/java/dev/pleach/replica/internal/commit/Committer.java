@@ -27,11 +27,14 @@ import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -252,9 +255,11 @@ public final class Committer {
             takeIn();
             replica.takeUnwritten().forEach(full.get(0)::put);
             author.unwritten().ifPresent(full.get(0)::put);
-            List<Batch> parts = new ArrayList<>(full.stream().map(WriteUnit::toBatch).toList());
+            StoreTime time = StoreTime.read(store.indexes()).next();
+            List<Batch> parts = new ArrayList<>();
+            full.forEach(unit -> parts.add(unit.toBatch(time)));
             Holds.Change change = holds.plan(full, from);
-            follower.ifPresent(one -> parts.addAll(following(full, one)));
+            follower.ifPresent(one -> parts.addAll(following(full, one, from.isPresent())));
             if (!change.records().isEmpty()) {
               parts.add(holds.batch(change, full));
             }
@@ -317,17 +322,18 @@ public final class Committer {
   }
 
   /** What cannot be read has nothing that follows; it moves again once it is whole. */
-  private List<Batch> following(List<WriteUnit> units, Follower one) {
+  private List<Batch> following(List<WriteUnit> units, Follower one, boolean isRemote) {
     List<Batch> batches = new ArrayList<>();
     List<Upcoming> found = new ArrayList<>();
+    Map<ScopeId, Boolean> followed = new HashMap<>();
     for (WriteUnit unit : units) {
       unit.drafts()
           .forEach(
               (id, draft) -> {
-                if (one.follows(draft.name().scope())
+                if (followed.computeIfAbsent(draft.name().scope(), one::follows)
                     && !damage.isDamaged(id)
                     && !holds.contains(id)) {
-                  upcoming(draft.name(), draft.isNew(), draft.blocks()).ifPresent(found::add);
+                  upcoming(draft, isRemote).ifPresent(found::add);
                 }
                 if (found.size() == FOLLOWED_AT_A_TIME) {
                   batches.add(one.follow(found));
@@ -351,19 +357,39 @@ public final class Committer {
       forgotten.addAll(follower.get().forget(gone));
       shown.stream()
           .filter(name -> follower.orElseThrow().follows(name.scope()))
-          .forEach(name -> upcoming(name, false, List.of()).ifPresent(found::add));
+          .forEach(name -> upcoming(name, List.of()).ifPresent(found::add));
     }
     Batch own = new Batch(List.of(), List.of(), forgotten, List.of());
     return found.isEmpty() ? own : Batch.of(List.of(own, follower.orElseThrow().follow(found)));
   }
 
-  private Optional<Upcoming> upcoming(DocumentName name, boolean isNew, List<Block> blocks) {
+  private Optional<Upcoming> upcoming(WriteUnit.Draft draft, boolean isRemote) {
+    DocumentName name = draft.name();
+    if (!draft.isNew()) {
+      return upcoming(name, draft.blocks());
+    }
+    DocumentSnapshot state = draft.state().orElseGet(() -> mergeNew(draft, isRemote));
+    DocumentId id = name.documentId();
+    return Optional.of(
+        new Upcoming(name.scope(), id, true, state, () -> history(id, draft.blocks())));
+  }
+
+  private DocumentSnapshot mergeNew(WriteUnit.Draft draft, boolean isRemote) {
+    HotDocument document = documents.openNew(draft.name());
+    document.merge(draft.blocks());
+    if (isRemote) {
+      documents.pass(document).ifPresent(draft::state);
+    }
+    return draft.state().orElseGet(document::snapshot);
+  }
+
+  private Optional<Upcoming> upcoming(DocumentName name, List<Block> blocks) {
     DocumentId id = name.documentId();
     try {
       HotDocument document = documents.open(name);
       document.merge(blocks);
       return Optional.of(
-          new Upcoming(name.scope(), id, isNew, document.snapshot(), () -> history(id, blocks)));
+          new Upcoming(name.scope(), id, false, document.snapshot(), () -> history(id, blocks)));
     } catch (CorruptDataException e) {
       LOG.error("document {} is left out of views: {}", id, e.getMessage());
       return Optional.empty();
@@ -442,7 +468,8 @@ public final class Committer {
   /** Subscribers are told the state before, so it is read before the store moves on. */
   private void readIfWatched(DocumentId id, WriteUnit.Draft draft) {
     if (isShown(id, draft.name().scope())) {
-      draft.shown(documents.open(draft.name()).told());
+      DocumentName name = draft.name();
+      draft.shown(draft.isNew() ? documents.blank(name) : documents.open(name).told());
       documents.trimBytes();
     }
   }
@@ -510,10 +537,9 @@ public final class Committer {
     DocumentName name = draft.name();
     ScopeId scope = name.scope();
     if (draft.shown().isPresent()) {
-      HotDocument document = documents.open(name);
-      document.settle(draft.blocks());
       DocumentSnapshot before = draft.shown().get();
-      DocumentSnapshot after = document.snapshot();
+      documents.ifHot(id).ifPresent(document -> document.settle(draft.blocks()));
+      DocumentSnapshot after = draft.state().orElseGet(() -> documents.open(name).told());
       subscriptions.tell(
           new DocumentChange(
               scope,
@@ -522,7 +548,7 @@ public final class Committer {
               before,
               after,
               draft.heads(),
-              draft.blocks().stream().map(scopes.access(scope)::opened).toList()));
+              opened(scopes.access(scope), draft.blocks())));
     } else if (pins.contains(id) && !damage.isDamaged(id)) {
       documents.open(name).settle(draft.blocks());
     } else {
@@ -531,10 +557,15 @@ public final class Committer {
     if (from.isPresent()) {
       author.received(draft.blocks());
     }
-    if (draft.blocks().stream().anyMatch(scopes.access(scope)::changesOthers)) {
+    Access access = scopes.access(scope);
+    if (access != Access.OPEN && draft.blocks().stream().anyMatch(access::changesOthers)) {
       whenOthersCount.accept(id);
     }
     tell(id, draft, from);
+  }
+
+  private static List<Block> opened(Access access, List<Block> blocks) {
+    return access == Access.OPEN ? blocks : blocks.stream().map(access::opened).toList();
   }
 
   private void tell(DocumentId id, WriteUnit.Draft draft, Optional<PeerId> from) {

@@ -118,6 +118,11 @@ public final class HotDocument {
     growth = listener;
   }
 
+  /** True if it has no block yet. */
+  boolean isBlank() {
+    return heads.isEmpty() && unshown.isEmpty();
+  }
+
   boolean isOf(DataType<?, ?, ?> type) {
     return merged.isOf(type);
   }
@@ -269,7 +274,7 @@ public final class HotDocument {
   }
 
   private void joinSurplusHeads(List<Block> made) {
-    while (foreignHeads().size() > Block.LINKS_MAX) {
+    while (heads.size() > Block.LINKS_MAX && foreignHeads().size() > Block.LINKS_MAX) {
       List<Block> some = foreignHeads().subList(0, Block.LINKS_MAX);
       Block join = Block.append(author.get(), id, ownNewest, some, 0, new byte[0]);
       made.add(taken(access.sealed(join)));

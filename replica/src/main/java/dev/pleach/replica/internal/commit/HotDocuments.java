@@ -46,6 +46,8 @@ public final class HotDocuments {
   private final long bytesMax;
   private final LinkedHashMap<DocumentId, HotDocument> hot = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
+  private long passedBytes;
+  private final Map<Integer, DocumentSnapshot> blanks = new HashMap<>();
   private Set<DocumentId> pinned = Set.of();
 
   /** Until when the documents stay that took long to read, and how long that took. */
@@ -123,6 +125,31 @@ public final class HotDocuments {
         .snapshot();
   }
 
+  /** Returns what a document shows that has no blocks. */
+  DocumentSnapshot blank(DocumentName name) {
+    return blanks.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
+  }
+
+  /**
+   * Takes a new document out of memory and returns what it shows, if there is room for that until
+   * the next {@link #trim}. Of many that come at once hardly one is edited next: they would push
+   * out those that are, and the collector would copy each of them.
+   */
+  Optional<DocumentSnapshot> pass(HotDocument document) {
+    if (pinned.contains(document.id()) || passedBytes + document.weight() > bytesMax / 2) {
+      return Optional.empty();
+    }
+    DocumentSnapshot state = document.snapshot();
+    passedBytes += document.weight();
+    evict(document.id());
+    return Optional.of(state);
+  }
+
+  /** As {@link #open}, for a document of which the store has nothing. */
+  HotDocument openNew(DocumentName name) {
+    return ifReadable(name).orElseGet(() -> keep(empty(name)));
+  }
+
   /** A document that was read before the program brought its type is read again. */
   private Optional<HotDocument> ifReadable(DocumentName name) {
     return ifHot(name.documentId()).filter(known -> known.isOf(types.of(name.rootType())));
@@ -134,14 +161,19 @@ public final class HotDocuments {
     long began = ticker.nanos();
     loaded.settle(blocks.history(id));
     long took = ticker.nanos() - began;
-    evict(id);
-    hot.put(id, loaded);
+    keep(loaded);
     if (took > QUICK_NANOS) {
       stay(id, took);
     }
-    bytes += loaded.weight();
-    loaded.onGrowth(more -> bytes += more);
     return loaded;
+  }
+
+  private HotDocument keep(HotDocument document) {
+    evict(document.id());
+    hot.put(document.id(), document);
+    bytes += document.weight();
+    document.onGrowth(more -> bytes += more);
+    return document;
   }
 
   /**
@@ -153,7 +185,7 @@ public final class HotDocuments {
   }
 
   private HotDocument load(DocumentName name, WriteUnit unit) {
-    HotDocument loaded = load(name);
+    HotDocument loaded = unit.entry(name.documentId()).isEmpty() ? keep(empty(name)) : load(name);
     Optional.ofNullable(unit.drafts().get(loaded.id()))
         .ifPresent(draft -> loaded.merge(draft.blocks()));
     return loaded;
@@ -198,6 +230,7 @@ public final class HotDocuments {
    * Pinned ones stay, and do not count, nor do those that took long to read and were just used.
    */
   public void trim() {
+    passedBytes = 0;
     trim(max);
   }
 

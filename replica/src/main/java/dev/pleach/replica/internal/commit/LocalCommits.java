@@ -14,9 +14,7 @@ import dev.pleach.replica.internal.turns.TimedLane;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +28,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class LocalCommits {
   /** After a commit that failed. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(5);
+
+  /** The new documents of a request with so many edits do not stay in memory. */
+  private static final int MANY = 64;
 
   private final TimedLane scheduler;
   private final ReplicaOptions options;
@@ -211,7 +212,7 @@ public final class LocalCommits {
    * nothing of it is in the unit yet.
    */
   private <R> Optional<MadeBlocks> make(Request<R> request, WriteUnit unit) {
-    MadeBlocks blocks = new MadeBlocks();
+    MadeBlocks blocks = new MadeBlocks(scheduler, committer.author().key());
     try {
       for (LocalEdit<R> edit : request.edits) {
         committer.scopes().require(edit.name().scope());
@@ -222,10 +223,14 @@ public final class LocalCommits {
         committer.holds().release(name.documentId());
         HotDocument document = open(name, unit, blocks);
         request.opened.add(document.id());
+        boolean isOneOfMany = request.edits.size() >= MANY && document.isBlank();
         request.results.add(apply(edit, document, blocks));
+        if (isOneOfMany) {
+          documents.pass(document).ifPresent(state -> blocks.leave(name, state));
+        }
         documents.trimBytes(); // a request may change more documents than memory is to hold
       }
-      return Optional.of(blocks);
+      return Optional.of(blocks.signAll());
     } catch (RuntimeException e) {
       fail(request, e);
     } catch (Error e) {
@@ -251,39 +256,23 @@ public final class LocalCommits {
     while (due.isPresent()) {
       OwnEntry entry = due.get();
       Block block = documents.open(entry.log(), unit).write(entry.payload(), entry.upon());
-      unit.add(entry.log(), signed(entry.log(), block));
+      unit.add(
+          entry.log(), SignedBlock.sign(entered(entry.log(), block), committer.author().key()));
       due = access.due();
     }
   }
 
-  private SignedBlock signed(DocumentName name, Block block) {
+  private Block entered(DocumentName name, Block block) {
     committer.scopes().access(name.scope()).entered(block);
-    return SignedBlock.sign(block, committer.author().key());
+    return block;
   }
 
   private <R> R apply(LocalEdit<R> edit, HotDocument document, MadeBlocks blocks) {
     List<Block> made = edit.change().apply(document);
     for (Block block : made) {
-      blocks.add(document.name(), signed(document.name(), block));
+      blocks.add(document.name(), entered(document.name(), block));
     }
     return edit.result().apply(document, made);
-  }
-
-  /** The blocks of one request, by document. */
-  private static final class MadeBlocks {
-    private final Map<DocumentName, List<SignedBlock>> all = new LinkedHashMap<>();
-
-    void add(DocumentName name, SignedBlock block) {
-      all.computeIfAbsent(name, any -> new ArrayList<>(1)).add(block);
-    }
-
-    List<Block> of(DocumentName name) {
-      return all.getOrDefault(name, List.of()).stream().map(SignedBlock::block).toList();
-    }
-
-    void addTo(WriteUnit unit) {
-      all.forEach((name, blocks) -> blocks.forEach(block -> unit.add(name, block)));
-    }
   }
 
   private static final class Request<R> {

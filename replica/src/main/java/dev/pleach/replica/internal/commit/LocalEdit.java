@@ -44,6 +44,8 @@ public record LocalEdit<R>(
   }
 
   private static List<Cid> cids(List<Block> blocks) {
-    return blocks.stream().map(Block::cid).toList();
+    return blocks.size() == 1
+        ? List.of(blocks.get(0).cid())
+        : blocks.stream().map(Block::cid).toList();
   }
 }

@@ -25,6 +25,7 @@ import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.store.Vouchers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,10 +49,12 @@ public final class WriteUnit {
     private final TreeSet<Cid> heads;
     private final boolean isNew;
     private final List<SignedBlock> added = new ArrayList<>();
+    private final List<Block> blocks = new ArrayList<>();
     private final Set<AuthorId> authors = new HashSet<>();
     private final Set<Cid> freshTips = new HashSet<>();
     private final Set<Cid> passedTips = new HashSet<>();
     private Optional<DocumentSnapshot> shown = Optional.empty();
+    private Optional<DocumentSnapshot> state = Optional.empty();
     private final long moved;
     private long blockCount;
     private long ord;
@@ -79,6 +82,16 @@ public final class WriteUnit {
     /** Returns that, if there are subscribers. */
     Optional<DocumentSnapshot> shown() {
       return isTold ? shown : Optional.empty();
+    }
+
+    /** Keeps what a new document shows with the blocks added so far, in place of the document. */
+    void state(DocumentSnapshot after) {
+      state = Optional.of(after);
+    }
+
+    /** Returns that, unless blocks were added since. */
+    Optional<DocumentSnapshot> state() {
+      return state;
     }
 
     /** Leaves it to {@link Holds} when subscribers are told. */
@@ -112,7 +125,7 @@ public final class WriteUnit {
 
     /** The blocks added, in causal order, without their signatures. */
     public List<Block> blocks() {
-      return added.stream().map(SignedBlock::block).toList();
+      return Collections.unmodifiableList(blocks);
     }
 
     boolean isNew() {
@@ -130,6 +143,7 @@ public final class WriteUnit {
   private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
   private final Map<DocumentId, Draft> drafts = new LinkedHashMap<>();
+  private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
   private final Set<Cid> keptVouchers = new HashSet<>();
   private final Set<Conviction> forks = new LinkedHashSet<>();
   private Vouchers atHand = new Vouchers(block -> Stream.empty());
@@ -166,7 +180,13 @@ public final class WriteUnit {
 
   /** True if a block is in this unit, or here and readable. */
   public boolean contains(DocumentId document, Cid cid) {
-    return blocks.containsKey(cid) || stored.contains(document, cid, unsure::add);
+    return blocks.containsKey(cid)
+        || (entry(document).isPresent() && stored.contains(document, cid, unsure::add));
+  }
+
+  /** Returns what the store has recorded of a document, before this unit. */
+  public Optional<DocumentRows.Entry> entry(DocumentId document) {
+    return entries.computeIfAbsent(document, rows::entry);
   }
 
   /** True if the block is not contained because what is stored of it cannot be read. */
@@ -221,6 +241,8 @@ public final class WriteUnit {
     block.links().forEach(draft.heads::remove);
     draft.heads.add(block.cid());
     draft.added.add(signed);
+    draft.blocks.add(block);
+    draft.state = Optional.empty();
     noteFork(draft, block);
     draft.freshTips.add(block.cid());
     draft.blockCount++;
@@ -252,7 +274,7 @@ public final class WriteUnit {
   private boolean isFork(Draft draft, Block block) {
     boolean isFirstHere = draft.authors.add(block.author());
     if (block.back().isEmpty()) {
-      return !isFirstHere || rows.hasTip(block.document(), block.author());
+      return !isFirstHere || (!draft.isNew && rows.hasTip(block.document(), block.author()));
     }
     Cid back = block.back().get();
     if (draft.freshTips.remove(back)) {
@@ -266,7 +288,8 @@ public final class WriteUnit {
   }
 
   private Draft open(DocumentId document, DocumentName name) {
-    return new Draft(name, store.heads().heads(document), rows.entry(document));
+    Optional<DocumentRows.Entry> entry = entry(document);
+    return new Draft(name, entry.isEmpty() ? Frontier.EMPTY : store.heads().heads(document), entry);
   }
 
   /** Returns the authors that this unit finds to have forked their chains. */
@@ -375,6 +398,9 @@ public final class WriteUnit {
 
   /** Unsigned blocks above which there is none of their chain. */
   private static List<SignedBlock> unsignedEnds(Draft draft) {
+    if (draft.added.size() == 1) {
+      return draft.added.get(0).signature().isPresent() ? List.of() : draft.added;
+    }
     Set<Cid> backs = new HashSet<>();
     draft.added.forEach(signed -> signed.block().back().ifPresent(backs::add));
     return draft.added.stream()
@@ -395,9 +421,13 @@ public final class WriteUnit {
   }
 
   public Batch toBatch() {
+    return toBatch(StoreTime.read(store.indexes()).next());
+  }
+
+  /** Returns the batch, or this unit's part of it, that is written at a time of the store. */
+  Batch toBatch(StoreTime time) {
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
-    StoreTime time = StoreTime.read(store.indexes()).next();
     drafts.forEach(
         (id, draft) -> {
           moves.add(new HeadMove(id, draft.before(), draft.heads()));

@@ -4,6 +4,7 @@ import dev.pleach.port.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,11 @@ public final class FailStop implements Scheduler {
   @Override
   public void run(Runnable task) {
     lane.run(() -> guard(task));
+  }
+
+  @Override
+  public <T> Supplier<T> beside(Supplier<T> work) {
+    return lane.beside(work);
   }
 
   @Override

@@ -199,9 +199,9 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   /** Returns nothing for a document that has no place here. */
   private Optional<Judged> judge(Delivery delivery, PeerId from) {
     Optional<Access> place = accessOf.apply(delivery.scope());
+    WriteUnit judged = committer.newUnit();
     Optional<DocumentName> name =
-        committer
-            .rows()
+        judged
             .entry(delivery.document())
             .map(DocumentRows.Entry::name)
             .or(delivery::name)
@@ -218,7 +218,8 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     }
     DocumentId document = delivery.document();
     Set<Cid> authentic =
-        AuthenticBlocks.of(received, atHand::isVouched, cid -> checkedBefore(document, cid));
+        AuthenticBlocks.of(
+            received, atHand::isVouched, cid -> checkedBefore(judged, document, cid));
     List<SignedBlock> passed =
         delivery.origin() == Delivery.Origin.PUSH
             ? received
@@ -231,7 +232,6 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     if (committer.damage().lacksPack(document)) {
       news.clear(); // they come again once it is known what is here
     }
-    WriteUnit judged = committer.newUnit();
     judged.vouchersFrom(atHand.vouchers(from, document, news, authentic));
     BlockJudge.Report report = judge.take(judged, name.get(), access, news, authentic, from);
     WriteUnit unit = judged.proven();
@@ -268,9 +268,11 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   }
 
   /** Returns what is here or waits under this name, which has been checked. */
-  private Optional<SignedBlock> checkedBefore(DocumentId document, Cid cid) {
+  private Optional<SignedBlock> checkedBefore(WriteUnit unit, DocumentId document, Cid cid) {
     Optional<SignedBlock> waiting = awaitingParents.find(cid);
-    return waiting.isPresent() || !committer.blocks().contains(document, cid)
+    return waiting.isPresent()
+            || unit.entry(document).isEmpty()
+            || !committer.blocks().contains(document, cid)
         ? waiting
         : readable(document, cid);
   }

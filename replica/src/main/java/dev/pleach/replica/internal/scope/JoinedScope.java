@@ -39,6 +39,7 @@ final class JoinedScope implements ScopeView {
   private final ScopeId id;
   private final ScopeSecret secret;
   private final ScopeTally tally;
+  private final ReadAhead ids = new ReadAhead(this::page);
 
   /** Begins with what was kept of the scope, or with one scan of its documents. */
   JoinedScope(
@@ -87,6 +88,7 @@ final class JoinedScope implements ScopeView {
   }
 
   void moved(DocumentId document, Frontier before, Frontier after) {
+    ids.forget();
     if (!damage.isDamaged(document)) {
       tally.moved(document, before, after);
     }
@@ -105,11 +107,13 @@ final class JoinedScope implements ScopeView {
 
   /** Takes a damaged document out of the comparison with peers. */
   void hide(DocumentId document) {
+    ids.forget();
     tally.moved(document, store.heads().heads(document), Frontier.EMPTY);
   }
 
   /** Takes a document in again that is damaged no longer. */
   void show(DocumentId document) {
+    ids.forget();
     tally.moved(document, Frontier.EMPTY, store.heads().heads(document));
   }
 
@@ -162,8 +166,22 @@ final class JoinedScope implements ScopeView {
     byte[] from = ByteBuffer.allocate(Long.BYTES).putLong(fromDoc8).array();
     return new Pages<>(
         from,
-        this::page,
+        ids,
         document -> new DocumentState(document, key.state8(store.heads().heads(document))));
+  }
+
+  @Override
+  public List<DocumentId> named(long doc8) {
+    List<DocumentId> found = new ArrayList<>();
+    byte[] from = ByteBuffer.allocate(Long.BYTES).putLong(doc8).array();
+    for (Iterator<DocumentId> all = new Pages<>(from, ids, id -> id); all.hasNext(); ) {
+      DocumentId next = all.next();
+      if (next.prefix64() != doc8) {
+        break;
+      }
+      found.add(next);
+    }
+    return found;
   }
 
   /** Reads the ids of up to so many documents, beginning at these bytes. */

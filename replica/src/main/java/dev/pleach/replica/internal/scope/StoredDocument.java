@@ -26,6 +26,9 @@ public final class StoredDocument implements DocumentView {
   private final DocumentRows.Entry entry;
   private final Function<CorruptDataException, RuntimeException> unreadable;
 
+  /** The block that was read last: its header is asked for before it is sent. */
+  private Optional<SignedBlock> last = Optional.empty();
+
   /** A document whose unreadable blocks throw what the store throws. */
   public StoredDocument(
       Store store,
@@ -73,6 +76,13 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public List<Tip> tips() {
+    if (entry.blockCount() == 1) { // most documents; whoever asks reads that block next
+      List<Cid> heads = heads().heads();
+      Optional<SignedBlock> only = heads.size() == 1 ? block(heads.get(0)) : Optional.empty();
+      if (only.isPresent() && only.get().block().links().isEmpty()) {
+        return List.of(only.get().block().tip());
+      }
+    }
     return rows.tips(id);
   }
 
@@ -112,10 +122,15 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public Optional<SignedBlock> block(Cid cid) {
+    if (last.isPresent() && last.get().block().cid().equals(cid)) {
+      return last;
+    }
     try {
-      return rows.packs()
-          .find(store.blocks(), id, cid)
-          .filter(signed -> signed.block().document().equals(id));
+      last =
+          rows.packs()
+              .find(store.blocks(), id, cid)
+              .filter(signed -> signed.block().document().equals(id));
+      return last;
     } catch (CorruptDataException e) {
       throw unreadable.apply(e);
     }

@@ -79,17 +79,24 @@ public final class BlockReader {
   public List<Block> history(DocumentId document) {
     Map<Cid, Block> read = new HashMap<>();
     try {
+      List<Cid> heads = store.heads().heads(document).heads();
+      Optional<Block> only = heads.size() == 1 ? first(heads.get(0)) : Optional.empty();
+      if (heads.isEmpty() || only.isPresent()) {
+        return only.map(List::of).orElse(List.of());
+      }
       Packed packed = rows.packs().of(document);
       packed.forEach(signed -> read.put(signed.block().cid(), signed.block()));
       return Walk.missing(
-          blocks(store.heads().heads(document).heads(), read),
-          List.of(),
-          Block.TOPOLOGICAL,
-          block -> blocks(block.links(), read));
+          blocks(heads, read), List.of(), Block.TOPOLOGICAL, block -> blocks(block.links(), read));
     } catch (CorruptDataException e) {
       damage.suspect(document, e);
       throw new CorruptDataException("document " + document + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Returns a block if it stands on none: most documents have no other, and so no packs. */
+  private Optional<Block> first(Cid head) {
+    return store.blocks().get(head).map(SignedBlock::block).filter(one -> one.links().isEmpty());
   }
 
   private List<Block> blocks(Collection<Cid> cids, Map<Cid, Block> read) {

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.turns;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,11 @@ public final class TimedLane implements Scheduler {
   /** As {@link #run(Runnable)}, with the object whose class the log names. */
   public void run(Runnable task, Object origin) {
     lane.run(() -> time(task, origin));
+  }
+
+  @Override
+  public <T> Supplier<T> beside(Supplier<T> work) {
+    return lane.beside(work);
   }
 
   @Override

@@ -10,6 +10,8 @@ import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.ViewOfView;
+import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -140,5 +142,22 @@ public final class OpenView {
       derived = new ViewTable.Rows();
     }
     return isNew ? table.put(document, derived) : table.replace(document, derived);
+  }
+
+  /** Returns the name of the view whose rows a new one can be filled from. */
+  Optional<String> source() {
+    return function instanceof ViewOfView own ? Optional.of(own.source()) : Optional.empty();
+  }
+
+  /** Returns the rows of a document that has had none; empty if its state is needed for them. */
+  Optional<List<IndexRow>> deriveFrom(ViewRow source) {
+    ViewTable.Rows derived = new ViewTable.Rows();
+    try {
+      return ((ViewOfView) function).deriveFrom(source, derived::put)
+          ? Optional.of(table.put(source.document(), derived))
+          : Optional.empty();
+    } catch (RuntimeException | StackOverflowError e) {
+      return Optional.empty(); // if the state fares no better, that is logged
+    }
   }
 }

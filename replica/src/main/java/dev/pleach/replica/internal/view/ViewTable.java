@@ -63,6 +63,15 @@ public final class ViewTable {
     return true;
   }
 
+  /** Returns up to so many rows that follow one, or the first. */
+  List<ViewRow> behind(Optional<ViewRow> last, int max) {
+    byte[] from =
+        last.map(row -> join(rowKey(ended(row.key()), row.document()), new byte[1])).orElse(name);
+    List<ViewRow> found = new ArrayList<>();
+    index.scan(VIEW, name, from, (row, value) -> found.add(read(row, value)) && found.size() < max);
+    return found;
+  }
+
   /** Returns the row of one document under a key. */
   public Optional<byte[]> get(byte[] key, DocumentId document) {
     return index.get(VIEW, rowKey(ended(key), document));

@@ -16,6 +16,7 @@ import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
+import dev.pleach.replica.ViewRow;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +50,9 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   /** Documents that are read in one step. */
   private static final int DOCUMENTS_PER_STEP = 32;
+
+  /** Rows of another view that are read in one step. */
+  private static final int ROWS_PER_STEP = 128;
 
   /** Documents whose rows are written at once: forcing them to disk takes as long as a step. */
   private static final int DOCUMENTS_PER_WRITE = 1_024;
@@ -111,7 +116,9 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
             rows -> lane.run(() -> renewIfIn(name, rows)));
     views.put(name, open);
     forgetIfItFails(open);
-    if (before.map(record -> record.isOf(version)).orElse(true)) {
+    if (before.isEmpty()) {
+      first(open, () -> fill(open));
+    } else if (before.get().isOf(version)) {
       first(open, () -> catchUp(open));
     } else {
       clear(
@@ -120,7 +127,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
           open.caughtUp(),
           () -> {
             write(List.of(), open.at(Position.START));
-            catchUp(open);
+            fill(open);
           });
     }
     return open.caughtUp();
@@ -281,6 +288,58 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     }
   }
 
+  /** Begins a view that has no rows: with those of its source, if that can be read. */
+  private void fill(OpenView open) {
+    Position now = MovedDocuments.after(StoreTime.read(store.indexes()).now());
+    open.source()
+        .map(source -> views.get(ViewRecord.name(open.scope, source)))
+        .filter(OpenView::isCurrent)
+        .ifPresentOrElse(
+            source -> fillOn(open, source, Optional.empty(), now), () -> catchUp(open));
+  }
+
+  /**
+   * Takes the next rows of the source. Until the last the position stays at the start, so whatever
+   * cuts this off, the view catches up from there.
+   *
+   * @param began what has moved since is taken in afterwards, as by any view that is behind
+   */
+  private void fillOn(OpenView open, OpenView source, Optional<ViewRow> last, Position began) {
+    if (views.get(open.name) != open) {
+      return;
+    }
+    Optional<List<ViewRow>> page = page(source, last);
+    List<ViewRow> rows = page.orElse(List.of());
+    for (ViewRow row : rows) {
+      DocumentId document = row.document();
+      open.taken.add(document);
+      open.deriveFrom(row)
+          .or(() -> read(open, document).map(state -> derive(open, document, true, state)))
+          .ifPresent(open.rows::addAll);
+    }
+    open.ahead = Optional.of(page.isPresent() && rows.isEmpty() ? began : Position.START);
+    if (rows.isEmpty() || open.taken.size() >= DOCUMENTS_PER_WRITE) {
+      flush(open);
+    }
+    committer.trim();
+    next(
+        open.caughtUp(),
+        rows.isEmpty()
+            ? () -> catchUp(open)
+            : () -> fillOn(open, source, Optional.of(rows.get(rows.size() - 1)), began));
+  }
+
+  /** Returns empty if the source was dropped or is damaged. */
+  private Optional<List<ViewRow>> page(OpenView source, Optional<ViewRow> last) {
+    try {
+      return views.get(source.name) == source
+          ? Optional.of(source.read(table -> table.behind(last, ROWS_PER_STEP)))
+          : Optional.empty();
+    } catch (CorruptDataException e) {
+      return Optional.empty();
+    }
+  }
+
   private void catchUp(OpenView open) {
     if (views.get(open.name) != open) {
       return;
@@ -337,8 +396,12 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   private void take(OpenView open, DocumentId document, DocumentSnapshot state) {
     open.taken.add(document);
-    open.rows.addAll(
-        open.derive(document, false, state, () -> committer.history(document, List.of())));
+    open.rows.addAll(derive(open, document, false, state));
+  }
+
+  private List<IndexRow> derive(
+      OpenView open, DocumentId document, boolean isNew, DocumentSnapshot state) {
+    return open.derive(document, isNew, state, () -> committer.history(document, List.of()));
   }
 
   private void flush(OpenView open) {
@@ -377,25 +440,33 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
                     Committer.Upcoming::scope, TreeMap::new, Collectors.toList()));
     byScope.forEach(
         (scope, own) ->
-            of(scope).stream()
-                .filter(OpenView::isCurrent)
+            follow(scope, own)
                 .forEach(
-                    open -> {
-                      if (follow(open, own, rows)) {
-                        records.add(open.at(position));
-                      }
+                    (open, derived) -> {
+                      rows.addAll(derived);
+                      records.add(open.at(position));
                     }));
     return new Batch(List.of(), List.of(), rows, records);
   }
 
-  /** Returns false if the view is damaged, which must not keep a write from its place. */
-  private boolean follow(OpenView open, List<Committer.Upcoming> own, List<IndexRow> rows) {
+  /**
+   * Returns the rows of each view that is not damaged, which must not keep a write from its place.
+   * All views are given a document before the next, since they may share what they make of it.
+   */
+  private Map<OpenView, List<IndexRow>> follow(ScopeId scope, List<Committer.Upcoming> own) {
+    Map<OpenView, List<IndexRow>> rows = new LinkedHashMap<>();
+    of(scope).stream()
+        .filter(OpenView::isCurrent)
+        .forEach(open -> rows.put(open, new ArrayList<>()));
+    for (Committer.Upcoming one : own) {
+      rows.entrySet().removeIf(view -> !follow(view.getKey(), one, view.getValue()));
+    }
+    return rows;
+  }
+
+  private boolean follow(OpenView open, Committer.Upcoming one, List<IndexRow> rows) {
     try {
-      List<IndexRow> derived = new ArrayList<>();
-      own.forEach(
-          one ->
-              derived.addAll(open.derive(one.document(), one.isNew(), one.state(), one.history())));
-      rows.addAll(derived);
+      rows.addAll(open.derive(one.document(), one.isNew(), one.state(), one.history()));
       return true;
     } catch (CorruptDataException e) {
       renew(open);

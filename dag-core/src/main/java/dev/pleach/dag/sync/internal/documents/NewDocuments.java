@@ -2,7 +2,6 @@ package dev.pleach.dag.sync.internal.documents;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.BlockHeader;
-import dev.pleach.dag.sync.DocumentState;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.StateKey;
@@ -128,12 +127,12 @@ final class NewDocuments implements BulkSource {
     }
     PushQueue.Entry entry = queue.remove();
     SharedScope scope = entry.kind().scope();
-    List<DocumentState> named = scope.named(entry.doc8(), 0);
+    List<DocumentId> named = scope.view().map(view -> view.named(entry.doc8())).orElse(List.of());
     for (int i = 1; i < Math.min(named.size(), CLASHING_MAX); i++) {
-      clashing.add(new Clashing(entry, named.get(i).document()));
+      clashing.add(new Clashing(entry, named.get(i)));
     }
     Optional<Message> message =
-        named.isEmpty() ? Optional.empty() : messageOf(entry, named.get(0).document(), now);
+        named.isEmpty() ? Optional.empty() : messageOf(entry, named.get(0), now);
     scope.workEnds();
     return message;
   }

@@ -11,8 +11,10 @@ final class Deflation {
   /** Longest body, inflated. */
   static final int RAW_BYTES_MAX = 4 << 20;
 
-  /** Shorter ones are not worth the try. */
-  private static final int WORTH_BYTES = 64;
+  /**
+   * Shorter ones lose some bytes at best, and a deflater takes as long to begin as to send them.
+   */
+  private static final int WORTH_BYTES = 384;
 
   private Deflation() {}
 
