@@ -8,18 +8,21 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.Json;
 import dev.pleach.docdb.Update;
+import dev.pleach.port.Store;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Many documents at once, in RocksDB: processor time of the whole process from a cold start, with
- * the JVM's compilers and the store's own threads, and the room that they take.
+ * Many documents at once, in RocksDB or SQLite: processor time of the whole process from a cold
+ * start, with the JVM's compilers and the store's own threads, and the room that they take.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.BulkFigures [DOCUMENTS]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.BulkFigures [DOCUMENTS [sqlite]]
  * </pre>
  */
 public final class BulkFigures {
@@ -28,12 +31,14 @@ public final class BulkFigures {
 
   private BulkFigures() {}
 
-  /** Takes the number of documents (50,000). */
+  /** Takes the number of documents (50,000) and the store. */
   public static void main(String[] arguments) throws InterruptedException {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 50_000;
     List<String> words = words();
+    Function<Path, Store> stores =
+        List.of(arguments).contains("sqlite") ? Device::sqlite : Device::rocksDb;
     try (ScratchDirectory scratch = ScratchDirectory.create();
-        Device device = Device.overLibp2p(scratch.path().resolve("first"))) {
+        Device device = Device.overLibp2p(scratch.path().resolve("first"), stores)) {
       Database database = device.pleach().createDatabase();
       Collection people = database.createCollection("people");
       long json = 0;
@@ -52,7 +57,7 @@ public final class BulkFigures {
       System.out.printf(
           Locale.ROOT, "store: %.1f MB, %.2f times the JSON%n", bytes / 1e6, 1.0 * bytes / json);
       print("an index is made", timed(() -> people.createIndex(Index.ascending("city"))));
-      try (Device empty = Device.overLibp2p(scratch.path().resolve("second"))) {
+      try (Device empty = Device.overLibp2p(scratch.path().resolve("second"), stores)) {
         long began = CpuClock.processNow();
         Collection copy =
             empty.pleach().join(database.invite()).awaitCollection("people", Device.PATIENCE);

@@ -6,6 +6,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pTransports;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
+import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
@@ -28,10 +29,19 @@ final class Device implements AutoCloseable {
 
   private final Path folder;
   private final Function<SigningKey, Optional<Transport>> transports;
+  private final Function<Path, Store> stores;
   private Store store;
   private Pleach pleach;
 
   private Device(Path folder, Function<SigningKey, Optional<Transport>> transports) {
+    this(folder, transports, Device::rocksDb);
+  }
+
+  private Device(
+      Path folder,
+      Function<SigningKey, Optional<Transport>> transports,
+      Function<Path, Store> stores) {
+    this.stores = stores;
     this.folder = folder;
     this.transports = transports;
     this.store = openStore();
@@ -50,12 +60,25 @@ final class Device implements AutoCloseable {
 
   /** Starts one that meets others over libp2p on loopback. */
   static Device overLibp2p(Path folder) {
+    return overLibp2p(folder, Device::rocksDb);
+  }
+
+  /** As above, with a store that is opened in its folder by a function. */
+  static Device overLibp2p(Path folder, Function<Path, Store> stores) {
     Libp2pOptions options =
         Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
-    return new Device(folder, key -> Optional.of(Libp2pTransports.create(key, options)));
+    return new Device(folder, key -> Optional.of(Libp2pTransports.create(key, options)), stores);
   }
 
   private Store openStore() {
+    return stores.apply(folder);
+  }
+
+  static Store sqlite(Path folder) {
+    return SqliteStore.open(folder.resolve("pleach.db"));
+  }
+
+  static Store rocksDb(Path folder) {
     return RocksStores.open(RocksStoreOptions.of(folder.resolve("store")));
   }
 
