@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.port.BlockStore;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
@@ -7,10 +8,20 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 
-/** Passes all on, and counts how often rows are looked through. For any number of threads. */
-record CountedStore(Store inner, AtomicInteger scans) implements ForwardingStore {
+/**
+ * Passes all on, and counts how often rows are looked through and blocks asked for. For any number
+ * of threads.
+ */
+record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads)
+    implements ForwardingStore {
   CountedStore(Store inner) {
-    this(inner, new AtomicInteger());
+    this(inner, new AtomicInteger(), new AtomicInteger());
+  }
+
+  @Override
+  public BlockStore blocks() {
+    blockReads.incrementAndGet();
+    return inner.blocks();
   }
 
   @Override

@@ -56,6 +56,19 @@ class IndexTest {
   }
 
   @Test
+  void createIndex_mergesOnlyDocumentsThatAreTooLongForARow() {
+    people.insertOne(
+        Document.of("_id", "long").with("city", "Wien").with("cv", "x".repeat(70_000)));
+    reopen();
+    int before = node.blockReads();
+
+    people.createIndex(Index.ascending("city"));
+
+    assertThat(node.blockReads() - before).isLessThan(30);
+    assertThat(people.find(Filter.eq("city", "Wien")).toList()).hasSize(101);
+  }
+
+  @Test
   void createIndex_isThereAfterARestart_andGoesWhenDropped() {
     Index byAge = Index.ascending("age");
     people.createIndex(byAge);

@@ -165,4 +165,9 @@ final class Node implements AutoCloseable {
     pleach.close();
     store.close();
   }
+
+  /** Returns how often blocks were asked for. */
+  int blockReads() {
+    return store.blockReads().get();
+  }
 }

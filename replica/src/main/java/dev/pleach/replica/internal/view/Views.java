@@ -118,7 +118,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     forgetIfItFails(open);
     if (before.isEmpty()) {
       first(open, () -> fill(open));
-    } else if (before.get().isOf(version)) {
+    } else if (before.get().isOf(version) && !wasBeingFilled(open, before.get())) {
       first(open, () -> catchUp(open));
     } else {
       clear(
@@ -131,6 +131,11 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
           });
     }
     return open.caughtUp();
+  }
+
+  /** To clear and fill it again is faster than to merge all documents. */
+  private static boolean wasBeingFilled(OpenView open, ViewRecord record) {
+    return open.source().isPresent() && record.position().equals(Position.START);
   }
 
   private void forgetIfItFails(OpenView open) {
@@ -299,8 +304,8 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   }
 
   /**
-   * Takes the next rows of the source. Until the last the position stays at the start, so whatever
-   * cuts this off, the view catches up from there.
+   * Takes the next rows of the source. Until the last the position stays at the start, from where
+   * the view catches up if the source goes.
    *
    * @param began what has moved since is taken in afterwards, as by any view that is behind
    */
