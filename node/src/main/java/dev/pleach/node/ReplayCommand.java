@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "replay",
     description = {
-      "Replays an editing trace (gzipped JSON, sequential or concurrent) and"
+      "Replays an editing trace (JSON, gzipped or not, sequential or concurrent) and"
           + " prints what it cost.",
       "The exit code is 0 only if the text that comes out is the one the trace names."
     })
@@ -65,7 +65,7 @@ final class ReplayCommand implements Callable<Integer> {
           "--ops-per-block is " + opsPerBlock + ", must be 1..65535");
     }
     Trace trace = Trace.read(file);
-    String name = file.getFileName().toString().replaceFirst("\\.json\\.gz$", "");
+    String name = file.getFileName().toString().replaceFirst("\\.json(\\.gz)?$", "");
     ObjectNode result =
         live
             ? LiveReplay.run(name, trace, opsPerBlock)

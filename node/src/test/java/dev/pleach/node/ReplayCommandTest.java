@@ -37,4 +37,20 @@ class ReplayCommandTest {
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(run.output()).contains("\"ok\":true");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"blocks", "merge"})
+  void aTraceThatStartsWithTextAndPastesAMegabyte(String mode) throws IOException {
+    String start = "\uD83C\uDF33".repeat(70_000);
+    String pasted = "\u00e9t\u00e9 ".repeat(200_000);
+    String trace =
+        """
+        {"txns": [{"patches": [[69999, 1, "%s", "noon"]]}, {"patches": [[0, 69999, "!"]]}],
+          "startContent": "%s", "endContent": "!%s"}
+        """
+            .formatted(pasted, start, pasted);
+    Path file = Files.writeString(folder.resolve("pasted.json"), trace);
+    Run run = Run.of("replay", "--mode", mode, file.toString());
+    assertThat(run.exitCode()).as(run.messages()).isZero();
+  }
 }

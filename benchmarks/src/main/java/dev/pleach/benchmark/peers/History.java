@@ -99,18 +99,25 @@ record History(List<Transaction> transactions, String text) {
   }
 
   /**
-   * Reads a trace. A character beyond the first 65,536 becomes an underscore, since some of the
-   * programs count it as two.
+   * Reads a trace, or makes the {@link Shape} of that name if there is no such file. A character
+   * beyond the first 65,536 becomes an underscore, since some of the programs count it as two. Text
+   * that the trace starts with is pasted by its first transaction, and each transaction fits into a
+   * block.
    *
    * @throws BadInputException if the file is not there or is no trace
    */
   static History read(Path file) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
         JsonParser json = new JsonFactory().createParser(unzipped(in))) {
-      return new Reader(json).read();
+      return ShortTransactions.of(new Reader(json).read());
     } catch (NoSuchFileException e) {
-      throw new BadInputException("There is no trace " + file);
-    } catch (IOException | IllegalStateException e) {
+      return Shape.named(file.toString())
+          .orElseThrow(
+              () ->
+                  new BadInputException(
+                      "There is no trace " + file + "; those made up are " + Shape.ids()))
+          .history();
+    } catch (IOException | IllegalStateException | IndexOutOfBoundsException e) {
       throw new BadInputException(
           file + " is no trace in the form of josephg/editing-traces: " + e.getMessage());
     }
@@ -127,6 +134,7 @@ record History(List<Transaction> transactions, String text) {
   private static final class Reader {
     private final JsonParser json;
     private final List<Transaction> transactions = new ArrayList<>();
+    private String start = "";
     private String text = "";
 
     Reader(JsonParser json) {
@@ -145,16 +153,15 @@ record History(List<Transaction> transactions, String text) {
             }
           }
           case "endContent" -> text = plain(json.getText());
-          case "startContent" -> {
-            if (!json.getText().isEmpty()) {
-              throw new IllegalStateException("it starts with text, which is not supported");
-            }
-          }
+          case "startContent" -> start = plain(json.getText());
           default -> json.skipChildren();
         }
       }
       if (transactions.isEmpty()) {
         throw new IllegalStateException("it has no \"txns\"");
+      }
+      if (!start.isEmpty()) {
+        transactions.get(0).patches().add(0, new Patch(0, 0, start));
       }
       return new History(transactions, text);
     }
@@ -194,7 +201,9 @@ record History(List<Transaction> transactions, String text) {
       int deleted = json.nextIntValue(-1);
       expect(JsonToken.VALUE_STRING);
       String inserted = plain(json.getText());
-      expect(JsonToken.END_ARRAY);
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        json.skipChildren(); // some recordings tell the time here
+      }
       return new Patch(position, deleted, inserted);
     }
 

@@ -38,10 +38,19 @@ final class Words {
     return letters.charAt(random.nextInt(letters.length()));
   }
 
+  /** By Zipf's law the logarithm of a word's rank is evenly spread. */
+  private String nextWord() {
+    return words.get((int) Math.pow(COUNT, random.nextDouble()) - 1);
+  }
+
+  /** Returns a word without what follows it. */
+  String nextName() {
+    return nextWord().replace(".", "").strip();
+  }
+
   char nextLetter() {
     if (next == word.length()) {
-      // By Zipf's law the logarithm of a word's rank is evenly spread.
-      word = words.get((int) Math.pow(COUNT, random.nextDouble()) - 1);
+      word = nextWord();
       next = 0;
     }
     return word.charAt(next++);

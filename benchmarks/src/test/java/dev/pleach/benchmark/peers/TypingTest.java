@@ -30,6 +30,37 @@ class TypingTest {
   }
 
   @Test
+  void eachShapeEndsWithTheTextThatItStates() {
+    for (Shape shape : Shape.values()) {
+      History history = shape.history(4_000);
+      assertThat(new MergedBlocks(history, true).run()).as(shape.id()).isEqualTo(history.text());
+      assertThat(history.isConcurrent()).isEqualTo(shape == Shape.AUTHORS);
+    }
+    assertThat(History.read(Path.of("code"))).isEqualTo(Shape.CODE.history());
+  }
+
+  @Test
+  void aTraceMayStartWithTextAndPasteMoreThanABlockHolds() throws IOException {
+    String start = "\u4e2d".repeat(70_000);
+    String pasted = "0123456789".repeat(100_000);
+    String many = ", [0, 0, \"\u4e2d\"], [9000, 1, \"\"]".repeat(12_000);
+    Path file =
+        Files.writeString(
+            folder.resolve("trace.json"),
+            """
+            {"txns": [{"patches": [[69999, 1, "%s", "noon"]]}, {"patches": [[1, 69998, ""]]},
+              {"patches": [[0, 0, "%s"]%s]}], "startContent": "%s"}
+            """
+                .formatted(pasted, start, many, start));
+    History trace = History.read(file);
+    assertThat(new MergedBlocks(trace, true).run()).isEqualTo(start + "\u4e2d" + pasted);
+    try (OpenedStore store = new OpenedStore(trace)) {
+      store.prepare();
+      assertThat(store.run()).isEqualTo(start + "\u4e2d" + pasted);
+    }
+  }
+
+  @Test
   void wordsWrittenAtOnePlaceStayWhole() {
     History history = Typing.crowd(30);
     assertThat(new MergedBlocks(history, true).run().substring(1, 151).split(" "))

@@ -12,6 +12,9 @@ final class ShortTransactions {
   /** Code points of a part; four bytes each at most, so that a block holds them too. */
   private static final int PART_MAX = Block.OPS_MAX / 2;
 
+  /** What kinds, positions and lengths of a patch take, counted as code points. */
+  private static final int PATCH_WEIGHT = 6;
+
   private final List<Trace.Transaction> cut = new ArrayList<>();
 
   /** By transaction of the recording: the one that stands for its end. */
@@ -26,18 +29,24 @@ final class ShortTransactions {
   }
 
   private void add(Trace.Transaction transaction) {
-    List<Integer> parents = transaction.parents().stream().map(lastOf::get).toList();
+    List<Integer> parents = new ArrayList<>();
+    for (int parent : transaction.parents()) {
+      if (parents.size() == Block.LINKS_MAX) {
+        parents = new ArrayList<>(end(transaction, parents, List.of()));
+      }
+      parents.add(lastOf.get(parent));
+    }
     List<Trace.Patch> part = new ArrayList<>();
     int size = 0;
     for (Trace.Patch patch : transaction.patches()) {
       for (Trace.Patch piece : pieces(patch)) {
-        if (size > 0 && size + piece.opCount() > Block.OPS_MAX) {
+        if (size > 0 && size + PATCH_WEIGHT + piece.opCount() > Block.OPS_MAX) {
           parents = end(transaction, parents, part);
           part = new ArrayList<>();
           size = 0;
         }
         part.add(piece);
-        size += piece.opCount();
+        size += PATCH_WEIGHT + piece.opCount();
       }
     }
     end(transaction, parents, part);

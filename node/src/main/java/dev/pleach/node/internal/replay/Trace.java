@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.pleach.node.internal.text.Failures;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,8 +16,9 @@ import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A recorded editing history in the JSON form of the public editing traces, gzipped: sequential or
- * concurrent. Positions and lengths count code points.
+ * A recorded editing history in the JSON form of the public editing traces, gzipped or not:
+ * sequential or concurrent. Positions and lengths count code points. Text that it starts with is
+ * pasted by its first transaction.
  *
  * @param isConcurrent whether transactions name their parents
  * @param agents number of writers, 1 if sequential
@@ -54,12 +56,19 @@ public record Trace(
    * @throws Failures.BadInputException if the file is not there or is no trace
    */
   public static Trace read(Path file) {
-    try (InputStream in = new GZIPInputStream(Files.newInputStream(file), 1 << 16);
-        JsonParser parser = new JsonFactory().createParser(in)) {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
+        JsonParser parser = new JsonFactory().createParser(unzipped(in))) {
       return new Reader(parser).read();
     } catch (IOException | IllegalStateException | IndexOutOfBoundsException e) {
       throw new Failures.BadInputException("cannot read the trace '" + file + "': " + reason(e));
     }
+  }
+
+  private static InputStream unzipped(InputStream in) throws IOException {
+    in.mark(2);
+    boolean isZipped = in.read() == 0x1f && in.read() == 0x8b;
+    in.reset();
+    return isZipped ? new GZIPInputStream(in, 1 << 16) : in;
   }
 
   private static String reason(Exception e) {
@@ -72,6 +81,7 @@ public record Trace(
     private final List<Transaction> transactions = new ArrayList<>();
     private boolean isConcurrent;
     private int agents = 1;
+    private String startContent = "";
     private String endContent = "";
     private boolean hasTransactions;
     private boolean hasEnd;
@@ -88,7 +98,17 @@ public record Trace(
       if (!(hasTransactions && hasEnd)) {
         throw new IllegalStateException("a trace has 'txns' and 'endContent'");
       }
+      if (!startContent.isEmpty()) {
+        pasteStart();
+      }
       return new Trace(isConcurrent, agents, ShortTransactions.of(transactions), endContent);
+    }
+
+    private void pasteStart() {
+      if (transactions.isEmpty()) {
+        transactions.add(new Transaction(0, List.of(), new ArrayList<>()));
+      }
+      transactions.get(0).patches().add(0, new Patch(0, 0, startContent));
     }
 
     private void field(String name) throws IOException {
@@ -100,15 +120,9 @@ public record Trace(
           endContent = parser.getText();
           hasEnd = true;
         }
-        case "startContent" -> requireEmpty(parser.getText());
+        case "startContent" -> startContent = parser.getText();
         case "txns" -> transactions();
         default -> parser.skipChildren();
-      }
-    }
-
-    private static void requireEmpty(String startContent) {
-      if (!startContent.isEmpty()) {
-        throw new IllegalStateException("a trace that starts with text is not supported");
       }
     }
 
@@ -122,7 +136,7 @@ public record Trace(
     private Transaction transaction() throws IOException {
       int agent = 0;
       List<Integer> parents = List.of();
-      List<Patch> patches = List.of();
+      List<Patch> patches = new ArrayList<>();
       while (parser.nextToken() == JsonToken.FIELD_NAME) {
         String name = parser.currentName();
         parser.nextToken();
@@ -150,7 +164,9 @@ public record Trace(
         int position = parser.nextIntValue(-1);
         int deleted = parser.nextIntValue(-1);
         String inserted = Objects.requireNonNullElse(parser.nextTextValue(), "");
-        expect(JsonToken.END_ARRAY);
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          parser.skipChildren(); // some recordings tell the time here
+        }
         patches.add(new Patch(position, deleted, inserted));
       }
       return patches;

@@ -1,0 +1,262 @@
+package dev.pleach.benchmark.peers;
+
+import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.benchmark.peers.History.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.IntUnaryOperator;
+
+/** Makes up what people do in an editor besides typing; {@link Shape} says what each history is. */
+final class Editing {
+  private static final long SEED = 34;
+  private static final int AUTHORS = 40;
+  private static final int AT_A_TIME = 5;
+  private static final int DEVICES = 6;
+
+  /** Lines of a program; each # stands for a name. */
+  private static final List<String> LINES =
+      List.of(
+          "    let # = #.#(#);\n",
+          "    if (# != null && #.#()) {\n",
+          "      return #(#, #);\n",
+          "    }\n",
+          "    for (const # of #) {\n",
+          "      #.# += #[#];\n",
+          "    // # # # # #\n",
+          "  }\n\n  function #(#, #) {\n");
+
+  private final Random random = new Random(SEED);
+  private final Words words = new Words(random);
+  private final List<Transaction> transactions = new ArrayList<>();
+  private final StringBuilder text = new StringBuilder();
+  private List<Integer> heads = List.of();
+  private int writer;
+  private int cursor;
+
+  private Editing() {}
+
+  static History code(int edits) {
+    Editing editing = new Editing();
+    return editing.until(edits, editing::program);
+  }
+
+  static History pasted(int edits) {
+    Editing editing = new Editing();
+    editing.insert(editing.prose(25 * edits));
+    return editing.until(edits, () -> editing.writeSomewhere(letter -> letter));
+  }
+
+  static History moved(int edits) {
+    Editing editing = new Editing();
+    editing.insert(editing.prose(2 * edits));
+    return editing.until(
+        edits,
+        () -> {
+          editing.writeSomewhere(letter -> letter);
+          if (editing.random.nextInt(8) == 0) {
+            editing.move();
+          }
+        });
+  }
+
+  static History replaced(int edits) {
+    Editing editing = new Editing();
+    editing.insert(editing.source(edits + edits / 2));
+    return editing.until(
+        edits,
+        () -> {
+          editing.program();
+          if (editing.random.nextInt(120) == 0) {
+            editing.replace();
+          }
+        });
+  }
+
+  static History scripts(int edits) {
+    Editing editing = new Editing();
+    return editing.until(
+        edits,
+        () -> {
+          int first = editing.random.nextBoolean() ? 0x430 : 0x4e00;
+          editing.writeSomewhere(letter -> letter < 'a' ? letter : first + letter - 'a');
+        });
+  }
+
+  static History years(int edits) {
+    Editing editing = new Editing();
+    return editing.until(
+        edits,
+        () -> {
+          editing.writer = editing.transactions.size() * DEVICES / edits;
+          editing.cursor = editing.text.length();
+          editing.type(editing.prose(10 + editing.random.nextInt(60)) + "\n");
+        });
+  }
+
+  static History authors(int edits) {
+    Editing editing = new Editing();
+    editing.insert("\n".repeat(AUTHORS));
+    editing.until(edits, editing::writeAtOnce);
+    editing.cursor = 0;
+    editing.insert("\n");
+    return editing.history();
+  }
+
+  private History until(int edits, Runnable step) {
+    while (transactions.size() < edits) {
+      step.run();
+    }
+    return history();
+  }
+
+  private History history() {
+    return new History(transactions, text.toString());
+  }
+
+  // ---- what is written ----
+
+  private String prose(int length) {
+    StringBuilder prose = new StringBuilder();
+    while (prose.length() < length) {
+      prose.append(words.nextLetter());
+    }
+    return prose.toString();
+  }
+
+  private String source(int length) {
+    StringBuilder source = new StringBuilder();
+    while (source.length() < length) {
+      for (char letter : line().toCharArray()) {
+        source.append(letter == '#' ? words.nextName() : String.valueOf(letter));
+      }
+    }
+    return source.toString();
+  }
+
+  private String line() {
+    return LINES.get(random.nextInt(LINES.size()));
+  }
+
+  // ---- what people do ----
+
+  private void writeSomewhere(IntUnaryOperator script) {
+    goOn();
+    StringBuilder letters = new StringBuilder();
+    prose(1 + random.nextInt(60)).chars().map(script).forEach(letters::appendCodePoint);
+    type(letters.toString());
+  }
+
+  /** Stays mostly, or goes somewhere nearby, or anywhere. */
+  private void goOn() {
+    int chance = random.nextInt(10);
+    if (chance == 0) {
+      cursor = random.nextInt(text.length() + 1);
+    } else if (chance < 4) {
+      cursor = Math.max(0, Math.min(text.length(), cursor + (int) (random.nextGaussian() * 200)));
+    }
+  }
+
+  private void program() {
+    goOn();
+    cursor = text.lastIndexOf("\n", cursor - 1) + 1;
+    int chance = random.nextInt(100);
+    int length = Math.min(text.length() - cursor, 20 + random.nextInt(400));
+    if (chance < 8 && length > 0) {
+      int from = random.nextInt(text.length() - length + 1);
+      insert(text.substring(from, from + length));
+    } else if (chance < 18 && length > 0) {
+      add(List.of(new Patch(cursor, length, "")));
+    } else if (chance < 20) {
+      rename(words.nextName() + "(", words.nextName() + "(");
+    } else {
+      typeLine();
+    }
+  }
+
+  private void typeLine() {
+    for (char letter : line().toCharArray()) {
+      String part = letter == '#' ? words.nextName() : String.valueOf(letter);
+      if (part.length() > 4 && random.nextBoolean()) {
+        type(part.substring(0, 2));
+        insert(part.substring(2));
+      } else {
+        type(part);
+      }
+    }
+  }
+
+  private void rename(String name, String other) {
+    List<Patch> patches = new ArrayList<>();
+    for (int at = text.lastIndexOf(name);
+        at >= 0;
+        at = text.lastIndexOf(name, at - name.length())) {
+      patches.add(new Patch(at, name.length(), other));
+    }
+    if (!patches.isEmpty()) {
+      add(patches);
+    }
+  }
+
+  private void move() {
+    int length = 1 + random.nextInt(text.length() / 8);
+    int from = random.nextInt(text.length() - length + 1);
+    String part = text.substring(from, from + length);
+    add(List.of(new Patch(from, length, "")));
+    cursor = random.nextInt(text.length() + 1);
+    insert(part);
+  }
+
+  private void replace() {
+    StringBuilder other = new StringBuilder(text);
+    for (int i = 0; i < 20; i++) {
+      other.insert(random.nextInt(other.length() + 1), words.nextName());
+    }
+    add(List.of(new Patch(0, text.length(), other.toString())));
+  }
+
+  /**
+   * Some write at the end of their own lines, and then see each other's words. The last line comes
+   * first, so that each sees the text before its place as it is here.
+   */
+  private void writeAtOnce() {
+    List<Integer> seen = heads;
+    List<Integer> written = new ArrayList<>();
+    int[] writers = random.ints(0, AUTHORS).distinct().limit(AT_A_TIME).sorted().toArray();
+    for (int i = writers.length - 1; i >= 0; i--) {
+      writer = writers[i];
+      heads = seen;
+      cursor = -1;
+      for (int line = 0; line <= writer; line++) {
+        cursor = text.indexOf("\n", cursor + 1);
+      }
+      type(prose(1 + random.nextInt(60)));
+      written.addAll(heads);
+    }
+    heads = List.copyOf(written);
+  }
+
+  /** Types letter by letter, and mends a slip now and then. */
+  private void type(String letters) {
+    for (char letter : letters.toCharArray()) {
+      if (random.nextInt(30) == 0) {
+        insert(String.valueOf((char) ('a' + random.nextInt(26))));
+        add(List.of(new Patch(cursor - 1, 1, "")));
+      }
+      insert(String.valueOf(letter));
+    }
+  }
+
+  private void insert(String inserted) {
+    add(List.of(new Patch(cursor, 0, inserted)));
+  }
+
+  private void add(List<Patch> patches) {
+    for (Patch patch : patches) {
+      text.replace(patch.position(), patch.position() + patch.deleted(), patch.inserted());
+      cursor = patch.position() + patch.inserted().length();
+    }
+    transactions.add(new Transaction(writer, heads, patches));
+    heads = List.of(transactions.size() - 1);
+  }
+}

@@ -1,0 +1,83 @@
+package dev.pleach.benchmark.peers;
+
+import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.dag.block.Block;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Cuts the transactions of a history so that each fits into a block, as a replica does with a long
+ * edit. All programs are given the same parts.
+ */
+final class ShortTransactions {
+  /** Letters that a patch takes out, or puts in, at most. */
+  private static final int PART_MAX = 32_000;
+
+  /** What kinds, positions and lengths of a patch take, counted as letters of four bytes. */
+  private static final int PATCH_WEIGHT = 6;
+
+  private static final int WEIGHT_MAX = 2 * PART_MAX + PATCH_WEIGHT;
+
+  private final List<Transaction> cut = new ArrayList<>();
+
+  /** By transaction of the history: the one that stands for its end. */
+  private final List<Integer> lastOf = new ArrayList<>();
+
+  private ShortTransactions() {}
+
+  static History of(History history) {
+    ShortTransactions all = new ShortTransactions();
+    history.transactions().forEach(all::add);
+    return new History(all.cut, history.text());
+  }
+
+  private void add(Transaction transaction) {
+    int writer = transaction.writer();
+    List<Integer> parents = new ArrayList<>();
+    for (int parent : transaction.parents()) {
+      if (parents.size() == Block.LINKS_MAX) {
+        parents = end(writer, parents, List.of());
+      }
+      parents.add(lastOf.get(parent));
+    }
+    List<Patch> part = new ArrayList<>();
+    int weight = 0;
+    for (Patch patch : transaction.patches()) {
+      for (Patch piece : pieces(patch)) {
+        int more = PATCH_WEIGHT + piece.deleted() + piece.inserted().length();
+        if (weight + more > WEIGHT_MAX) {
+          parents = end(writer, parents, part);
+          part.clear();
+          weight = 0;
+        }
+        part.add(piece);
+        weight += more;
+      }
+    }
+    end(writer, parents, part);
+    lastOf.add(cut.size() - 1);
+  }
+
+  /** Ends a part and returns the parents of one that follows. */
+  private List<Integer> end(int writer, List<Integer> parents, List<Patch> part) {
+    cut.add(new Transaction(writer, List.copyOf(parents), List.copyOf(part)));
+    return new ArrayList<>(List.of(cut.size() - 1));
+  }
+
+  private static List<Patch> pieces(Patch patch) {
+    String text = patch.inserted();
+    if (patch.deleted() <= PART_MAX && text.length() <= PART_MAX) {
+      return List.of(patch);
+    }
+    List<Patch> pieces = new ArrayList<>();
+    for (int left = patch.deleted(); left > 0; left -= PART_MAX) {
+      pieces.add(new Patch(patch.position(), Math.min(left, PART_MAX), ""));
+    }
+    for (int from = 0; from < text.length(); from += PART_MAX) {
+      int to = Math.min(text.length(), from + PART_MAX);
+      pieces.add(new Patch(patch.position() + from, 0, text.substring(from, to)));
+    }
+    return pieces;
+  }
+}
