@@ -38,13 +38,16 @@ record PeersOptions(
                            %s
         --trace FILE       a recorded history of josephg/editing-traces instead of one made up:
                            a sequential one for the first three rows, a concurrent one for the next
-                           three; may be given twice
+                           three; may be given twice. Or the name of another made-up one, of which
+                           the last alone is concurrent:
+                           %s
         --rounds N         timed runs of each (5)
         --limit SECONDS    leave out who takes more processor time to prepare, or for one run (30)
         --out FILE         write the figures as JSON, for the command "compare" too
         --plot FILE        draw them, as SVG
       """
-          .formatted(ids(Workload.values(), Workload::id), ids(Peer.values(), Peer::id));
+          .formatted(
+              ids(Workload.values(), Workload::id), ids(Peer.values(), Peer::id), Shape.ids());
 
   private static final Set<String> WITH_VALUE =
       Set.of("--rows", "--peers", "--trace", "--rounds", "--limit", "--out", "--plot");
