@@ -43,6 +43,9 @@ public sealed interface Message {
   /** Encoding of packs: blocks as columns, which deflate best where there are many. */
   int ENC_COLUMNS = 2;
 
+  /** Encoding of packs: columns, in which what came before is said by where it stood; deflated. */
+  int ENC_REPEATS = 3;
+
   /**
    * Added to the form of HELLO's claims by those who mask theirs, and read masked ones from then
    * on. Earlier releases skip the claims of such a greeting.
@@ -72,6 +75,9 @@ public sealed interface Message {
 
   /** Bit of {@code caps}: the sender takes no blocks in, but for those of member logs. */
   long CAP_TAKES_NONE = 128;
+
+  /** Bit of {@code caps}: packs may come as {@link #ENC_REPEATS}. */
+  long CAP_REPEATS = 512;
 
   /** Returns the number on the wire. */
   int type();

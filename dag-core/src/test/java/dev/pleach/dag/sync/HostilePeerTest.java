@@ -205,7 +205,7 @@ class HostilePeerTest {
     said.clear();
     hear(
         new Message.Pack(
-            2, Optional.empty(), Optional.empty(), 0, true, 3, 0, new byte[9], new byte[0]));
+            2, Optional.empty(), Optional.empty(), 0, true, 99, 0, new byte[9], new byte[0]));
     assertThat(said).containsExactly(new Message.Reset(2, ErrorCode.UNSUPPORTED.number()));
   }
 
