@@ -8,6 +8,7 @@ import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
 import dev.pleach.dag.history.internal.columns.RawDeflate;
+import dev.pleach.dag.history.internal.columns.Repeats;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,7 +31,7 @@ import java.util.zip.Deflater;
  * if it has one</td></tr>
  * <tr><td>int32</td><td>number of signatures</td></tr>
  * <tr><td>for each 4 + 64 bytes</td><td>index of the block, rising; the signature</td></tr>
- * <tr><td>int32</td><td>length of the columns, inflated</td></tr>
+ * <tr><td>int32</td><td>length of the columns, inflated; -1 before it if their repeats are taken out</td></tr>
  * <tr><td>the rest</td><td>the columns, raw deflate (RFC 1951), at most 64:1; docs/spec/columns.md
  * describes them</td></tr>
  * </table>
@@ -41,6 +42,9 @@ public final class BlockColumns {
 
   /** Longest columns, inflated. */
   private static final int RAW_BYTES_MAX = 1 << 30;
+
+  /** Stands before the length of columns whose repeats are taken out. */
+  private static final int WITHOUT_REPEATS = -1;
 
   private BlockColumns() {}
 
@@ -60,9 +64,9 @@ public final class BlockColumns {
       throw new IllegalArgumentException(
           "blocks of " + columns.length + " bytes, at most " + RAW_BYTES_MAX + " go together");
     }
-    byte[] deflated = RawDeflate.deflate(columns, Deflater.BEST_COMPRESSION);
+    byte[] deflated = deflate(columns, blocks.size());
     int signed = (int) blocks.stream().filter(block -> block.signature().isPresent()).count();
-    int length = CHECK_BYTES + 4 + signed * SIGNED_BYTES + 4 + deflated.length;
+    int length = CHECK_BYTES + 4 + signed * SIGNED_BYTES + deflated.length;
     ByteBuffer out = ByteBuffer.allocate(length).put(check(blocks)).putInt(signed);
     for (int i = 0; i < blocks.size(); i++) {
       Optional<Signature> signature = blocks.get(i).signature();
@@ -70,7 +74,31 @@ public final class BlockColumns {
         out.putInt(i).put(signature.get().bytes());
       }
     }
-    return out.putInt(columns.length).put(deflated).array();
+    return out.put(deflated).array();
+  }
+
+  /** Returns the columns deflated, behind their length. */
+  private static byte[] deflate(byte[] columns, int blocks) {
+    Optional<byte[]> shorter = Repeats.takeOut(columns);
+    byte[] raw = shorter.orElse(columns);
+    // In much pasted text the best level finds a hundredth more, in three times the time.
+    boolean isPasted = raw.length > (256 << 10) + 64L * blocks;
+    int level = isPasted ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
+    byte[] deflated = RawDeflate.deflate(raw, level, columns.length);
+    ByteBuffer out = ByteBuffer.allocate((shorter.isPresent() ? 8 : 4) + deflated.length);
+    shorter.ifPresent(any -> out.putInt(WITHOUT_REPEATS));
+    return out.putInt(raw.length).put(deflated).array();
+  }
+
+  /** Takes all that is left, and returns the columns. */
+  private static byte[] inflate(ByteBuffer in) {
+    boolean lacksRepeats = in.remaining() >= 4 && in.getInt(in.position()) == WITHOUT_REPEATS;
+    take(in, lacksRepeats ? 4 : 0);
+    int rawLength = number(in, RAW_BYTES_MAX);
+    byte[] deflated = take(in, in.remaining());
+    return lacksRepeats
+        ? RawDeflate.inflateWithRepeats(deflated, rawLength, RAW_BYTES_MAX)
+        : RawDeflate.inflate(deflated, rawLength, RAW_BYTES_MAX);
   }
 
   /**
@@ -86,8 +114,7 @@ public final class BlockColumns {
     byte[] check = take(in, CHECK_BYTES);
     int signed = number(in, (in.remaining() - 4) / SIGNED_BYTES);
     ByteBuffer signatures = ByteBuffer.wrap(take(in, signed * SIGNED_BYTES));
-    int rawLength = number(in, RAW_BYTES_MAX);
-    byte[] raw = RawDeflate.inflate(take(in, in.remaining()), rawLength, RAW_BYTES_MAX);
+    byte[] raw = inflate(in);
     List<SignedBlock> blocks =
         sign(ColumnsReader.read(document, raw, Integer.MAX_VALUE), signatures);
     if (!Arrays.equals(check, check(blocks))) {

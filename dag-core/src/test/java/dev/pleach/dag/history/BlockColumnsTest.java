@@ -38,6 +38,12 @@ class BlockColumnsTest {
     assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(RandomRuns.GOLDEN);
   }
 
+  @Test
+  void bytesWithoutRepeats_areReadAsTheirBlocks() {
+    byte[] bytes = HexFormat.of().parseHex(golden("repeats"));
+    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(chain(7_000));
+  }
+
   private static String golden(String name) {
     return Goldens.lines("history.txt").stream()
         .filter(line -> line.startsWith(name + ": "))

@@ -233,6 +233,12 @@ public final class Column {
     return Arrays.copyOfRange(bytes, at, end);
   }
 
+  /** Takes so many bytes into an array, and returns how many. */
+  public int takeInto(byte[] target, int offset, int length) {
+    System.arraycopy(bytes, slice(length).at, target, offset, length);
+    return length;
+  }
+
   public byte[] take(int length) {
     return slice(length).toBytes();
   }

@@ -23,9 +23,14 @@ public final class RawDeflate {
    * @param level of the JDK's deflater: -1, or 0 to 9
    */
   public static byte[] deflate(byte[] raw, int level) {
+    return deflate(raw, level, raw.length);
+  }
+
+  /** The same for bytes that become longer yet, by their {@link Repeats}, up to a length. */
+  public static byte[] deflate(byte[] raw, int level, int length) {
     byte[] deflated = shortest(raw, level);
     // The deflater of web pages knows no other strategy, so what is too short is filled up.
-    int lacking = (raw.length + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
+    int lacking = (Math.max(raw.length, length) + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
     int blocks = Math.max(0, (lacking + EMPTY_BLOCK.length - 1) / EMPTY_BLOCK.length);
     ByteBuffer out = ByteBuffer.allocate(blocks * EMPTY_BLOCK.length + deflated.length);
     for (int i = 0; i < blocks; i++) {
@@ -79,6 +84,13 @@ public final class RawDeflate {
     } finally {
       inflater.end();
     }
+  }
+
+  /** The same for bytes that lack their {@link Repeats}: ratio and limit hold with them, too. */
+  public static byte[] inflateWithRepeats(byte[] deflated, long rawLength, int lengthMax) {
+    return Repeats.putBack(
+        inflate(deflated, rawLength, lengthMax),
+        Math.min((long) RATIO_MAX * deflated.length, lengthMax));
   }
 
   private static int fill(Inflater inflater, byte[] raw) throws DataFormatException {

@@ -30,6 +30,20 @@ final class Deflation {
     return isWorthIt ? Optional.of(deflated) : Optional.empty();
   }
 
+  /** The same for a body whose repeats are taken out; with them it has a length. */
+  static Optional<byte[]> deflate(byte[] shorter, int length) {
+    if (length > RAW_BYTES_MAX) {
+      return Optional.empty();
+    }
+    byte[] deflated = RawDeflate.deflate(shorter, Deflater.DEFAULT_COMPRESSION, length);
+    return deflated.length < length ? Optional.of(deflated) : Optional.empty();
+  }
+
+  /** Inflates a stranger's body as {@link #inflate} does, and puts its repeats back. */
+  static byte[] inflateWithRepeats(byte[] body, long rawLength) {
+    return RawDeflate.inflateWithRepeats(body, rawLength, RAW_BYTES_MAX);
+  }
+
   /**
    * Inflates a stranger's body.
    *

@@ -6,6 +6,7 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.columns.BlockRow;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
+import dev.pleach.dag.history.internal.columns.Repeats;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.List;
 /**
  * Blocks as a pack or a push carries them.
  *
- * @param enc {@link Message#ENC_PLAIN}, {@link Message#ENC_COMPACT} or {@link Message#ENC_COLUMNS}
+ * @param enc from {@link Message#ENC_PLAIN} to {@link Message#ENC_REPEATS}
  * @param rawLength length of the body inflated; 0 if it is not deflated
  * @param body the records
  * @param signatures {@code (uvarint record index, 64 bytes)*}, indexes rising
@@ -35,9 +36,21 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
         .orElse(this);
   }
 
+  /** Returns these columns deflated, without their repeats if they have any. */
+  PackBody deflatedWithoutRepeats() {
+    return Repeats.takeOut(body)
+        .flatMap(
+            shorter ->
+                Deflation.deflate(shorter, body.length)
+                    .map(
+                        bytes ->
+                            new PackBody(Message.ENC_REPEATS, shorter.length, bytes, signatures)))
+        .orElseGet(this::deflated);
+  }
+
   /** True if this release reads it; else it is no fault of the sender's. */
   public boolean isSpoken() {
-    return enc == Message.ENC_PLAIN || enc == Message.ENC_COMPACT || enc == Message.ENC_COLUMNS;
+    return enc >= Message.ENC_PLAIN && enc <= Message.ENC_REPEATS;
   }
 
   /**
@@ -48,7 +61,7 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
    */
   public Decoded<List<PackRecord>> read(DocumentId document) {
     try {
-      byte[] raw = rawLength == 0 ? body : Deflation.inflate(body, rawLength);
+      byte[] raw = inflated();
       return new Decoded.Ok<>(
           enc == Message.ENC_PLAIN
               ? PackContent.readPlain(raw, signatures)
@@ -58,11 +71,21 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
     }
   }
 
+  private byte[] inflated() {
+    if (body.length == 0 && rawLength == 0) {
+      return body;
+    }
+    if (enc == Message.ENC_REPEATS) {
+      return Deflation.inflateWithRepeats(body, rawLength);
+    }
+    return rawLength == 0 ? body : Deflation.inflate(body, rawLength);
+  }
+
   private List<Block> blocks(DocumentId document, byte[] raw) {
     if (raw.length == 0) {
       return List.of();
     }
-    return enc == Message.ENC_COLUMNS
+    return enc >= Message.ENC_COLUMNS
         ? ColumnsReader.read(document, raw, PackContent.RECORDS_MAX)
         : BlockRow.read(document, raw, PackContent.RECORDS_MAX);
   }

@@ -2,6 +2,7 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.internal.columns.Repeats;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
 import java.util.ArrayList;
@@ -124,8 +125,10 @@ public final class PackBuilder {
     if (!target.deflates()) {
       return body;
     }
-    if (target.readsColumns() && records.size() >= COLUMNS_BLOCKS_MIN) {
-      PackBody columns = records.toColumns(body.signatures()).deflated();
+    boolean mayRepeat = target.readsRepeats() && body.body().length > Repeats.WINDOW_BYTES;
+    if (target.readsColumns() && (mayRepeat || records.size() >= COLUMNS_BLOCKS_MIN)) {
+      PackBody raw = records.toColumns(body.signatures());
+      PackBody columns = mayRepeat ? raw.deflatedWithoutRepeats() : raw.deflated();
       if (columns.body().length < body.body().length) {
         return columns;
       }

@@ -1,0 +1,146 @@
+package dev.pleach.dag.history.internal.columns;
+
+import dev.pleach.dag.codec.MalformedException;
+import dev.pleach.dag.history.internal.bytes.Column;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says long stretches of bytes that came before by where they stood, however far back: deflate sees
+ * 32 KiB, less than many a file that is pasted twice. docs/spec/columns.md has the layout.
+ */
+public final class Repeats {
+  /** Bytes that deflate has in view. */
+  public static final int WINDOW_BYTES = 32 << 10;
+
+  /** Deflate says shorter ones about as well: those within its window, and those beyond. */
+  private static final int NEAR_BYTES_MIN = 256;
+
+  private static final int FAR_BYTES_MIN = 48;
+
+  /** Bytes by which a stretch is looked for. */
+  private static final int KEY_BYTES = 32;
+
+  /** One place in so many is remembered; a stretch that is long enough covers one with its key. */
+  private static final int STRIDE = 16;
+
+  private static final int FACTOR = 0x9e3779b1;
+
+  private final byte[] raw;
+
+  /** By the upper bits of the hash of a key: one more than the latest place that has it. */
+  private final int[] places;
+
+  private final int shift;
+  private final Column gaps = new Column();
+  private final Column lengths = new Column();
+  private final Column distances = new Column();
+  private final Column rest = new Column();
+  private int said;
+  private int distanceBefore;
+
+  private Repeats(byte[] raw) {
+    this.raw = raw;
+    shift = Integer.numberOfLeadingZeros(raw.length / STRIDE) - 1;
+    places = new int[1 << (Integer.SIZE - shift)];
+  }
+
+  /**
+   * Returns the bytes with their repeats taken out, or empty if deflate does as well by itself.
+   * Time and memory are in proportion to the bytes.
+   */
+  public static Optional<byte[]> takeOut(byte[] raw) {
+    if (raw.length <= WINDOW_BYTES) {
+      return Optional.empty();
+    }
+    Repeats repeats = new Repeats(raw);
+    repeats.find();
+    return repeats.said == 0 ? Optional.empty() : Optional.of(repeats.toBytes());
+  }
+
+  private void find() {
+    int leaving = 1;
+    for (int i = 0; i < KEY_BYTES; i++) {
+      leaving *= FACTOR;
+    }
+    int hash = 0;
+    int next = 0;
+    for (int end = 0; end < raw.length; end++) {
+      hash = (hash + raw[end] - (end < KEY_BYTES ? 0 : leaving * raw[end - KEY_BYTES])) * FACTOR;
+      int at = end + 1 - KEY_BYTES;
+      if (at >= next && places[hash >>> shift] > 0) {
+        next = tryAt(at, at + 1 - places[hash >>> shift]);
+      }
+      if (at >= 0 && at % STRIDE == 0) {
+        places[hash >>> shift] = at + 1;
+      }
+    }
+  }
+
+  /** Takes the repeat at a place out if it is long enough, and returns where it ends. */
+  private int tryAt(int at, int distance) {
+    int to = at;
+    while (to < raw.length && raw[to] == raw[to - distance]) {
+      to++;
+    }
+    int from = at;
+    while (from > Math.max(said, distance) && raw[from - 1] == raw[from - 1 - distance]) {
+      from--;
+    }
+    if (to > at && to - from >= (distance < WINDOW_BYTES ? NEAR_BYTES_MIN : FAR_BYTES_MIN)) {
+      rest.put(new Column(raw, said, from));
+      gaps.putNumber(from - said);
+      lengths.putNumber(to - from);
+      distances.putSigned((long) distance - distanceBefore);
+      distanceBefore = distance;
+      said = to;
+    }
+    return to;
+  }
+
+  private byte[] toBytes() {
+    Column out = new Column();
+    out.putNumber(raw.length);
+    for (Column column : List.of(gaps, lengths, distances)) {
+      out.putNumber(column.left());
+      out.put(column);
+    }
+    out.put(rest);
+    out.put(new Column(raw, said, raw.length));
+    return out.toBytes();
+  }
+
+  /**
+   * Puts the repeats back into a stranger's bytes.
+   *
+   * @param lengthMax refuses more, before any memory is taken
+   * @throws MalformedException if they are anything but what {@link #takeOut} may make
+   */
+  public static byte[] putBack(byte[] bytes, long lengthMax) {
+    Column in = new Column(bytes, 0, bytes.length);
+    byte[] raw = new byte[(int) in.number("the length with repeats", lengthMax)];
+    Column gaps = in.slice(in.count(in.left()));
+    Column lengths = in.slice(in.count(in.left()));
+    Column distances = in.slice(in.count(in.left()));
+    int at = 0;
+    long distance = 0;
+    while (!gaps.isRead()) {
+      at += in.takeInto(raw, at, gaps.count(raw.length - at));
+      int end = at + lengths.count(raw.length - at);
+      distance += distances.signed();
+      if (distance < 1 || distance > at) {
+        throw new MalformedException("a repeat from " + distance + " bytes back, of " + at);
+      }
+      for (int from = at - (int) distance; at < end; ) {
+        int more = Math.min(end - at, at - from); // a repeat may go on into itself
+        System.arraycopy(raw, from, raw, at, more);
+        at += more;
+      }
+    }
+    in.takeInto(raw, at, raw.length - at);
+    if (!in.isRead() || !lengths.isRead() || !distances.isRead()) {
+      throw new MalformedException("repeats that are longer than they say");
+    }
+    return raw;
+  }
+}
