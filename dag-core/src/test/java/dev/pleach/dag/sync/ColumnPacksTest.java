@@ -17,11 +17,15 @@ class ColumnPacksTest {
 
   /** Both write documents apart, then meet; returns the encodings of the packs. */
   private List<Long> meet(int blocks) {
+    return meet(blocks, 5);
+  }
+
+  private List<Long> meet(int blocks, int bytes) {
     DocumentName ofAlice = atAlice.name("by alice");
     DocumentName ofBob = atBob.name("by bob");
     for (int i = 0; i < blocks; i++) {
-      alice.write(atAlice, ofAlice, 5);
-      bob.write(atBob, ofBob, 5);
+      alice.write(atAlice, ofAlice, bytes);
+      bob.write(atBob, ofBob, bytes);
     }
     world.connect("alice", "bob");
     world.drive(10 * SyncWorld.SECOND);
@@ -43,6 +47,17 @@ class ColumnPacksTest {
   @Test
   void fewBlocks_goAsRecords() {
     assertThat(meet(5)).containsExactly((long) Message.ENC_COMPACT);
+  }
+
+  @Test
+  void longBlocksThatRepeat_goWithoutTheirRepeats() {
+    assertThat(meet(3, 50_000)).containsExactly((long) Message.ENC_REPEATS);
+  }
+
+  @Test
+  void aReleaseThatReadsNoRepeats_isSentColumns() {
+    world.capsHeard = ~Message.CAP_REPEATS;
+    assertThat(meet(20, 5_000)).containsExactly((long) Message.ENC_COLUMNS);
   }
 
   @Test

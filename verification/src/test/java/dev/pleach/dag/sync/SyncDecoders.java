@@ -51,7 +51,7 @@ public final class SyncDecoders {
   /** A body in any encoding; whatever does not come out of a plain one are canonical blocks. */
   public static void pack(byte[] data) {
     ByteSource in = new ByteSource(data);
-    int enc = in.below(3);
+    int enc = in.below(4);
     long rawLength = in.flag() ? 256L * in.below(256) + in.below(256) : 0;
     byte[] signatures = in.take(in.below(3) * 66);
     Decoded<List<PackRecord>> read =

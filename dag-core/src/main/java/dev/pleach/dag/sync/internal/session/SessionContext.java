@@ -184,6 +184,7 @@ public final class SessionContext {
   public long caps() {
     return Message.CAP_DEFLATE
         | Message.CAP_COLUMNS
+        | Message.CAP_REPEATS
         | (replica().servesChunks() ? Message.CAP_CHUNKS : 0)
         | (replica().erases() ? Message.CAP_ERASES : 0)
         | replica().flow().map(SessionContext::capsOf).orElse(0L);
@@ -210,7 +211,11 @@ public final class SessionContext {
   }
 
   public PackTarget packTarget() {
-    return new PackTarget(options.packBytesMax(), isPeerInflating, isPeerReadingColumns);
+    return new PackTarget(
+        options.packBytesMax(),
+        isPeerInflating,
+        isPeerReadingColumns,
+        peerHas(Message.CAP_REPEATS));
   }
 
   /** Returns a number for an exchange of this side: odd from the dialler. */
