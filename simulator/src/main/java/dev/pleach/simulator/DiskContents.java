@@ -9,14 +9,16 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /**
  * The tables of a simulated disk. Skip lists, though there is one thread: a visitor may commit
@@ -24,6 +26,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class DiskContents {
   static final String PACK = "pack";
+  private static final int PACK_KEY_BYTES = 40;
 
   /** Blocks in records of their own. */
   final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
@@ -45,7 +48,7 @@ final class DiskContents {
     return copy;
   }
 
-  private static ConcurrentSkipListMap<byte[], byte[]> newRows() {
+  static ConcurrentSkipListMap<byte[], byte[]> newRows() {
     return new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
   }
 
@@ -66,7 +69,9 @@ final class DiskContents {
     batch.headMoves().forEach(this::write);
     batch.dropped().forEach(blocks::remove);
     batch.dropped().forEach(all::remove); // what holds them is among the rows
+    packed(batch).forEach(one -> all.remove(one.block().cid()));
     batch.indexRows().forEach(this::write);
+    packed(batch).forEach(one -> all.put(one.block().cid(), one));
     batch.states().forEach(this::write);
   }
 
@@ -85,19 +90,26 @@ final class DiskContents {
   }
 
   private void write(IndexRow row) {
-    if (row.index().equals(PACK)) {
-      Optional.ofNullable(rows(PACK).get(row.key()))
-          .ifPresent(gone -> packed(row.key(), gone).forEach(one -> all.remove(one.block().cid())));
-      row.value()
-          .ifPresent(
-              pack -> packed(row.key(), pack).forEach(one -> all.put(one.block().cid(), one)));
-    }
     put(rows(row.index()), row.key().clone(), row.value().orElse(null));
   }
 
-  /** Returns the blocks in a row of packs. */
-  static List<SignedBlock> packed(byte[] key, byte[] pack) {
-    return BlockColumns.read(DocumentId.of(Arrays.copyOf(key, 32)), pack);
+  /** Returns the blocks of the pack that begins with a row; none for its further rows. */
+  static List<SignedBlock> packed(NavigableMap<byte[], byte[]> rows, byte[] key) {
+    if (key.length != PACK_KEY_BYTES || !rows.containsKey(key)) {
+      return List.of();
+    }
+    byte[] last = Arrays.copyOf(key, key.length + 1);
+    last[key.length] = -1;
+    ByteArrayOutputStream pack = new ByteArrayOutputStream();
+    rows.subMap(key, true, last, true).values().forEach(pack::writeBytes);
+    return BlockColumns.read(DocumentId.of(Arrays.copyOf(key, 32)), pack.toByteArray());
+  }
+
+  /** Returns the blocks that are now in the packs which a batch writes or deletes. */
+  private Stream<SignedBlock> packed(Batch batch) {
+    return batch.indexRows().stream()
+        .filter(row -> row.index().equals(PACK))
+        .flatMap(row -> packed(rows(PACK), row.key()).stream());
   }
 
   private void write(StateRecord record) {

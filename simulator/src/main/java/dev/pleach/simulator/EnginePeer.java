@@ -20,6 +20,7 @@ import dev.pleach.replica.ScopeMembership;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -151,6 +152,7 @@ public final class EnginePeer implements SimulatedPeer {
   private PeerHoldings holdingsOf(ReplicaStatus status) {
     Set<String> held = new HashSet<>();
     ports.store().blocks().forEach(block -> held.add(block.cid().toString()));
+    NavigableMap<byte[], byte[]> packs = DiskContents.newRows();
     ports
         .store()
         .indexes()
@@ -159,9 +161,12 @@ public final class EnginePeer implements SimulatedPeer {
             new byte[0],
             new byte[0],
             (key, pack) -> {
-              DiskContents.packed(key, pack).forEach(one -> held.add(one.block().cid().toString()));
+              packs.put(key, pack);
               return true;
             });
+    for (byte[] key : packs.keySet()) {
+      DiskContents.packed(packs, key).forEach(one -> held.add(one.block().cid().toString()));
+    }
     long received = status.peers().stream().mapToLong(PeerStatus::blocksIn).sum();
     return new PeerHoldings(held, received, 0);
   }

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.pack;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.BlockColumns;
@@ -15,7 +16,6 @@ import dev.pleach.replica.internal.turns.TimedLane;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,19 +28,24 @@ import org.jspecify.annotations.Nullable;
  * task should be. For the engine's lane alone.
  */
 final class Packer {
-  /** A pack holds at least so many blocks: fewer are not worth it. */
+  /** Fewer blocks are not worth packing, unless they are several and have so many bytes. */
   static final int BLOCKS_MIN = 64;
 
+  static final int BYTES_MIN = 32 << 10;
+
+  /** A document with few blocks is looked at when it is given one of so many bytes. */
+  private static final int LONG_BYTES = 8 << 10;
+
+  /** What a pack holds at most: it is read whole, and is lost whole if it is damaged. */
   private static final int BLOCKS_MAX = 4_096;
 
-  /** Longer blocks stay as they are: packs are bounded, and these are mostly no text. */
-  private static final int BLOCK_BYTES_MAX = 8_192;
+  static final int BYTES_MAX = 1 << 20;
+
+  /** About what names and numbers take of a block; in columns they take next to nothing. */
+  private static final int FIELDS_BYTES = 128;
 
   /** Blocks of a chain for which one signature stands: peers take in so many at a time. */
   private static final int SIGNED_EVERY = 256;
-
-  /** Packs that may be taken along begin at most so many blocks before a run. */
-  private static final int BEFORE_MAX = 16 * BLOCKS_MAX;
 
   private final Store store;
   private final DocumentRows rows;
@@ -67,15 +72,24 @@ final class Packer {
     long end() {
       return first + blocks.size();
     }
+
+    /** Returns the part of a pack that they fill, by their number or by their bytes. */
+    double fullness() {
+      long bytes = 0;
+      for (SignedBlock signed : blocks) {
+        bytes += weight(signed);
+      }
+      return Math.max((double) blocks.size() / BLOCKS_MAX, (double) bytes / BYTES_MAX);
+    }
   }
 
-  /** What replaces a run: the packs, and the packs before it that were joined with it. */
-  private record Joined(Run run, Run whole, List<IndexRow> before, List<Packs.Row> packs) {}
+  /** What replaces a run: the pack, and the packs before it that were joined with it. */
+  private record Joined(Run run, Run whole, List<IndexRow> before, Packs.Row pack) {}
 
   /**
-   * Does the next step towards packs of all blocks of a document that are in none, as far as they
-   * are enough for one. To be called again until nothing is left to do. If a step throws, the next
-   * call begins anew.
+   * Does the next step towards packs of all blocks of a document that are in none, if they are
+   * enough for one. To be called again until nothing is left to do. If a step throws, the next call
+   * begins anew.
    *
    * @return false if nothing is
    */
@@ -101,39 +115,62 @@ final class Packer {
     isMaking = true;
   }
 
-  private void list(DocumentId document) {
-    loose = rows.loose(document); // a long list is made once, however many packs come of it
-    then(() -> read(document, new LinkedList<>()));
+  /** True if a block may be the one with which its document has enough for a pack. */
+  static boolean mayBeEnough(Block block) {
+    return block.height() >= BLOCKS_MIN || (block.height() > 1 && block.length() >= LONG_BYTES);
   }
 
-  /** Goes back from the newest block to the first gap or long block. */
-  private void read(DocumentId document, LinkedList<SignedBlock> blocks) {
-    Optional<SignedBlock> before = before(blocks.size());
-    int few = blocks.size() + BLOCKS_MIN; // also at the end, when all is done in one task
-    while (before.isPresent() && (blocks.size() < few || !lane.isTimeUp())) {
-      blocks.addFirst(before.get());
-      before = before(blocks.size());
+  private void list(DocumentId document) {
+    // A long list is made once, however many packs come of it. Blocks that a peer has brought back
+    // for a damaged pack have the ord 0, and no place among the others.
+    loose = rows.loose(document).stream().filter(placed -> placed.ord() > 0).toList();
+    if (loose.size() >= BLOCKS_MIN || areLong()) {
+      then(() -> read(document, new ArrayList<>(), 0));
     }
-    if (before.isPresent()) {
-      then(() -> read(document, blocks));
-    } else if (blocks.size() >= BLOCKS_MIN) {
-      long end = loose.get(loose.size() - 1).ord() + 1;
-      Run run = new Run(end - blocks.size(), List.copyOf(blocks));
+  }
+
+  /** True if the few blocks that are in no pack are worth one by their bytes. */
+  private boolean areLong() {
+    long bytes = 0;
+    for (int i = 0; loose.size() > 1 && i < loose.size() && bytes < BYTES_MIN; i++) {
+      bytes += store.blocks().get(loose.get(i).tip().cid()).map(Packer::weight).orElse(0);
+    }
+    return bytes >= BYTES_MIN;
+  }
+
+  /** Goes on from the oldest block to the first gap, or until a pack is full. */
+  private void read(DocumentId document, List<SignedBlock> blocks, int bytesBefore) {
+    int bytes = bytesBefore;
+    int few = blocks.size() + BLOCKS_MIN; // also at the end, when all is done in one task
+    Optional<SignedBlock> next = next(blocks.size(), bytes);
+    while (next.isPresent() && (blocks.size() < few || !lane.isTimeUp())) {
+      blocks.add(next.get());
+      bytes += weight(next.get());
+      next = next(blocks.size(), bytes);
+    }
+    int read = bytes;
+    if (next.isPresent()) {
+      then(() -> read(document, blocks, read));
+    } else if (!blocks.isEmpty()) {
+      Run run = new Run(loose.get(0).ord(), blocks);
       then(() -> join(document, run));
     }
   }
 
-  /** Returns the block before the newest ones, if it goes into one pack with them. */
-  private Optional<SignedBlock> before(int newest) {
-    int at = loose.size() - 1 - newest;
-    return at >= 0
-            && newest < BLOCKS_MAX
-            && loose.get(at).ord() == loose.get(loose.size() - 1).ord() - newest
+  /** Returns the block behind the oldest ones, if it goes into one pack with them. */
+  private Optional<SignedBlock> next(int oldest, int bytes) {
+    return oldest < Math.min(loose.size(), BLOCKS_MAX)
+            && loose.get(oldest).ord() == loose.get(0).ord() + oldest
         ? store
             .blocks()
-            .get(loose.get(at).tip().cid())
-            .filter(signed -> signed.block().length() <= BLOCK_BYTES_MAX)
+            .get(loose.get(oldest).tip().cid())
+            .filter(signed -> bytes + weight(signed) <= BYTES_MAX)
         : Optional.empty();
+  }
+
+  /** Returns about the bytes that a block takes in columns, before they are deflated. */
+  private static int weight(SignedBlock signed) {
+    return Math.max(0, signed.block().length() - FIELDS_BYTES);
   }
 
   private void join(DocumentId document, Run run) {
@@ -142,29 +179,32 @@ final class Packer {
     Run whole = new Run(joined.first(), fewerSignatures(joined.blocks()));
     then(
         () -> {
-          List<Packs.Row> packs = packs(whole);
-          then(() -> check(document, new Joined(run, whole, before, packs)));
+          Packs.Row pack = new Packs.Row(whole.first(), BlockColumns.write(whole.blocks()));
+          then(() -> check(document, new Joined(run, whole, before, pack)));
         });
   }
 
   /** Takes the packs right before a run along that are not much larger, and deletes their rows. */
   private Run withSmallerBefore(DocumentId document, Run run, List<IndexRow> changes) {
     List<Packs.Row> before =
-        rows.packs().rows(document, Math.max(0, run.first() - BEFORE_MAX), run.first());
+        rows.packs().rows(document, Math.max(0, run.first() - BLOCKS_MAX), run.first());
     Run joined = run;
-    for (int i = before.size() - 1; i >= 0 && joined.blocks().size() < BLOCKS_MAX; i--) {
+    for (int i = before.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
       Packs.Row row = before.get(i);
-      if (row.columns().length > IndexRow.VALUE_BYTES_MAX / 2) {
-        return joined;
+      if (row.columns().length >= 2 * joined.fullness() * BYTES_MAX) {
+        return joined; // it need not be read to know that it is much larger
       }
       Run last = new Run(row.first(), readable(document, row));
-      if (last.end() != joined.first() || last.blocks().size() >= 2 * joined.blocks().size()) {
+      List<SignedBlock> blocks = new ArrayList<>(last.blocks());
+      blocks.addAll(joined.blocks());
+      Run both = new Run(last.first(), blocks);
+      if (last.end() != joined.first()
+          || last.fullness() >= 2 * joined.fullness()
+          || both.fullness() > 1) {
         return joined;
       }
-      changes.add(Packs.delete(document, last.first()));
-      List<SignedBlock> both = new ArrayList<>(last.blocks());
-      both.addAll(joined.blocks());
-      joined = new Run(last.first(), both);
+      changes.addAll(Packs.delete(document, row));
+      joined = both;
     }
     return joined;
   }
@@ -178,24 +218,8 @@ final class Packer {
     }
   }
 
-  /** Returns a run as one pack, or as several if it is too long for one. */
-  private static List<Packs.Row> packs(Run run) {
-    byte[] columns = BlockColumns.write(run.blocks());
-    if (columns.length <= IndexRow.VALUE_BYTES_MAX) {
-      return List.of(new Packs.Row(run.first(), columns));
-    }
-    int half = run.blocks().size() / 2;
-    List<SignedBlock> rest = run.blocks().subList(half, run.blocks().size());
-    List<Packs.Row> packs =
-        new ArrayList<>(packs(new Run(run.first(), run.blocks().subList(0, half))));
-    packs.addAll(packs(new Run(run.first() + half, rest)));
-    return packs;
-  }
-
   private void check(DocumentId document, Joined made) {
-    List<SignedBlock> again = new ArrayList<>();
-    made.packs().forEach(pack -> again.addAll(BlockColumns.read(document, pack.columns())));
-    if (!again.equals(made.whole().blocks())) {
+    if (!BlockColumns.read(document, made.pack().columns()).equals(made.whole().blocks())) {
       throw new IllegalStateException("blocks of " + document + " do not come back as they were");
     }
     then(() -> write(document, made));
@@ -206,7 +230,7 @@ final class Packer {
       return; // it was forgotten meanwhile
     }
     List<IndexRow> changes = new ArrayList<>(made.before());
-    made.packs().forEach(pack -> changes.add(Packs.put(document, pack)));
+    changes.addAll(Packs.put(document, made.pack()));
     List<Cid> dropped = new ArrayList<>();
     for (SignedBlock signed : made.run().blocks()) {
       changes.add(DocumentRows.deleteSeq(document, signed.block().tip()));
@@ -217,8 +241,8 @@ final class Packer {
     } finally {
       rows.packs().changed(document); // a server that has gone may have written it all the same
     }
-    loose = loose.subList(0, loose.size() - made.run().blocks().size());
-    then(() -> read(document, new LinkedList<>()));
+    loose = loose.subList(made.run().blocks().size(), loose.size());
+    then(() -> read(document, new ArrayList<>(), 0));
     isMaking = false;
   }
 

@@ -119,8 +119,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   @Override
   public void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    boolean mayBeLong =
-        added.stream().anyMatch(signed -> signed.block().height() >= Packer.BLOCKS_MIN);
+    boolean mayBeLong = added.stream().anyMatch(signed -> Packer.mayBeEnough(signed.block()));
     // Nearly all are short, and cost nothing here. An archive brings some that cannot be read yet.
     if (mayBeLong && committer.scopes().find(scope).isPresent()) {
       changes(document);
@@ -186,12 +185,18 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     }
     changed.remove(document);
     try {
-      if (!committer.damage().isDamaged(document) && !isRuled(document)) {
+      if (!committer.damage().isDamaged(document) && isToBeShown(document)) {
         committer.inMemory(document).ifPresent(state -> shown.keep(document, state));
       }
     } catch (StoreException e) {
       LOG.debug("what {} shows is not written down", document, e);
     }
+  }
+
+  /** A document of few blocks is merged whenever it is read, however long they are. */
+  private boolean isToBeShown(DocumentId document) {
+    return committer.rows().entry(document).filter(RestingDocuments::isLong).isPresent()
+        && !isRuled(document);
   }
 
   /** What a rule of the program makes of a document is not written down: it may change. */

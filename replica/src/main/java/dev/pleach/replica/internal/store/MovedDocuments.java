@@ -99,7 +99,7 @@ public final class MovedDocuments {
     rows.tips(document).forEach(tip -> changes.add(DocumentRows.deleteTip(document, tip)));
     rows.packs()
         .rows(document, 0, Long.MAX_VALUE)
-        .forEach(pack -> changes.add(Packs.delete(document, pack.first())));
+        .forEach(pack -> changes.addAll(Packs.delete(document, pack)));
     return changes;
   }
 

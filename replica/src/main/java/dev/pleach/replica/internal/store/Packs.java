@@ -11,18 +11,21 @@ import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * The packs of documents: many blocks in one row, as columns ({@link BlockColumns}), instead of a
+ * The packs of documents: many blocks together, as columns ({@link BlockColumns}), instead of a
  * record and a row each.
  *
- * <p>Table {@code pack}: d(32) ord of the first block(8) → columns. The blocks of a pack follow
- * each other in the order of their ords, without a gap. For the engine's lane alone.
+ * <p>Table {@code pack}: d(32) ord of the first block(8) → columns. What does not fit into the row
+ * goes on in further ones, whose keys end with the number of the part(1), from 1. The blocks of a
+ * pack follow each other in the order of their ords, without a gap. For the engine's lane alone.
  */
 public final class Packs {
   static final String PACK = "pack";
@@ -35,6 +38,7 @@ public final class Packs {
   private static final long DOCUMENTS_BYTES_MAX = PACKS_BYTES_MAX / 2;
 
   private static final int ID = 32;
+  private static final int KEY = ID + Long.BYTES;
 
   /** The name of a pack. */
   private record Name(DocumentId document, long first) {}
@@ -72,9 +76,15 @@ public final class Packs {
    *
    * @param first the ord of its first block
    * @param columns what {@link BlockColumns} reads
+   * @param parts the rows that it takes, at most 256
    */
-  @SuppressWarnings("ArrayRecordComponent") // a row, never compared
-  public record Row(long first, byte[] columns) {}
+  @SuppressWarnings("ArrayRecordComponent") // rows, never compared
+  public record Row(long first, byte[] columns, int parts) {
+    /** A pack that is to be written. */
+    public Row(long first, byte[] columns) {
+      this(first, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
+    }
+  }
 
   /** Returns a block of a document, which lies in a record of its own or in a pack. */
   public Optional<SignedBlock> find(BlockStore records, DocumentId document, Cid cid) {
@@ -93,20 +103,18 @@ public final class Packs {
 
   private Packed survey(DocumentId document) {
     Packed found = new Packed(first -> pack(document, first));
-    index.scan(
-        PACK,
-        document.bytes(),
-        document.bytes(),
-        (key, value) -> {
-          long first = ByteBuffer.wrap(key).getLong(ID);
+    forEachRow(
+        document,
+        0,
+        Long.MAX_VALUE,
+        row -> {
           try {
-            Pack pack = new Pack(first, BlockColumns.read(document, value));
-            packs.put(new Name(document, first), pack);
-            found.add(first, pack);
+            Pack pack = new Pack(row.first(), BlockColumns.read(document, row.columns()));
+            packs.put(new Name(document, row.first()), pack);
+            found.add(row.first(), pack);
           } catch (MalformedException e) {
             found.lacksSome();
           }
-          return true;
         });
     documents.put(document, found);
     return found;
@@ -119,7 +127,8 @@ public final class Packs {
       return known;
     }
     try {
-      byte[] columns = index.get(PACK, key(document, first)).orElse(new byte[0]);
+      List<Row> rows = rows(document, first, first + 1);
+      byte[] columns = rows.isEmpty() ? new byte[0] : rows.get(0).columns();
       Pack read = new Pack(first, BlockColumns.read(document, columns));
       packs.put(name, read);
       return read;
@@ -137,21 +146,59 @@ public final class Packs {
   /** Returns those that begin with an ord from one on and below another. */
   public List<Row> rows(DocumentId document, long from, long below) {
     List<Row> found = new ArrayList<>();
+    forEachRow(document, from, below, found::add);
+    return found;
+  }
+
+  private void forEachRow(DocumentId document, long from, long below, Consumer<Row> visitor) {
+    Parts parts = new Parts(visitor);
     index.scan(
         PACK,
         document.bytes(),
-        key(document, from),
+        key(document, from, 0),
         (key, value) -> {
           long first = ByteBuffer.wrap(key).getLong(ID);
-          return first < below && found.add(new Row(first, value));
+          if (first < below) {
+            parts.add(first, key.length > KEY ? key[KEY] & 0xff : 0, value);
+          }
+          return first < below;
         });
-    return found;
+    parts.end();
+  }
+
+  /** Joins the parts of packs as they are scanned. One that is missing shows when it is read. */
+  private static final class Parts {
+    private final Consumer<Row> visitor;
+    private final ByteArrayOutputStream columns = new ByteArrayOutputStream();
+    private long first;
+    private int count;
+
+    Parts(Consumer<Row> visitor) {
+      this.visitor = visitor;
+    }
+
+    void add(long of, int part, byte[] bytes) {
+      if (of != first) {
+        end();
+      }
+      first = of;
+      count = part + 1;
+      columns.writeBytes(bytes);
+    }
+
+    void end() {
+      if (count > 0) {
+        visitor.accept(new Row(first, columns.toByteArray(), count));
+      }
+      columns.reset();
+      count = 0;
+    }
   }
 
   /** Returns the next document that has packs, or the first, in the order of their ids. */
   public Optional<DocumentId> documentAfter(Optional<DocumentId> before) {
     List<DocumentId> found = new ArrayList<>();
-    byte[] from = before.map(document -> key(document, -1)).orElse(new byte[0]);
+    byte[] from = before.map(document -> key(document, -1, 0)).orElse(new byte[0]);
     index.scan(
         PACK, new byte[0], from, (key, value) -> !found.add(DocumentId.of(Arrays.copyOf(key, ID))));
     return found.stream().findFirst();
@@ -168,7 +215,7 @@ public final class Packs {
   List<IndexRow> deleteUnreadable(DocumentId document) {
     return rows(document).stream()
         .filter(row -> !isReadable(document, row))
-        .map(row -> delete(document, row.first()))
+        .flatMap(row -> delete(document, row).stream())
         .toList();
   }
 
@@ -180,15 +227,29 @@ public final class Packs {
     }
   }
 
-  public static IndexRow put(DocumentId document, Row row) {
-    return IndexRow.put(PACK, key(document, row.first()), row.columns());
+  /** Returns what writes a pack. */
+  public static List<IndexRow> put(DocumentId document, Row row) {
+    List<IndexRow> rows = new ArrayList<>();
+    for (int part = 0; part < row.parts(); part++) {
+      int from = part * IndexRow.VALUE_BYTES_MAX;
+      int to = Math.min(row.columns().length, from + IndexRow.VALUE_BYTES_MAX);
+      byte[] bytes = Arrays.copyOfRange(row.columns(), from, to);
+      rows.add(IndexRow.put(PACK, key(document, row.first(), part), bytes));
+    }
+    return rows;
   }
 
-  public static IndexRow delete(DocumentId document, long first) {
-    return IndexRow.delete(PACK, key(document, first));
+  /** Returns what deletes a pack. */
+  public static List<IndexRow> delete(DocumentId document, Row row) {
+    List<IndexRow> rows = new ArrayList<>();
+    for (int part = 0; part < row.parts(); part++) {
+      rows.add(IndexRow.delete(PACK, key(document, row.first(), part)));
+    }
+    return rows;
   }
 
-  private static byte[] key(DocumentId document, long first) {
-    return ByteBuffer.allocate(ID + Long.BYTES).put(document.bytes()).putLong(first).array();
+  private static byte[] key(DocumentId document, long first, int part) {
+    ByteBuffer key = ByteBuffer.allocate(KEY + 1).put(document.bytes()).putLong(first);
+    return Arrays.copyOf(key.put((byte) part).array(), part == 0 ? KEY : KEY + 1);
   }
 }

@@ -11,6 +11,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.history.BlockColumns;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.KeyStore;
@@ -31,6 +32,7 @@ import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.Packs;
 import dev.pleach.testkit.asserting.AssertingStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,6 +43,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestingDocumentsTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
@@ -92,6 +96,17 @@ class RestingDocumentsTest {
       for (int i = 0; i < times; i++) {
         lane.await(
             replica.edit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
+      }
+    }
+
+    /** Sets a field to bytes, so many times, with a few others each time. */
+    void replace(int length, int times) {
+      byte[] bytes = new byte[length];
+      random.nextBytes(bytes);
+      for (int i = 0; i < times; i++) {
+        bytes[random.nextInt(length)]++;
+        Value value = Value.of(bytes);
+        lane.await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("b"), value)));
       }
     }
 
@@ -235,6 +250,61 @@ class RestingDocumentsTest {
     int packs = packs(alice).size();
     assertThat(packs).as("packs of %d blocks", all).isBetween(1, 5);
     alice.assertSound();
+  }
+
+  @Test
+  void fewLongBlocks_arePacked_inSeveralRows_andWhatTheyRepeatOnce() {
+    alice.replace(150_000, 1);
+    lane.pass(LONG);
+    assertThat(alice.records()).isOne();
+    alice.replace(150_000, 5);
+    List<Block> before = alice.history();
+    lane.pass(LONG);
+    assertThat(alice.records()).isZero();
+    assertThat(packs(alice)).hasSize(2 * 150_000 / IndexRow.VALUE_BYTES_MAX + 1);
+    alice.restart();
+    assertThat(alice.history()).isEqualTo(before);
+    connect(bob, alice);
+    assertThat(bob.history()).isEqualTo(before);
+    alice.write(1);
+    assertThat(alice.history()).hasSize(7);
+    alice.assertSound();
+  }
+
+  @Test
+  void packsOfLongBlocks_areJoined_upToTheirBytes() {
+    for (int i = 0; i < 12; i++) {
+      alice.replace(100_000, 2);
+      lane.pass(LONG);
+    }
+    List<Packs.Row> packs =
+        new DocumentRows(alice.store.indexes()).packs().rows(DOC, 0, Long.MAX_VALUE);
+    assertThat(packs)
+        .extracting(pack -> BlockColumns.read(DOC, pack.columns()).size())
+        .hasSizeLessThan(6)
+        .allMatch(blocks -> blocks <= Packer.BYTES_MAX / 100_000);
+    assertThat(packs(alice)).hasSize(packs.stream().mapToInt(Packs.Row::parts).sum());
+    assertThat(alice.history()).hasSize(24);
+    alice.assertSound();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void packThatLacksARow_comesAgainFromAPeer_andLeavesNoRowBehind(int row) {
+    alice.replace(150_000, 3);
+    connect(bob, alice);
+    lane.pass(LONG);
+    alice.close();
+    IndexRow lost = IndexRow.delete("pack", packs(alice).get(row));
+    alice.store.commit(new Batch(List.of(), List.of(), List.of(lost), List.of()));
+    assertThat(StoreCheck.run(alice.store, blocks -> {}).isSound()).isFalse();
+    alice.open();
+    var read = alice.replica.history(DOC);
+    lane.turn();
+    assertThat(read.toCompletableFuture()).isCompletedExceptionally();
+    connect(alice, bob);
+    assertMended(3);
+    assertThat(packs(alice)).isEmpty();
   }
 
   private static List<byte[]> packs(Peer peer) {
