@@ -37,8 +37,10 @@ import org.slf4j.LoggerFactory;
 final class Engine implements StoreTables.Records<Family> {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
-  /** Fewer dropped blocks than this are not worth writing tables anew. */
+  /** Fewer dropped blocks than this are worth writing so many bytes of tables anew, each. */
   private static final int DROPPED_MIN = 1_024;
+
+  private static final long BYTES_PER_DROPPED = 4 << 10;
 
   /** Tables of up to this size, in all, are written anew within half a second. */
   private static final long SMALL_BYTES = 64 << 20;
@@ -403,14 +405,16 @@ final class Engine implements StoreTables.Records<Family> {
    * where much is written. A small store would wait for that for ever.
    */
   private void freeDropped() throws RocksDBException {
-    if (dropped.get() < DROPPED_MIN) {
+    long blocks = dropped.get();
+    if (blocks == 0) {
       return;
     }
+    long bytesMax = blocks < DROPPED_MIN ? blocks * BYTES_PER_DROPPED : SMALL_BYTES;
     try (CompactRangeOptions anew = new CompactRangeOptions()) {
       anew.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
       for (Family family : List.of(Family.BLOCKS, Family.INDEXES)) {
         long bytes = database.getLongProperty(handle(family), "rocksdb.total-sst-files-size");
-        if (bytes <= SMALL_BYTES) {
+        if (bytes <= bytesMax) {
           database.compactRange(handle(family), null, null, anew);
         }
       }
