@@ -36,6 +36,15 @@ public final class LoneReplica implements AutoCloseable {
 
   /** Opens one; without transports it has no peers. */
   public LoneReplica(Store store, KeyStore keys, Transport... transports) {
+    this(store, keys, Ticker.system(), transports);
+  }
+
+  /** Opens one that takes all the time it needs to pack its documents when it is closed. */
+  public static LoneReplica unhurried(Store store, KeyStore keys) {
+    return new LoneReplica(store, keys, () -> 0);
+  }
+
+  private LoneReplica(Store store, KeyStore keys, Ticker ticker, Transport... transports) {
     this.transports = List.of(transports);
     replica =
         Replica.open(
@@ -43,7 +52,7 @@ public final class LoneReplica implements AutoCloseable {
                 store,
                 keys,
                 scheduler,
-                Ticker.system(),
+                ticker,
                 WallClock.system(),
                 Entropy.system(),
                 this.transports),
