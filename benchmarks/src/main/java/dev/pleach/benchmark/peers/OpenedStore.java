@@ -38,7 +38,7 @@ final class OpenedStore implements PleachPeer.Work {
 
   OpenedStore(History history) {
     try (Store written = open();
-        LoneReplica lone = new LoneReplica(written, keys)) {
+        LoneReplica lone = LoneReplica.unhurried(written, keys)) {
       commit(lone, editor -> editor.make(TEXT, ContainerType.TEXT));
       List<Patch> edits = new ArrayList<>();
       for (Transaction transaction : history.transactions()) {

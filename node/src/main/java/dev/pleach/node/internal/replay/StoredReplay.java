@@ -15,6 +15,7 @@ import dev.pleach.node.internal.process.ProcessCpu;
 import dev.pleach.node.internal.process.ScratchFolder;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
+import dev.pleach.port.Ticker;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
@@ -32,6 +33,12 @@ final class StoredReplay {
       ScopeMembership.open(DatabaseId.of(new byte[32]).scopeSecret("replay"));
   private static final DocumentName DOCUMENT =
       new DocumentName(SCOPE.scopeId(), ContainerType.TEXT.number(), Digest.of(new byte[32]));
+
+  /**
+   * Closing packs for half a second, and leaves the rest to the next start. By this ticker it has
+   * time for all, so that the size is that of a store at rest, however busy the machine is.
+   */
+  private static final Ticker STANDING = () -> 0;
 
   private StoredReplay() {}
 
@@ -123,7 +130,7 @@ final class StoredReplay {
         store,
         keys,
         scheduler,
-        SystemPorts.ticker(),
+        STANDING,
         SystemPorts.wallClock(),
         SystemPorts.entropy(),
         List.of());

@@ -1,0 +1,215 @@
+package dev.pleach.benchmark.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.benchmark.LoneReplica;
+import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Signature;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Json;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.Store;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The room that a document takes at rest, in percent of what was put in as UTF-8 or JSON: its
+ * signed history, and all of it with what it shows. Each bound is a tenth above the usual figure.
+ */
+@Tag("once")
+class StoredSizeTest {
+  private static final DocumentName DOCUMENT = LoneReplica.document("stored");
+  private static final Path TEXT = Path.of("text");
+  private static final int EDITS = 20_000;
+  private static final int EDITS_PER_BLOCK = 64;
+
+  private final Store store = InMemStore.create();
+  private final Random random = new Random(1);
+  private final Map<Integer, KeyStore> keys = new HashMap<>();
+  private int writer;
+  private LoneReplica lone = open();
+  private long typed;
+
+  @AfterEach
+  void close() {
+    lone.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PROSE, 65, 95",
+    "CODE, 40, 55",
+    "PASTED, 36, 70",
+    "MOVED, 13, 21",
+    "REPLACED, 13, 19",
+    "SCRIPTS, 39, 67",
+    "YEARS, 68, 115"
+  })
+  void text(Shape shape, int historyPercent, int allPercent) {
+    History history = shape.history(EDITS);
+    edit(editor -> editor.make(TEXT, ContainerType.TEXT));
+    List<Patch> patches = new ArrayList<>();
+    for (Transaction transaction : history.transactions()) {
+      if (transaction.writer() != writer || patches.size() >= EDITS_PER_BLOCK) {
+        type(patches);
+        handTo(transaction.writer());
+      }
+      patches.addAll(transaction.patches());
+    }
+    type(patches);
+    assertThat(LoneReplica.await(lone.replica().read(DOCUMENT.documentId())).get().text(TEXT))
+        .contains(history.text());
+    assertStoredWithin(historyPercent, allPercent);
+  }
+
+  /** Each letter is a block here, and each of the forty has a key and a signature. */
+  @Test
+  void manyAuthors() {
+    History history = Shape.AUTHORS.history(EDITS);
+    history.transactions().forEach(transaction -> count(transaction.patches()));
+    assertThat(100 * HistoryBlocks.storedBytes(HistoryBlocks.of(history)) / typed).isLessThan(135);
+  }
+
+  /** Strokes of a pen are added, shifted and rubbed out, each in a commit of its own. */
+  @Test
+  void drawing() {
+    Path strokes = Path.of("strokes");
+    int count = 0;
+    for (int i = 0; i < 600; i++) {
+      int at = random.nextInt(count + 1);
+      if (at == count || random.nextInt(4) > 0) {
+        Value stroke = counted(stroke());
+        edit(editor -> editor.push(strokes, List.of(stroke)));
+        count++;
+      } else if (random.nextBoolean()) {
+        Value x = counted(Value.of(random.nextInt(8_000) / 10.0));
+        edit(editor -> editor.set(strokes.index(at).key("x"), x));
+      } else {
+        edit(editor -> editor.removeAt(strokes, at, 1));
+        count--;
+      }
+    }
+    assertStoredWithin(47, 90);
+  }
+
+  private Value stroke() {
+    List<Double> points = new ArrayList<>();
+    for (int i = 10 + random.nextInt(40); i > 0; i--) {
+      points.add(Math.round(random.nextGaussian() * 300) / 10.0);
+    }
+    return Document.of("x", random.nextInt(8_000) / 10.0)
+        .with("y", random.nextInt(6_000) / 10.0)
+        .with("colour", List.of("black", "red", "blue").get(random.nextInt(3)))
+        .with("points", points)
+        .toValue();
+  }
+
+  /** Rows are added, and single cells set, each in a commit of its own. */
+  @Test
+  void table() {
+    Words words = new Words(random);
+    List<String> rows = new ArrayList<>();
+    for (int i = 0; i < 2_000; i++) {
+      if (i % 5 == 0) {
+        rows.add("row" + i);
+        Document row =
+            Document.of("name", words.nextName() + " " + words.nextName())
+                .with("count", random.nextInt(1_000))
+                .with("price", random.nextInt(10_000) / 100.0)
+                .with("paid", random.nextBoolean());
+        set(rows.get(rows.size() - 1), row.toValue());
+      } else {
+        String row = rows.get(random.nextInt(rows.size()));
+        set(row + ".count", Value.of(random.nextInt(1_000)));
+      }
+    }
+    assertStoredWithin(37, 58);
+  }
+
+  private void set(String name, Value value) {
+    typed += name.length();
+    counted(value);
+    edit(editor -> editor.set(Path.of(name.split("\\.")), value));
+  }
+
+  private Value counted(Value value) {
+    typed += Json.write(value).length();
+    return value;
+  }
+
+  private LoneReplica open() {
+    return LoneReplica.unhurried(
+        store, keys.computeIfAbsent(writer, any -> InMemKeyStore.create(random::nextBytes)));
+  }
+
+  private void handTo(int next) {
+    if (next != writer) {
+      lone.close();
+      writer = next;
+      lone = open();
+    }
+  }
+
+  private void type(List<Patch> patches) {
+    edit(
+        editor -> {
+          for (Patch patch : patches) {
+            editor.deleteText(TEXT, patch.position(), patch.deleted());
+            editor.insertText(TEXT, patch.position(), patch.inserted());
+          }
+        });
+    count(patches);
+    patches.clear();
+  }
+
+  private void count(List<Patch> patches) {
+    patches.forEach(patch -> typed += patch.inserted().getBytes(StandardCharsets.UTF_8).length);
+  }
+
+  private void edit(Consumer<DocumentEditor> edit) {
+    LoneReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
+  }
+
+  private void assertStoredWithin(int historyPercent, int allPercent) {
+    lone.close();
+    long[] records = {0};
+    store.blocks().forEach(block -> records[0] += block.bytes().length + Signature.BYTES);
+    long history = records[0] + bytes("pack") + bytes("seq");
+    long all = history + bytes("tip") + bytes("doc") + bytes("shown");
+    assertThat(100 * history / typed).as("history of %d bytes", typed).isLessThan(historyPercent);
+    assertThat(100 * all / typed).as("all of %d bytes", typed).isLessThan(allPercent);
+  }
+
+  private long bytes(String table) {
+    long[] bytes = {0};
+    store
+        .indexes()
+        .scan(
+            table,
+            new byte[0],
+            new byte[0],
+            (key, value) -> {
+              bytes[0] += key.length + value.length;
+              return true;
+            });
+    return bytes[0];
+  }
+}
