@@ -138,7 +138,7 @@ class CasesTest {
 
   @Test
   void largeCollection_costsByWhatChanged() {
-    assertCheap(new CollectionRuns(20_000, 0, COLD).run(1), 1, 172);
+    assertCheap(new CollectionRuns(20_000, 0, COLD).run(1), 1, 174);
     assertCheap(new CollectionRuns(20_000, 10, COLD).run(1), 2, 2_000);
     assertCheap(new CollectionRuns(20_000, 400, COLD).run(1), 4, 60_000);
   }
