@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Update;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.port.Store;
 import java.io.IOException;
@@ -16,18 +17,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data that earlier releases wrote opens whole. In the folders of format 1 two nodes share the
  * document "week". One of them went on from a backup, and format 1 then hid the document at both;
  * the archive is what one of them exported. In the folder of format 2 lies a document of 201
- * blocks, each in a record of its own.
+ * blocks, each in a record of its own. In those of formats 3 and 4 lies a packed text: 120,000
+ * letters, pasted twice, and 100 edits.
  */
 class FormerFormatsTest {
   @TempDir private Path folder;
@@ -36,6 +41,8 @@ class FormerFormatsTest {
   void unpack() throws IOException {
     unpack("/golden/format-1.zip");
     unpack("/golden/format-2.zip");
+    unpack("/golden/format-3.zip");
+    unpack("/golden/format-4.zip");
   }
 
   private void unpack(String name) throws IOException {
@@ -120,6 +127,28 @@ class FormerFormatsTest {
         assertThat(todos.history("diary")).hasSizeGreaterThan(200);
       }
       assertSound("dave");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"format-3", "format-4"})
+  void packedText_showsTheSameFromItsHistory_andGoesOn(String data) {
+    Random random = new Random(1);
+    StringBuilder pasted = new StringBuilder();
+    for (int i = 0; i < 120_000; i++) {
+      pasted.append((char) ('a' + random.nextInt(26)));
+    }
+    assertSound(data);
+    for (int start = 1; start <= 2; start++) {
+      DataDirectory directory = DataDirectory.of(folder.resolve(data));
+      try (Store store = directory.openStore();
+          Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
+        Collection notes = pleach.databases().get(0).collection("notes");
+        notes.updateOne(Filter.eq("_id", "book"), Update.editText("text", 0, 0, "!"));
+        assertThat(notes.findById("book").orElseThrow().text("text"))
+            .contains("!".repeat(start) + ".".repeat(100) + pasted + pasted);
+      }
+      assertSound(data);
     }
   }
 }

@@ -463,6 +463,17 @@ class ReplicaTest {
   }
 
   @Test
+  void open_storeOfALaterFormat_isRefused() {
+    join();
+    await(replica.closeAsync());
+    store.commit(Batch.ofStates(List.of(StateRecord.put("scope/format 5", new byte[] {5}))));
+
+    assertThatThrownBy(() -> await(open().scopes()))
+        .hasStackTraceContaining("format 5")
+        .hasStackTraceContaining("use the release that wrote it");
+  }
+
+  @Test
   void documentOfAMembership_isTheOneWithThisKey() {
     join();
     DocumentName name = ScopeMembership.open(Histories.SECRET).document("hedge");

@@ -77,7 +77,7 @@ public sealed interface Message {
   long CAP_TAKES_NONE = 128;
 
   /** Bit of {@code caps}: packs may come as {@link #ENC_REPEATS}. */
-  long CAP_REPEATS = 512;
+  long CAP_REPEATS = 256;
 
   /** Returns the number on the wire. */
   int type();

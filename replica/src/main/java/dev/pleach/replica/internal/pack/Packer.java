@@ -12,6 +12,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.DocumentRows.Placed;
 import dev.pleach.replica.internal.store.Packs;
+import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.turns.TimedLane;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -237,7 +238,8 @@ final class Packer {
       dropped.add(signed.block().cid());
     }
     try {
-      store.commit(new Batch(List.of(), List.of(), changes, List.of(), dropped));
+      store.commit(
+          new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()), dropped));
     } finally {
       rows.packs().changed(document); // a server that has gone may have written it all the same
     }

@@ -12,6 +12,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.store.StoreFormat;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -54,6 +55,9 @@ public final class Scopes {
         .forEach(
             RECORD,
             (name, value) -> {
+              if (StoreFormat.isNamedBy(name)) {
+                return;
+              }
               Stored stored = read(name, value);
               ScopeMembership.of(stored.secret(), stored.policy())
                   .ifPresentOrElse(
