@@ -18,6 +18,9 @@ record Figure(
     List<Double> allMillis,
     long bytes,
     String fault) {
+  /** How the fault of a program begins that took too long; the limit follows. */
+  static final String OVER = "> ";
+
   static Figure none(Workload workload, Peer peer, String fault) {
     return new Figure(workload, peer, List.of(), List.of(), 0, fault);
   }
@@ -25,6 +28,11 @@ record Figure(
   /** True if there is a time, and the text came out right. */
   boolean isGood() {
     return fault.isEmpty();
+  }
+
+  /** True if there is no time since the program took too long. */
+  boolean isOverLimit() {
+    return fault.startsWith(OVER);
   }
 
   Samples samples() {

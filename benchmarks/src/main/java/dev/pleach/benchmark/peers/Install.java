@@ -19,6 +19,18 @@ final class Install {
 
   static final String SCRIPT = "peer.mjs";
 
+  private static final String NPM_INSTALL =
+      "npm install --no-package-lock --ignore-scripts --legacy-peer-deps --no-fund --no-audit";
+
+  private static final List<String> FILES =
+      List.of(
+          "package.json",
+          SCRIPT,
+          "orbitdb/package.json",
+          "orbitdb/" + SCRIPT,
+          "native/Cargo.toml",
+          "native/src/main.rs");
+
   private Install() {}
 
   /** The folder {@code peers} beside the jar, which {@code mvn clean} deletes. */
@@ -33,7 +45,7 @@ final class Install {
 
   /** Writes the programs that speak for the peers, as this build has them. */
   static void writeScripts(Path folder) {
-    for (String file : List.of("package.json", SCRIPT, "native/Cargo.toml", "native/src/main.rs")) {
+    for (String file : FILES) {
       try (InputStream source = Install.class.getResourceAsStream(file)) {
         if (source == null) {
           throw new IllegalStateException("the jar has no " + file);
@@ -49,18 +61,16 @@ final class Install {
 
   /** Installs what these need, from where npm and cargo are set up to take packages. */
   static void run(Path folder, List<Peer> peers) throws IOException {
-    boolean isInstalled =
-        succeeds(
-            folder,
-            "npm",
-            "install",
-            "--no-package-lock",
-            "--ignore-scripts",
-            "--legacy-peer-deps",
-            "--no-fund",
-            "--no-audit");
-    if (!isInstalled) {
-      throw new BadInputException("npm could not install the peers into " + folder);
+    List<Path> homes =
+        peers.stream()
+            .filter(peer -> peer.nodeMin() > 0)
+            .map(peer -> peer.home(folder))
+            .distinct()
+            .toList();
+    for (Path home : homes) {
+      if (!succeeds(home, NPM_INSTALL.split(" "))) {
+        throw new BadInputException("npm could not install the peers into " + home);
+      }
     }
     if (peers.contains(Peer.DIAMOND_TYPES_NATIVE)
         && !succeeds(folder.resolve("native"), "cargo", "build", "--release")) {
@@ -101,8 +111,16 @@ final class Install {
     }
   }
 
+  /** Returns the first number of Node's version; 0 if there is none. */
+  static int nodeRelease() {
+    return nodeVersion()
+        .filter(version -> version.matches("v[0-9]{1,4}\\..*"))
+        .map(version -> Integer.parseInt(version.substring(1, version.indexOf('.'))))
+        .orElse(0);
+  }
+
   /** True if a program can be started by its name. */
-  static boolean isThere(String program) {
+  private static boolean isThere(String program) {
     String path = System.getenv("PATH");
     return path != null
         && List.of(path.split(File.pathSeparator)).stream()

@@ -15,13 +15,20 @@ import java.util.Set;
 
 /** What is measured. */
 enum Peer {
-  PLEACH("", "hash-linked blocks; signed where they are stored", Set.of(Task.values())),
-  YJS("yjs", "no hashes or signatures; forgets what was deleted", Set.of(Task.values())),
-  LORO("loro-crdt", "no hashes or signatures", Set.of(Task.values())),
-  AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", Set.of(Task.values())),
-  JSON_JOY("json-joy", "no hashes or signatures; forgets deletions", Set.of(Task.values())),
+  PLEACH(
+      "",
+      "hash-linked blocks; signed and forced to disk where they are stored",
+      Set.of(Task.values())),
+  YJS("yjs", "no hashes or signatures; forgets what was deleted", mergeTasks()),
+  LORO("loro-crdt", "no hashes or signatures", mergeTasks()),
+  AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", mergeTasks()),
+  JSON_JOY("json-joy", "no hashes or signatures; forgets deletions", mergeTasks()),
   DIAMOND_TYPES("diamond-types-node", "text alone, no hashes or signatures", textTasks()),
-  DIAMOND_TYPES_NATIVE("", "the same without JavaScript", Set.of(Task.EDIT, Task.OPEN));
+  DIAMOND_TYPES_NATIVE("", "the same without JavaScript", Set.of(Task.EDIT, Task.OPEN)),
+  ORBITDB(
+      "@orbitdb/core",
+      "hash-linked and signed; keeps entries in LevelDB, without forcing them to disk",
+      Set.of(Task.FILL, Task.FOLLOW));
 
   private static final String NATIVE = "native/target/release/peer";
 
@@ -33,6 +40,10 @@ enum Peer {
     this.npmPackage = npmPackage;
     this.does = does;
     this.tasks = tasks;
+  }
+
+  private static Set<Task> mergeTasks() {
+    return Set.of(Task.EDIT, Task.UPDATE, Task.STREAM, Task.MERGE, Task.FIELDS, Task.OPEN);
   }
 
   private static Set<Task> textTasks() {
@@ -53,9 +64,14 @@ enum Peer {
     return tasks.contains(task);
   }
 
-  /** True if it runs in Node. */
-  boolean needsNode() {
-    return !npmPackage.isEmpty();
+  /** The oldest release of Node that it runs in; 0 if it needs none. */
+  int nodeMin() {
+    return npmPackage.isEmpty() ? 0 : this == ORBITDB ? 22 : 20;
+  }
+
+  /** Returns where its packages and its script lie, in the folder of all. */
+  Path home(Path folder) {
+    return this == ORBITDB ? folder.resolve(id()) : folder;
   }
 
   /** Returns the version that is installed in the folder; empty if there is none. */
@@ -66,7 +82,8 @@ enum Peer {
     if (this == DIAMOND_TYPES_NATIVE) {
       return Files.exists(folder.resolve(NATIVE)) ? Optional.of(Install.NATIVE) : Optional.empty();
     }
-    Path description = folder.resolve("node_modules").resolve(npmPackage).resolve("package.json");
+    Path description =
+        home(folder).resolve("node_modules").resolve(npmPackage).resolve("package.json");
     try {
       return Files.exists(description)
           ? Document.parse(Files.readString(description)).text("version")

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeoutException;
 final class PeerProcess implements AutoCloseable {
   private static final int LOOK_AGAIN_MILLIS = 500;
 
+  /** So many times the limit may pass on the wall: a node that waits in vain computes nothing. */
+  private static final int WAITING_FACTOR = 10;
+
   private final Process process;
   private final BufferedReader out;
   private final Writer in;
@@ -52,14 +55,16 @@ final class PeerProcess implements AutoCloseable {
    * Waits for a line.
    *
    * @param limit of the processor time that the program may take for it
-   * @throws TimeoutException if it takes more
+   * @throws TimeoutException if it takes more, or seems to wait for ever
    * @throws IOException if the program has ended
    */
   Document answer(Duration limit) throws IOException, TimeoutException {
     Future<String> line = reader.submit(out::readLine);
     Duration end = cpu().plus(limit);
+    long began = System.nanoTime();
     try {
-      while (cpu().compareTo(end) <= 0) {
+      while (cpu().compareTo(end) <= 0
+          && System.nanoTime() - began < WAITING_FACTOR * limit.toNanos()) {
         try {
           String answer = line.get(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
           if (answer == null) {
@@ -81,6 +86,11 @@ final class PeerProcess implements AutoCloseable {
 
   private Duration cpu() {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  /** Ends the program by force. */
+  void kill() {
+    process.destroyForcibly();
   }
 
   /** Ends the program by the end of its input, or by force if it is busy. */

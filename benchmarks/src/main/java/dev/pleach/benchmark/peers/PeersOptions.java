@@ -27,11 +27,12 @@ record PeersOptions(
     boolean installs) {
   static final String HELP =
       """
-      Merges beside other libraries, all measured in one run.
+      Merges and syncs beside other libraries, all measured in one run.
 
       java -jar benchmarks/target/benchmarks.jar peers [options]
 
-        --install          first install the peers, by npm and cargo, below benchmarks/target
+        --install          first install the peers, by npm and cargo, below benchmarks/target;
+                           they need Node 20, orbitdb 22
         --rows A,B         only these rows:
                            %s
         --peers A,B        only these:
@@ -42,7 +43,8 @@ record PeersOptions(
                            the last alone is concurrent:
                            %s
         --rounds N         timed runs of each (5)
-        --limit SECONDS    leave out who takes more processor time to prepare, or for one run (30)
+        --limit SECONDS    leave out who takes more processor time for one run, or twice that to
+                           prepare (30); five times as much where nodes are started
         --out FILE         write the figures as JSON, for the command "compare" too
         --plot FILE        draw them, as SVG
       """

@@ -4,100 +4,126 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Draws a line for each workload, and on it each peer's time on a logarithmic scale. */
+/**
+ * Draws a band for each workload, and in it each peer's time on a logarithmic scale. The picture
+ * brings its white ground along, for dark pages; peers differ by shape as well as by colour.
+ */
 final class PeersPlot {
-  private static final Map<Peer, String> COLOURS =
+  private static final String BAR = "m-2.5 -15h5v30h-5z";
+  private static final String CIRCLE = "m-5.5 0a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0 -11 0z";
+  private static final String SQUARE = "m-5 -5h10v10h-10z";
+  private static final String TRIANGLE = "m0 -6.5l6.5 12h-13z";
+  private static final String DIAMOND = "m0 -7l6 7l-6 7l-6 -7z";
+  private static final String CROSS = "m-2 -6h4v4h4v4h-4v4h-4v-4h-4v-4h4z";
+
+  /**
+   * How a peer is drawn.
+   *
+   * @param lower how far below the middle of a band, so that equal times do not hide each other
+   */
+  private record Mark(String shape, String colour, int lower) {}
+
+  private static final Map<Peer, Mark> MARKS =
       Map.of(
-          Peer.PLEACH, "#000000",
-          Peer.YJS, "#e69f00",
-          Peer.LORO, "#cc79a7",
-          Peer.AUTOMERGE, "#d55e00",
-          Peer.JSON_JOY, "#56b4e9",
-          Peer.DIAMOND_TYPES, "#009e73",
-          Peer.DIAMOND_TYPES_NATIVE, "#0072b2");
+          Peer.PLEACH, new Mark(BAR, "#000000", 0),
+          Peer.YJS, new Mark(CIRCLE, "#e69f00", -8),
+          Peer.LORO, new Mark(SQUARE, "#cc79a7", 8),
+          Peer.AUTOMERGE, new Mark(TRIANGLE, "#d55e00", 0),
+          Peer.JSON_JOY, new Mark(CROSS, "#0072b2", 0),
+          Peer.DIAMOND_TYPES, new Mark(DIAMOND, "#009e73", -8),
+          Peer.DIAMOND_TYPES_NATIVE, new Mark(DIAMOND, "#56b4e9", 8),
+          Peer.ORBITDB, new Mark(CIRCLE, "#7b3294", 0));
 
-  private static final int LEFT = 280;
-  private static final int RIGHT = 800;
-  private static final int TOP = 50;
-  private static final int STEP = 34;
-
-  /** Powers of ten, in milliseconds. */
-  private static final int LEAST = 0;
-
-  private static final int GREATEST = 5;
+  private static final int WIDTH = 900;
+  private static final int LEFT = 310;
+  private static final int RIGHT = 730;
+  private static final int BEYOND = 785;
+  private static final int TOP = 56;
+  private static final int STEP = 38;
 
   private final Report report;
   private final StringBuilder svg = new StringBuilder();
 
+  /** The power of ten, in milliseconds, at which the scale ends; it begins at 1 ms. */
+  private final int greatest;
+
   PeersPlot(Report report) {
     this.report = report;
+    this.greatest = Math.max(4, (int) Math.ceil(Math.log10(report.longestMillis())));
   }
 
   String toSvg() {
     List<Workload> workloads = report.workloads();
     int base = TOP + STEP * workloads.size();
-    line("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 900 %d\"", base + 60);
-    line("  font-family=\"sans-serif\" font-size=\"12\">");
-    line("<rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>");
-    line("<text x=\"10\" y=\"20\" font-size=\"14\">Processor time, less is better</text>");
-    line("<text x=\"890\" y=\"20\" text-anchor=\"end\">Pleach : best other</text>");
-    for (int power = LEAST; power <= GREATEST; power++) {
+    line("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\"", WIDTH, base + 68);
+    line("  font-family=\"sans-serif\" font-size=\"13\">");
+    line("<rect width=\"100%%\" height=\"100%%\" rx=\"6\" fill=\"white\"/>");
+    line("<text x=\"12\" y=\"30\" font-size=\"17\">Processor time: further left is faster</text>");
+    heading(BEYOND, "over the", "limit");
+    heading(858, "Pleach /", "best other");
+    for (int i = 0; i < workloads.size(); i += 2) {
+      line("<path d=\"M0 %dh%dv%dH0z\" fill=\"#f3f4f6\"/>", TOP + STEP * i, WIDTH, STEP);
+    }
+    for (int power = 0; power <= greatest; power++) {
       int x = x(Math.pow(10, power));
-      line("<line x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%d\" stroke=\"#ddd\"/>", x, x, TOP, base);
-      String label = power < 3 ? (int) Math.pow(10, power) + " ms" : power(power - 3) + " s";
-      line("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>", x, base + 16, label);
+      line("<path d=\"M%d %dV%d\" stroke=\"#ccc\"/>", x, TOP, base);
+      int count = (int) Math.pow(10, power < 3 ? power : power - 3);
+      centred(x, base + 17, count + (power < 3 ? " ms" : " s"));
     }
     for (int i = 0; i < workloads.size(); i++) {
       row(workloads.get(i), TOP + STEP * i + STEP / 2);
     }
-    legend(base + 42);
+    legend(base + 45);
     line("</svg>");
     return svg.toString();
   }
 
-  private static int power(int exponent) {
-    return (int) Math.pow(10, exponent);
+  private void heading(int x, String first, String second) {
+    centred(x, TOP - 24, first);
+    centred(x, TOP - 8, second);
   }
 
   private void row(Workload workload, int y) {
-    line("<text x=\"10\" y=\"%d\">%s</text>", y + 4, workload.title());
-    line("<line x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%d\" stroke=\"#eee\"/>", LEFT, RIGHT, y, y);
-    for (Peer peer : report.peers()) {
-      report
-          .figure(workload, peer)
-          .filter(Figure::isGood)
-          .ifPresent(figure -> mark(peer, x(figure.samples().median()), y));
+    line("<text x=\"12\" y=\"%d\" font-weight=\"bold\">%s</text>", y - 3, workload.id());
+    line("<text x=\"12\" y=\"%d\" fill=\"#444\">%s</text>", y + 12, workload.title());
+    int beyond = BEYOND - 16;
+    for (Figure figure : report.figures(workload)) {
+      Mark mark = mark(figure.peer());
+      if (figure.isGood()) {
+        draw(mark, x(figure.samples().median()), y + mark.lower());
+      } else if (figure.isOverLimit()) {
+        draw(mark, beyond, y);
+        beyond += 16;
+      }
     }
     report
         .ratio(workload)
-        .ifPresent(
-            ratio ->
-                line("<text x=\"890\" y=\"%d\" text-anchor=\"end\">%.2f</text>", y + 4, ratio));
+        .ifPresent(ratio -> centred(858, y + 5, String.format(Locale.ROOT, "%.2f", ratio)));
   }
 
-  /** Pleach is a line across, so that it stays in sight where others are as fast. */
-  private void mark(Peer peer, int x, int y) {
-    if (peer == Peer.PLEACH) {
-      line("<rect x=\"%d\" y=\"%d\" width=\"4\" height=\"24\"/>", x - 2, y - 12);
-    } else {
-      line(
-          "<circle cx=\"%d\" cy=\"%d\" r=\"6\" fill=\"%s\" fill-opacity=\"0.85\"/>",
-          x, y, COLOURS.getOrDefault(peer, "#888888"));
-    }
+  private static Mark mark(Peer peer) {
+    return MARKS.getOrDefault(peer, new Mark(CIRCLE, "#888888", 0));
+  }
+
+  private void draw(Mark mark, int x, int y) {
+    line("<path d=\"M%d %d%s\" fill=\"%s\"/>", x, y, mark.shape(), mark.colour());
   }
 
   private void legend(int y) {
     int x = 20;
     for (Peer peer : report.peers()) {
-      mark(peer, x, y);
+      draw(mark(peer), x, y);
       line("<text x=\"%d\" y=\"%d\">%s</text>", x + 12, y + 4, peer.id());
-      x += 34 + 7 * peer.id().length();
+      x += 44 + 7 * peer.id().length();
     }
   }
 
-  private static int x(double millis) {
-    double place = (Math.log10(Math.max(1, millis)) - LEAST) / (GREATEST - LEAST);
-    return (int) Math.round(LEFT + (RIGHT - LEFT) * Math.min(1, place));
+  private int x(double millis) {
+    return (int) Math.round(LEFT + (RIGHT - LEFT) * Math.log10(Math.max(1, millis)) / greatest);
+  }
+
+  private void centred(int x, int y, String text) {
+    line("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>", x, y, text);
   }
 
   private void line(String format, Object... values) {

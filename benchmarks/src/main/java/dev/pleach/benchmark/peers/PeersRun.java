@@ -85,8 +85,14 @@ public final class PeersRun {
               + String.join(", ", missing)
               + "; --install installs them by npm and cargo");
     }
-    if (versions.keySet().stream().anyMatch(Peer::needsNode) && !Install.isThere("node")) {
-      throw new BadInputException("The peers need Node 20 or newer, and no node is on the PATH");
+    int node = Install.nodeRelease();
+    for (Peer peer : List.copyOf(versions.keySet())) {
+      if (peer.nodeMin() > node) {
+        versions.remove(peer);
+        progress.printf(
+            "left out, since it needs Node %d or newer on the PATH: %s%n",
+            peer.nodeMin(), peer.id());
+      }
     }
     return versions;
   }
@@ -100,7 +106,7 @@ public final class PeersRun {
         "processor time of the working thread, "
             + options.rounds()
             + " rounds in turns after warming up; collectors and compilers on other threads do not"
-            + " count");
+            + " count. Where two nodes work, both count: all Java threads of Pleach, the main thread of OrbitDB");
     made.put(
         "machine",
         String.format(

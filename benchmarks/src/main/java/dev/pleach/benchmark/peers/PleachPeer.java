@@ -21,7 +21,7 @@ import java.util.Locale;
  * {"ms": 41.5, "all": 63.2, "bytes": 129062, "text": "..."}
  * </pre>
  *
- * <p>{@code ms} is the processor time of the working thread, {@code all} that of the process,
+ * <p>{@code ms} is the processor time of the working threads, {@code all} that of the process,
  * {@code bytes} the size of the whole history as the program stores it.
  */
 public final class PleachPeer {
@@ -68,12 +68,13 @@ public final class PleachPeer {
     }
   }
 
-  private static Work work(Task task, History history) {
+  static Work work(Task task, History history) {
     return switch (task) {
       case EDIT, STREAM, MERGE -> new MergedBlocks(history, task != Task.MERGE);
       case UPDATE -> MergedBlocks.made(history);
       case FIELDS -> new SetFields(history);
       case OPEN -> new OpenedStore(history);
+      case FILL, FOLLOW -> new TwoNodes(task, history);
     };
   }
 

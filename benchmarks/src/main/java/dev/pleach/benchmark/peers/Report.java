@@ -94,10 +94,21 @@ final class Report {
     return figure.bytes() == 0 ? figure.fault() : String.format(Locale.ROOT, "%,d", figure.bytes());
   }
 
-  Optional<Figure> figure(Workload workload, Peer peer) {
+  List<Figure> figures(Workload workload) {
+    return figures.stream().filter(figure -> figure.workload() == workload).toList();
+  }
+
+  /** The greatest median; 1 if there is none. */
+  double longestMillis() {
     return figures.stream()
-        .filter(figure -> figure.workload() == workload && figure.peer() == peer)
-        .findFirst();
+        .filter(Figure::isGood)
+        .mapToDouble(figure -> figure.samples().median())
+        .max()
+        .orElse(1);
+  }
+
+  private Optional<Figure> figure(Workload workload, Peer peer) {
+    return figures(workload).stream().filter(figure -> figure.peer() == peer).findFirst();
   }
 
   /** Pleach's time in those of the best other peer; empty if either is missing. */

@@ -19,6 +19,10 @@ import java.util.concurrent.TimeoutException;
 final class Rounds {
   private static final int WARMUPS_MAX = 20;
   private static final double WARM_MILLIS = 3_000;
+
+  /** Whole nodes have much more code to compile. */
+  private static final double WARM_NODES_MILLIS = 8_000;
+
   private static final String ENDED = "failed";
 
   private final Path folder;
@@ -31,7 +35,8 @@ final class Rounds {
    *
    * @param folder where the peers are installed
    * @param count of timed runs
-   * @param limit of processor time; a peer that takes more to prepare, or for one run, is left out
+   * @param limit of processor time; a peer that takes more for one run, or twice that to prepare,
+   *     is left out
    */
   Rounds(Path folder, int count, Duration limit, PrintStream progress) {
     this.folder = folder;
@@ -92,13 +97,20 @@ final class Rounds {
       progress.println(workload.id() + ": " + peer.id() + " prepares");
       process =
           Optional.of(
-              PeerProcess.start(peer.command(folder, workload.task(), file), folder, log.toFile()));
-      answer();
+              PeerProcess.start(
+                  peer.command(folder, workload.task(), file), peer.home(folder), log.toFile()));
+      answer(allowed().multipliedBy(2));
+    }
+
+    /** Starting and ending nodes is not timed, but takes longer than what is. */
+    private Duration allowed() {
+      return workload.task().isOfNodes() ? limit.multipliedBy(5) : limit;
     }
 
     void warmUp() {
+      double warm = workload.task().isOfNodes() ? WARM_NODES_MILLIS : WARM_MILLIS;
       double spent = 0;
-      for (int i = 0; i < WARMUPS_MAX && spent < WARM_MILLIS && fault.isEmpty(); i++) {
+      for (int i = 0; i < WARMUPS_MAX && spent < warm && fault.isEmpty(); i++) {
         spent += run();
       }
       millis.clear();
@@ -120,7 +132,7 @@ final class Rounds {
         fail(ENDED);
         return 0;
       }
-      Document answer = answer();
+      Document answer = answer(allowed());
       double time = answer.number("ms").orElse(0);
       if (fault.isEmpty()) {
         millis.add(time);
@@ -144,21 +156,23 @@ final class Rounds {
       return new String(letters);
     }
 
-    private Document answer() {
+    private Document answer(Duration allowed) {
       try {
-        Document answer = process.orElseThrow().answer(limit);
+        Document answer = process.orElseThrow().answer(allowed);
         bytes = answer.int64("bytes").orElse(bytes);
         return answer;
       } catch (TimeoutException e) {
-        fail("> " + limit.toSeconds() + " s");
+        fail(Figure.OVER + allowed.toSeconds() + " s");
       } catch (IOException e) {
         fail(ENDED);
       }
       return Document.EMPTY;
     }
 
+    /** Ends the program at once: one that went on working would slow the others down. */
     private void fail(String why) {
       fault = why;
+      process.ifPresent(PeerProcess::kill);
       progress.println(workload.id() + ": " + peer.id() + ": " + why + said());
     }
 

@@ -13,5 +13,14 @@ enum Task {
   /** Sets as many fields of one document as the history has transactions, one after the other. */
   FIELDS,
   /** Opens what was stored. */
-  OPEN
+  OPEN,
+  /** An empty node joins one that has a document for each transaction, until it shows them all. */
+  FILL,
+  /** A node updates a document for each transaction, and waits until another node is told. */
+  FOLLOW;
+
+  /** True if whole nodes are started and ended around each run. */
+  boolean isOfNodes() {
+    return this == FILL || this == FOLLOW;
+  }
 }

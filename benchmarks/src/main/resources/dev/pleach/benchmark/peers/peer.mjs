@@ -332,6 +332,7 @@ const history = JSON.parse(fs.readFileSync(file, 'utf8'));
 const peer = peers[name]();
 const made = await tasks[task](peer, history.txns);
 const work = typeof made === 'function' ? { run: made } : made;
+let bytes;
 say({});
 for await (const _ of readline.createInterface({ input: process.stdin })) {
   work.prepare?.();
@@ -340,7 +341,7 @@ for await (const _ of readline.createInterface({ input: process.stdin })) {
   const thread = threadMillis();
   const [doc, text] = await work.run();
   const time = { ms: threadMillis() - thread, all: allMillis() - all };
-  const bytes = peer.save(doc).length;
+  bytes ??= peer.save(doc).length;
   peer.free(doc);
   say({ ...time, bytes, text });
 }

@@ -1,0 +1,218 @@
+package dev.pleach.benchmark.peers;
+
+import dev.pleach.adapter.file.FileKeyStore;
+import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.adapter.libp2p.Libp2pTransports;
+import dev.pleach.adapter.sqlite.SqliteStoreProvider;
+import dev.pleach.benchmark.ScratchDirectory;
+import dev.pleach.benchmark.peers.History.Patch;
+import dev.pleach.benchmark.peers.History.Transaction;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.WatchStart;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Settings;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreProvider;
+import java.io.File;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Two whole nodes in this process, with the adapters of {@code Pleach.open(folder)}: SQLite, forced
+ * to disk, and libp2p, here on loopback and without mDNS. {@code orbitdb/peer.mjs} does the same.
+ */
+final class TwoNodes implements PleachPeer.Work {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int NOTE_LETTERS = 240;
+  private static final String NOTES = "notes";
+  private static final String TEXT = "text";
+
+  private final Task task;
+  private final List<String> texts;
+
+  /** The giver first, the taker last. */
+  private final Deque<Node> nodes = new ArrayDeque<>();
+
+  private final BlockingQueue<Document> told = new LinkedBlockingQueue<>();
+  private Watch watch = () -> {};
+
+  /** Prepares {@link Task#FILL} or {@link Task#FOLLOW} with a history of {@link #notes}. */
+  TwoNodes(Task task, History history) {
+    this.task = task;
+    this.texts =
+        history.transactions().stream().map(one -> one.patches().get(0).inserted()).toList();
+    if (task == Task.FILL) {
+      startGiver(texts);
+    }
+  }
+
+  /** Returns a history with the text of a note in each transaction. */
+  static History notes(int count) {
+    Words words = new Words(new Random(count));
+    List<Transaction> all = new ArrayList<>();
+    List<String> texts = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      StringBuilder text = new StringBuilder();
+      while (text.length() < NOTE_LETTERS) {
+        text.append(words.nextLetter());
+      }
+      texts.add(text.toString());
+      List<Integer> parents = i == 0 ? List.of() : List.of(i - 1);
+      all.add(new Transaction(0, parents, List.of(new Patch(0, 0, text.toString()))));
+    }
+    return new History(all, String.join("\n", texts));
+  }
+
+  private void startGiver(List<String> first) {
+    nodes.add(new Node());
+    database(nodes.getFirst().pleach)
+        .createCollection(NOTES)
+        .insertMany(
+            IntStream.range(0, first.size())
+                .mapToObj(i -> Document.of("_id", "note" + i).with(TEXT, first.get(i)))
+                .toList());
+  }
+
+  private static Database database(Pleach giver) {
+    return giver.database(NOTES);
+  }
+
+  @Override
+  public void prepare() {
+    closeAllBut(task == Task.FILL ? 1 : 0);
+    if (task == Task.FOLLOW) {
+      startGiver(List.of(""));
+    }
+    nodes.add(new Node());
+    if (task == Task.FOLLOW) {
+      join();
+      next();
+    }
+  }
+
+  /** The taker is told of each document that it has or gets, once that is durable there. */
+  private void join() {
+    watch =
+        nodes
+            .getLast()
+            .pleach
+            .join(database(nodes.getFirst().pleach).invite())
+            .awaitCollection(NOTES, PATIENCE)
+            .watch(Filter.all(), WatchStart.EXISTING, event -> event.after().ifPresent(told::add));
+  }
+
+  private Document next() {
+    try {
+      Document next = told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      if (next == null) {
+        throw new IllegalStateException("the other node was told nothing within " + PATIENCE);
+      }
+      return next;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public String run() {
+    return task == Task.FILL ? fill() : follow();
+  }
+
+  private String fill() {
+    join();
+    Map<String, String> shown = new HashMap<>();
+    while (shown.size() < texts.size()) {
+      Document note = next();
+      shown.put(note.text("_id").orElseThrow(), note.text(TEXT).orElseThrow());
+    }
+    return IntStream.range(0, texts.size())
+        .mapToObj(i -> shown.getOrDefault("note" + i, ""))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private String follow() {
+    Collection notes = database(nodes.getFirst().pleach).createCollection(NOTES);
+    List<String> shown = new ArrayList<>();
+    for (String text : texts) {
+      notes.updateOne(Filter.eq("_id", "note0"), Update.set(TEXT, text));
+      shown.add(next().text(TEXT).orElseThrow());
+    }
+    return String.join("\n", shown);
+  }
+
+  /** The taker's file, which ends for it. */
+  @Override
+  public long storedBytes() {
+    watch.close();
+    try (Node taker = nodes.removeLast()) {
+      taker.stop();
+      return new File(taker.folder.path().toFile(), "pleach.db").length();
+    }
+  }
+
+  private void closeAllBut(int count) {
+    watch.close();
+    while (nodes.size() > count) {
+      nodes.removeLast().close();
+    }
+    told.clear();
+  }
+
+  @Override
+  public void close() {
+    closeAllBut(0);
+  }
+
+  /** A node in a folder that goes with it. */
+  private static final class Node implements AutoCloseable {
+    private final ScratchDirectory folder = ScratchDirectory.create();
+    private final Store store =
+        new SqliteStoreProvider()
+            .open(Settings.NONE.with(StoreProvider.DIRECTORY, folder.path().toString()));
+    private final Pleach pleach;
+
+    Node() {
+      KeyStore keys = FileKeyStore.in(folder.path());
+      Libp2pOptions loopback =
+          Libp2pOptions.defaults()
+              .withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"))
+              .withoutMdns();
+      pleach =
+          Pleach.open(
+              PleachOptions.builder(store, keys)
+                  .transport(Libp2pTransports.create(keys.peerKey(), loopback))
+                  .build());
+    }
+
+    void stop() {
+      pleach.close();
+      store.close();
+    }
+
+    @Override
+    public void close() {
+      stop();
+      folder.close();
+    }
+  }
+}
