@@ -15,7 +15,9 @@ enum Workload {
   REPEATED(Task.MERGE, "the same 25 times over, in one piece", () -> together().repeated(25)),
   APART(Task.MERGE, "two people meet after 25,000 edits each", () -> Typing.apart(50_000)),
   CROWD(Task.STREAM, "1,540 people write a word at one place", () -> Typing.crowd(1_540)),
-  FIELDS(Task.FIELDS, "100,000 fields are set, one by one", () -> Typing.fields(100_000));
+  FIELDS(Task.FIELDS, "100,000 fields are set, one by one", () -> Typing.fields(100_000)),
+  FILLED(Task.FILL, "an empty node fetches 500 documents", () -> TwoNodes.notes(500)),
+  FOLLOWED(Task.FOLLOW, "100 updates reach another node, one by one", () -> TwoNodes.notes(100));
 
   private final Task task;
   private final String title;
