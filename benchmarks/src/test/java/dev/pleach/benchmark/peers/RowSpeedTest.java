@@ -1,0 +1,93 @@
+package dev.pleach.benchmark.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.benchmark.CpuClock;
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Holds the rows of {@code peers} that {@link MergeSpeedTest} does not: the same work in a smaller
+ * size must give the right text, and fails when it gets several times as slow. It counts processor
+ * time in that of {@link PlainWork}, the least of some rounds in turns, since a busy machine only
+ * ever adds to a time. The usual ratios are those of C1, which tests have.
+ */
+class RowSpeedTest {
+  private static final String C1 = "-XX:TieredStopAtLevel=1";
+  private static final int EDITS = 10_000;
+  private static final int ROUNDS = 7;
+  private static final int PLAIN_RUNS = 3;
+  private static final double SLOWER_MAX = 3;
+
+  /** Disks and sockets cost more on one machine than on another, whatever plain work takes. */
+  private static final double SLOWER_MAX_WITH_DISK = 5;
+
+  @Test
+  void told() {
+    judge(Workload.TOLD, Typing.alone(EDITS), 13, SLOWER_MAX);
+  }
+
+  @Test
+  void crowd() {
+    judge(Workload.CROWD, Typing.crowd(500), 5, SLOWER_MAX);
+  }
+
+  @Test
+  void fields() {
+    judge(Workload.FIELDS, Typing.fields(EDITS), 43, SLOWER_MAX);
+  }
+
+  @Test
+  @Tag("long")
+  void opened() {
+    judge(Workload.OPENED, Typing.alone(5 * EDITS), 0.3, SLOWER_MAX_WITH_DISK);
+  }
+
+  @Test
+  @Tag("long")
+  void filled() {
+    judge(Workload.FILLED, TwoNodes.notes(200), 45, SLOWER_MAX_WITH_DISK);
+  }
+
+  @Test
+  @Tag("long")
+  void followed() {
+    judge(Workload.FOLLOWED, TwoNodes.notes(50), 57, SLOWER_MAX_WITH_DISK);
+  }
+
+  private static void judge(Workload row, History history, double usual, double slowerMax) {
+    assumeTrue(
+        ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
+        "skipped: the usual ratios are those of a JVM with " + C1);
+    PlainWork plain = new PlainWork(Typing.alone(EDITS));
+    long plainNanos = Long.MAX_VALUE;
+    long ownNanos = Long.MAX_VALUE;
+    try (PleachPeer.Work work = PleachPeer.work(row.task(), history)) {
+      for (int round = 0; round < ROUNDS; round++) {
+        for (int i = 0; i < PLAIN_RUNS; i++) {
+          CpuClock.start();
+          int characters = plain.run();
+          plainNanos = Math.min(plainNanos, CpuClock.stop().threadNanos());
+          assertThat(characters).isPositive();
+        }
+        work.prepare();
+        CpuClock.start();
+        String text = work.run();
+        ownNanos = Math.min(ownNanos, CpuClock.stop().threadNanos());
+        if (history.isConcurrent()) {
+          assertThat(text).hasSameSizeAs(history.text());
+        } else {
+          assertThat(text).isEqualTo(history.text());
+        }
+      }
+    }
+    double ratio = (double) ownNanos / plainNanos;
+    System.out.printf(Locale.ROOT, "%s: %.2f of plain work, usual %.2f%n", row.id(), ratio, usual);
+    assertThat(ratio)
+        .as("%s takes %.2f times as long as plain work, usual is %.2f", row.id(), ratio, usual)
+        .isLessThan(slowerMax * usual);
+  }
+}
