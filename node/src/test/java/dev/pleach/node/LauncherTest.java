@@ -1,0 +1,71 @@
+package dev.pleach.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The options that {@code ./pleach} gives, in a tree that seems built, to a Java that says them.
+ */
+@DisabledOnOs(OS.WINDOWS)
+class LauncherTest {
+  private static final String SERIAL = "-XX:+UseSerialGC";
+
+  @TempDir private Path tree;
+
+  @BeforeEach
+  void seemBuilt() throws IOException {
+    Files.copy(Path.of(System.getProperty("pleach.root"), "pleach"), tree.resolve("pleach"));
+    file("pom.xml", 1);
+    file("node/target/pleach-built", 2);
+    file("node/target/pleach-node.jar", 3);
+    file("node/target/lib/bcprov-1.jar", 3);
+    Files.setLastModifiedTime(tree.resolve("node/target/lib"), day(3));
+    file("node/target/pleach.jsa", 4);
+    Path java = Files.writeString(file("bin/java", 1), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+  }
+
+  @Test
+  void aCollectorOfTheUsersChoice_isTheOnlyOne() throws IOException {
+    assertThat(options("-Xmx64m")).contains(SERIAL, "-Xmx64m");
+    assertThat(options("-Xmx4g -XX:+UseG1GC")).contains("-XX:+UseG1GC").doesNotContain(SERIAL);
+  }
+
+  @Test
+  void keptClasses_areLeftOutOnceAJarIsNewer() throws IOException {
+    assertThat(options("")).anyMatch(option -> option.endsWith("pleach.jsa"));
+    file("node/target/lib/bcprov-1.jar", 5);
+    assertThat(options("")).contains("start").noneMatch(option -> option.endsWith("pleach.jsa"));
+  }
+
+  private Path file(String name, int day) throws IOException {
+    Path file = tree.resolve(name);
+    Files.createDirectories(file.getParent());
+    return Files.setLastModifiedTime(Files.writeString(file, ""), day(day));
+  }
+
+  private static FileTime day(int number) {
+    return FileTime.fromMillis(number * 86_400_000L);
+  }
+
+  private List<String> options(String given) throws IOException {
+    ProcessBuilder launcher =
+        new ProcessBuilder("bash", tree.resolve("pleach").toString(), "start")
+            .redirectErrorStream(true);
+    launcher.environment().keySet().retainAll(List.of("PATH"));
+    launcher.environment().put("JAVA_HOME", tree.toString());
+    launcher.environment().put("PLEACH_OPTS", given);
+    return new String(launcher.start().getInputStream().readAllBytes(), UTF_8).lines().toList();
+  }
+}
