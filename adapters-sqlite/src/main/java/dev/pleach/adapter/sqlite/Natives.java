@@ -58,14 +58,19 @@ final class Natives {
     }
   }
 
-  /** On the module path the driver finds no library outside its own jar, so it is handed one. */
+  /**
+   * Hands the driver its library, in a folder that is this user's alone. On the module path it
+   * finds none outside its own jar, and where it finds one it compares its copy byte by byte, which
+   * takes a tenth of a start. On Windows it unpacks if it can, since it deletes old copies later.
+   */
   private static void loadFromJar() throws Exception {
     String place = LibraryLoaderUtil.getNativeLibResourcePath();
     String name = LibraryLoaderUtil.getNativeLibName();
-    boolean isFound =
-        System.getProperty(FOLDER) != null || LibraryLoaderUtil.hasNativeLib(place, name);
+    boolean isLeftToDriver =
+        System.getProperty(FOLDER) != null
+            || (!Disk.IS_POSIX && LibraryLoaderUtil.hasNativeLib(place, name));
     try (InputStream library =
-        isFound
+        isLeftToDriver
             ? null
             : Natives.class.getClassLoader().getResourceAsStream(place.substring(1) + "/" + name)) {
       if (library == null) {
