@@ -71,6 +71,12 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-libp2p</artifactId>
     </dependency>
+    <!-- what Pleach.open(folder) needs -->
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-simulator</artifactId>

@@ -1,10 +1,15 @@
 package dev.pleach.benchmark;
 
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Pleach;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +20,10 @@ import java.util.stream.IntStream;
 
 /**
  * What processes cost that have just been started: processor time, user and system, of a start, of
- * 200 updates that another node sees, and of an empty node that takes in a collection. Runs {@code
- * ./pleach}, which {@code PLEACH_OPTS} gives other options of the JVM:
+ * 200 updates that another node sees, and of an empty node that takes in a collection; and the most
+ * resident memory that they have had, where Linux tells it. Runs {@code ./pleach}, which {@code
+ * PLEACH_OPTS} gives other options of the JVM, and {@link Program} in a plain JVM, which {@code
+ * JDK_JAVA_OPTIONS} does:
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.YoungNodeFigures \
@@ -65,6 +72,73 @@ public final class YoungNodeFigures {
         alice.insert(i, Math.min(documents, i + BATCH));
       }
       fill(scratch.path().resolve("carol"), options, alice, database, documents);
+      System.out.printf("the node that wrote them: %s%n", memory(alice.process));
+      alice.close();
+      try (Node again = Node.start(scratch.path().resolve("alice"), options)) {
+        System.out.printf(
+            "it starts again: %.2f s, %s%n", again.cpuSeconds(), memory(again.process));
+      }
+      program("a program writes them", scratch.path().resolve("program"), documents);
+      program("it starts again", scratch.path().resolve("program"), 0);
+    }
+  }
+
+  private static void program(String what, Path folder, int documents)
+      throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Dpleach.listen=/ip4/127.0.0.1/tcp/0",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Program.class.getName(),
+                folder.toString(),
+                "" + documents)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try {
+      if (process.inputReader().readLine() == null) {
+        throw new IOException("the program has ended; see above");
+      }
+      System.out.printf("%s: %.2f s, %s%n", what, cpuSeconds(process), memory(process));
+    } finally {
+      process.getOutputStream().close();
+      process.waitFor();
+    }
+  }
+
+  private static double cpuSeconds(Process process) {
+    return process.info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
+  }
+
+  private static String memory(Process process) throws IOException {
+    Path status = Path.of("/proc", "" + process.pid(), "status");
+    if (!Files.exists(status)) {
+      return "memory unknown";
+    }
+    String kibibytes = Node.field(Node.field(Files.readString(status), "VmHWM:.*"), "\\d+");
+    return Long.parseLong(kibibytes) * 1_024 / 1_000_000 + " MB";
+  }
+
+  /** Opens a folder by the defaults of the library, writes documents, and says when it has read. */
+  public static final class Program {
+    private Program() {}
+
+    /** Takes the folder and the number of documents to write; ends with its input. */
+    public static void main(String[] arguments) throws IOException {
+      int documents = Integer.parseInt(arguments[1]);
+      try (Pleach pleach = Pleach.open(Path.of(arguments[0]))) {
+        Collection todos = pleach.database("garden").createCollection("todos");
+        for (int from = 0; from < documents; from += BATCH) {
+          List<Document> batch = new ArrayList<>();
+          for (int i = from; i < Math.min(documents, from + BATCH); i++) {
+            batch.add(Document.of("_id", "todo" + i).with("title", "number " + i));
+          }
+          todos.insertMany(batch);
+        }
+        System.out.println(todos.findOne(Filter.eq("_id", "todo0")));
+        System.in.readAllBytes();
+      }
     }
   }
 
@@ -78,8 +152,11 @@ public final class YoungNodeFigures {
       carol.join(database);
       carol.await("status", "{}", all + ",");
       System.out.printf(
-          "%d documents fill an empty node: %.2f s there, %.2f s at the other%n",
-          documents, carol.cpuSeconds() - taking, alice.cpuSeconds() - giving);
+          "%d documents fill an empty node: %.2f s and %s there, %.2f s at the other%n",
+          documents,
+          carol.cpuSeconds() - taking,
+          memory(carol.process),
+          alice.cpuSeconds() - giving);
     }
   }
 
@@ -120,7 +197,7 @@ public final class YoungNodeFigures {
     }
 
     double cpuSeconds() {
-      return process.toHandle().info().totalCpuDuration().orElseThrow().toMillis() / 1_000.0;
+      return YoungNodeFigures.cpuSeconds(process);
     }
 
     String call(String path, String body) throws IOException, InterruptedException {
