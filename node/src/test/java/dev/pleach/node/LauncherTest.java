@@ -37,8 +37,10 @@ class LauncherTest {
   }
 
   @Test
-  void aCollectorOfTheUsersChoice_isTheOnlyOne() throws IOException {
-    assertThat(options("-Xmx64m")).contains(SERIAL, "-Xmx64m");
+  void collectorAndHeap_giveWayToThoseOfTheUser() throws IOException {
+    assertThat(options("-Dsome=thing")).contains(SERIAL, "-Xms32m");
+    assertThat(options("-Xmx24m")).contains(SERIAL, "-Xmx24m").doesNotContain("-Xms32m");
+    assertThat(options("@file")).contains("@file").doesNotContain(SERIAL, "-Xms32m");
     assertThat(options("-Xmx4g -XX:+UseG1GC")).contains("-XX:+UseG1GC").doesNotContain(SERIAL);
   }
 
