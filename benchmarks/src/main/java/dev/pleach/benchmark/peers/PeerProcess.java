@@ -45,9 +45,8 @@ final class PeerProcess implements AutoCloseable {
         new ProcessBuilder(command).directory(folder.toFile()).redirectError(log).start());
   }
 
-  /** Says "go on". */
-  void run() throws IOException {
-    in.write("run\n");
+  void say(String line) throws IOException {
+    in.write(line + "\n");
     in.flush();
   }
 

@@ -22,9 +22,13 @@ import java.util.Locale;
  * </pre>
  *
  * <p>{@code ms} is the processor time of the working threads, {@code all} that of the process,
- * {@code bytes} the size of the whole history as the program stores it.
+ * {@code bytes} the size of the whole history as the program stores it; it may be 0 unless the line
+ * is {@link #SIZE}.
  */
 public final class PleachPeer {
+  /** The line that asks for a run which is not timed, and for the size. */
+  static final String SIZE = "size";
+
   private PleachPeer() {}
 
   /** One task, prepared. */
@@ -51,13 +55,12 @@ public final class PleachPeer {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try (Work work = work(task, history)) {
       say(out, Document.EMPTY);
-      long bytes = 0;
-      while (in.readLine() != null) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
         work.prepare();
         CpuClock.start();
         String text = work.run();
         CpuClock.Reading time = CpuClock.stop();
-        bytes = bytes > 0 ? bytes : work.storedBytes();
+        long bytes = line.equals(SIZE) ? work.storedBytes() : 0;
         say(
             out,
             Document.of("ms", time.threadNanos() / 1e6)

@@ -64,6 +64,7 @@ final class Rounds {
       for (int round = 0; round < count; round++) {
         entrants.forEach(Entrant::round);
       }
+      entrants.forEach(Entrant::askSize);
       return entrants.stream().map(Entrant::figure).toList();
     } finally {
       entrants.forEach(Entrant::close);
@@ -125,9 +126,21 @@ final class Rounds {
       }
     }
 
+    /** Storing may take longer than a run, and is not what the limit is for. */
+    void askSize() {
+      if (fault.isEmpty() && bytes == 0) {
+        try {
+          process.orElseThrow().say(PleachPeer.SIZE);
+          answer(allowed().multipliedBy(5));
+        } catch (IOException e) {
+          fail(ENDED);
+        }
+      }
+    }
+
     private double run() {
       try {
-        process.orElseThrow().run();
+        process.orElseThrow().say("run");
       } catch (IOException e) {
         fail(ENDED);
         return 0;

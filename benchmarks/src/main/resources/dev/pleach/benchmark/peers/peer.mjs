@@ -332,16 +332,15 @@ const history = JSON.parse(fs.readFileSync(file, 'utf8'));
 const peer = peers[name]();
 const made = await tasks[task](peer, history.txns);
 const work = typeof made === 'function' ? { run: made } : made;
-let bytes;
 say({});
-for await (const _ of readline.createInterface({ input: process.stdin })) {
+for await (const line of readline.createInterface({ input: process.stdin })) {
   work.prepare?.();
   globalThis.gc?.();
   const all = allMillis();
   const thread = threadMillis();
   const [doc, text] = await work.run();
   const time = { ms: threadMillis() - thread, all: allMillis() - all };
-  bytes ??= peer.save(doc).length;
+  const bytes = line === 'size' ? peer.save(doc).length : 0;
   peer.free(doc);
   say({ ...time, bytes, text });
 }
