@@ -33,26 +33,26 @@ public final class Cid implements Comparable<Cid> {
 
   /** Names the block with this digest: version 1, dag-cbor, sha2-256. */
   public static Cid ofBlock(Digest digest) {
-    return v1(DAG_CBOR, digest);
+    return v1(DAG_CBOR, digest.raw());
   }
 
   /** Hashes DAG-CBOR bytes and names them. */
   public static Cid ofDagCbor(byte[] bytes) {
-    return v1(DAG_CBOR, Digest.sha256(bytes));
+    return v1(DAG_CBOR, Hashing.sha256(bytes));
   }
 
   /** Hashes bytes of no particular codec and names them (codec raw, 0x55). */
   public static Cid ofRaw(byte[] bytes) {
-    return v1(RAW, Digest.sha256(bytes));
+    return v1(RAW, Hashing.sha256(bytes));
   }
 
-  private static Cid v1(int codec, Digest digest) {
+  private static Cid v1(int codec, byte[] digest) {
     byte[] bytes = new byte[BLOCK_BYTES];
     bytes[0] = 1;
     bytes[1] = (byte) codec;
     bytes[2] = SHA2_256;
     bytes[3] = Id32.BYTES;
-    System.arraycopy(digest.raw(), 0, bytes, 4, Id32.BYTES);
+    System.arraycopy(digest, 0, bytes, 4, Id32.BYTES);
     return new Cid(bytes);
   }
 
@@ -138,7 +138,7 @@ public final class Cid implements Comparable<Cid> {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Cid that && Arrays.equals(bytes, that.bytes);
+    return this == other || (other instanceof Cid that && Arrays.equals(bytes, that.bytes));
   }
 
   @Override

@@ -15,6 +15,10 @@ final class Hashing {
 
   private Hashing() {}
 
+  static byte[] sha256(byte[] bytes) {
+    return newSha256().digest(bytes);
+  }
+
   static byte[] sha256(byte[]... parts) {
     return digest(newSha256(), parts);
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,19 +89,31 @@ public final class Block {
           .thenComparing(Block::cid);
 
   private final BlockFields fields;
-  private final byte[] bytes;
   private final Cid cid;
+  private final int length;
+
+  /**
+   * The fields that the bytes are of: {@link #fields}, unless the block is opened. The bytes are
+   * written when they are asked for, which takes little longer than a copy, and halves the memory.
+   */
+  private final BlockFields written;
+
   private final boolean isOpened;
 
   private Block(BlockFields fields, byte[] bytes) {
-    this(fields, bytes, Cid.ofDagCbor(bytes), false);
+    this.fields = fields;
+    cid = Cid.ofDagCbor(bytes);
+    length = bytes.length;
+    written = fields;
+    isOpened = false;
   }
 
-  private Block(BlockFields fields, byte[] bytes, Cid cid, boolean isOpened) {
-    this.fields = fields;
-    this.bytes = bytes;
-    this.cid = cid;
-    this.isOpened = isOpened;
+  private Block(BlockFields clear, Block sealed) {
+    fields = clear;
+    cid = sealed.cid;
+    length = sealed.length;
+    written = sealed.written;
+    isOpened = true;
   }
 
   /**
@@ -142,37 +155,38 @@ public final class Block {
     if (back.isPresent() && !back.get().author().equals(author)) {
       throw new IllegalArgumentException("back " + back.get().cid() + " is of another author");
     }
-    List<Block> below = new ArrayList<>(parents.size() + 1);
+    Block previous = back.orElse(null);
+    long height = previous == null ? 1 : previous.within(document).height() + 1;
+    long lamport = previous == null ? 1 : previous.nextLamport();
+    List<Cid> links = List.of();
     for (Block parent : parents) {
-      if (back.isEmpty() || !parent.equals(back.get())) {
-        below.add(parent);
+      if (!parent.equals(previous)) {
+        height = Math.max(height, parent.within(document).height() + 1);
+        lamport = Math.max(lamport, parent.nextLamport());
+        links = links.isEmpty() ? new ArrayList<>(parents.size()) : links;
+        links.add(parent.cid);
       }
-    }
-    List<Cid> links =
-        below.isEmpty() ? List.of() : below.stream().map(Block::cid).sorted().distinct().toList();
-    back.ifPresent(below::add);
-    long height = 1;
-    long lamport = 1;
-    for (Block block : below) {
-      if (!block.document().equals(document)) {
-        throw new IllegalArgumentException("parent " + block.cid() + " is of another document");
-      }
-      height = Math.max(height, block.height() + 1);
-      lamport = Math.max(lamport, block.nextLamport());
     }
     return of(
         new BlockFields(
             author,
-            back.map(Block::cid),
+            previous == null ? Optional.empty() : Optional.of(previous.cid),
             List.of(),
             document,
             height,
             lamport,
             opCount,
             payload,
-            links,
-            back.map(block -> block.seq() + 1).orElse(1L),
+            links.size() < 2 ? links : List.copyOf(new TreeSet<>(links)),
+            previous == null ? 1 : previous.seq() + 1,
             payloadType));
+  }
+
+  private Block within(DocumentId document) {
+    if (!document().equals(document)) {
+      throw new IllegalArgumentException("parent " + cid + " is of another document");
+    }
+    return this;
   }
 
   /**
@@ -205,7 +219,7 @@ public final class Block {
    * @param clear the fields, with the payload and its type as they were before
    */
   public Block opened(BlockFields clear) {
-    return new Block(clear, bytes, cid, true);
+    return new Block(clear, this);
   }
 
   /** Returns true if the payload is shown in clear and is sealed in {@link #bytes()}. */
@@ -220,12 +234,12 @@ public final class Block {
 
   /** Returns a fresh copy of the canonical bytes. */
   public byte[] bytes() {
-    return bytes.clone();
+    return BlockCodec.write(written);
   }
 
   /** Returns the length of the canonical bytes. */
   public int length() {
-    return bytes.length;
+    return length;
   }
 
   /** Returns all fields. */

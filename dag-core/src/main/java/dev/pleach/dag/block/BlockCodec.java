@@ -6,7 +6,6 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.MalformedException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,12 +22,16 @@ final class BlockCodec {
   private static final int TAG = 0xc0;
   private static final int LINK_TAG = 42;
   private static final int NULL = 0xf6;
+  private static final int LINK_BYTES = 5 + Cid.BLOCK_BYTES;
+
+  /** The head of the map, its keys, author and document, the first bytes of all others but b. */
+  private static final int FIXED_BYTES = 1 + 12 * 2 + 2 * 34 + 9;
 
   private BlockCodec() {}
 
   /** Returns the canonical bytes; made by hand, since every block that is made or unpacked is. */
   static byte[] write(BlockFields fields) {
-    Output out = new Output(fields);
+    Output out = new Output(length(fields));
     out.head(MAP, 12);
     out.key('a').bytes(fields.author().bytes());
     out.key('b');
@@ -47,20 +50,37 @@ final class BlockCodec {
     out.key('s').head(UINT, fields.seq());
     out.key('t').head(UINT, fields.payloadType());
     out.key('v').head(UINT, Block.VERSION);
-    return Arrays.copyOf(out.bytes, out.length);
+    return out.bytes;
   }
 
-  /** Writes the few kinds of items that a block has into an array that is long enough. */
-  private static final class Output {
-    private static final int LINK_BYTES = 5 + Cid.BLOCK_BYTES;
-    private static final int OTHER_BYTES = 192;
+  private static int length(BlockFields fields) {
+    int links = fields.authority().size() + fields.parents().size();
+    return FIXED_BYTES
+        + (fields.back().isPresent() ? LINK_BYTES : 1)
+        + links * LINK_BYTES
+        + behindHead(fields.height())
+        + behindHead(fields.lamport())
+        + behindHead(fields.opCount())
+        + behindHead(fields.payloadLength())
+        + fields.payloadLength()
+        + behindHead(fields.seq())
+        + behindHead(fields.payloadType());
+  }
 
+  /** How many bytes a number takes behind the first one of its item. */
+  private static int behindHead(long number) {
+    return number < 24
+        ? 0
+        : number < 1L << 8 ? 1 : number < 1L << 16 ? 2 : number < 1L << 32 ? 4 : 8;
+  }
+
+  /** Writes the few kinds of items that a block has into an array of its length. */
+  private static final class Output {
     private final byte[] bytes;
     private int length;
 
-    Output(BlockFields fields) {
-      int links = fields.authority().size() + fields.parents().size() + 1;
-      bytes = new byte[OTHER_BYTES + links * LINK_BYTES + fields.payloadLength()];
+    Output(int whole) {
+      bytes = new byte[whole];
     }
 
     void put(int value) {
@@ -75,13 +95,9 @@ final class BlockCodec {
 
     /** Writes a major type with its number in the shortest form. */
     void head(int major, long number) {
-      if (number < 24) {
-        put(major | (int) number);
-        return;
-      }
-      int size = number < 1L << 8 ? 0 : number < 1L << 16 ? 1 : number < 1L << 32 ? 2 : 3;
-      put(major | (24 + size));
-      for (int shift = (8 << size) - 8; shift >= 0; shift -= 8) {
+      int size = behindHead(number);
+      put(major | (size == 0 ? (int) number : 24 + Integer.numberOfTrailingZeros(size)));
+      for (int shift = 8 * size - 8; shift >= 0; shift -= 8) {
         put((int) (number >>> shift));
       }
     }
@@ -98,7 +114,9 @@ final class BlockCodec {
 
     void links(List<Cid> links) {
       head(LIST, links.size());
-      links.forEach(this::link);
+      for (int i = 0; i < links.size(); i++) {
+        link(links.get(i));
+      }
     }
 
     void link(Cid cid) {

@@ -73,7 +73,9 @@ public final class BlockFields {
   }
 
   private static void checkLinks(String what, List<Cid> links) {
-    bounded("number of " + what, links.size(), 0, Block.LINKS_MAX);
+    if (links.size() > Block.LINKS_MAX) {
+      bounded("number of " + what, links.size(), 0, Block.LINKS_MAX);
+    }
     for (int i = 0; i < links.size(); i++) {
       checkBlockLink(what, links.get(i));
       if (i > 0 && links.get(i - 1).compareTo(links.get(i)) >= 0) {
