@@ -50,7 +50,10 @@ class EventGraphTest {
     EventGraph<Integer> graph = new EventGraph<>();
     List<BitSet> pasts = new ArrayList<>();
     for (Block block : blocks) {
+      assertThat(graph.contains(block)).isFalse();
       int event = graph.append(block, 0);
+      assertThat(graph.contains(blocks.get(random.nextInt(event + 1)))).isTrue();
+      assertThat(graph.lamport(event)).isEqualTo(block.lamport());
       assertThat(graph.id(event)).isEqualTo(block.cid());
       assertThat(graph.find(block.cid())).hasValue(event);
       BitSet past = new BitSet();

@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.crdt.Events;
+import java.util.Arrays;
 
 /**
  * The order in which events that arrive together are merged: causal, and branch by branch.
@@ -10,69 +11,102 @@ import dev.pleach.crdt.Events;
  * takes as long as what both have written: so each is followed as far as it goes.
  */
 public final class BranchOrder {
-  private final Events<?> events;
+  private static final int[] NONE = {};
+
   private final int from;
-  private final int[] order;
+  private final int count;
 
-  /** By event: how many of its parents are still to come. */
-  private final int[] missing;
-
-  /** By event: its last child as an edge; by edge: the event and the edge before it. 0 is none. */
+  /** By event, from 1: its last child as an edge. 0 is none. */
   private final int[] lastEdge;
 
-  private final Ints children = new Ints();
-  private final Ints edgeBefore = new Ints();
+  /**
+   * By edge: the one before it of the same parent. Most events have one parent, and the edge to it
+   * has their own number; the edges of {@link #meetings} follow.
+   */
+  private int[] edgeBefore;
 
-  private BranchOrder(Events<?> events, int from) {
-    this.events = events;
+  /** The events with several parents, each once for every parent; where its edges begin. */
+  private final Ints meetings = new Ints();
+
+  private final Ints firstEdges = new Ints();
+
+  /** At the first edge of such an event: how many of its parents are still to come. */
+  private final Ints missing = new Ints();
+
+  private BranchOrder(int from, int count) {
     this.from = from;
-    int count = events.size() - from;
-    order = new int[count];
-    missing = new int[count];
-    lastEdge = new int[count];
+    this.count = count;
+    lastEdge = new int[count + 1];
+    edgeBefore = new int[count + 1 + count / 2];
   }
 
   /** Returns the events from a number on; all before it are merged already. */
   public static int[] of(Events<?> events, int from) {
     if (from == events.size()) {
-      return new int[0];
+      return NONE;
     }
-    BranchOrder order = new BranchOrder(events, from);
-    order.link();
-    order.follow();
-    return order.order;
-  }
-
-  private void link() {
-    children.add(0);
-    edgeBefore.add(0);
+    BranchOrder order = new BranchOrder(from, events.size() - from);
     for (int event = from; event < events.size(); event++) {
-      for (int i = 0; i < events.parentCount(event); i++) {
-        int parent = events.parent(event, i) - from;
-        if (parent >= 0) {
-          missing[event - from]++;
-          edgeBefore.add(lastEdge[parent]);
-          lastEdge[parent] = children.size();
-          children.add(event - from);
-        }
-      }
+      order.link(events, event);
+    }
+    return order.follow();
+  }
+
+  /** What is merged already stands here as one event, number 0. */
+  private int local(int event) {
+    return Math.max(0, event - from + 1);
+  }
+
+  private void link(Events<?> events, int event) {
+    int parents = events.parentCount(event);
+    if (parents < 2) {
+      hang(local(event), parents == 0 ? 0 : local(events.parent(event, 0)));
+      return;
+    }
+    int first = meetings.size();
+    if (count + 1 + first + parents > edgeBefore.length) {
+      edgeBefore = Arrays.copyOf(edgeBefore, 2 * edgeBefore.length + parents);
+    }
+    for (int i = 0; i < parents; i++) {
+      hang(count + 1 + meetings.size(), local(events.parent(event, i)));
+      meetings.add(local(event));
+      firstEdges.add(first);
+      missing.add(parents);
     }
   }
 
-  private void follow() {
+  private void hang(int edge, int parent) {
+    edgeBefore[edge] = lastEdge[parent];
+    lastEdge[parent] = edge;
+  }
+
+  private int[] follow() {
+    int[] order = new int[count];
     Ints ready = new Ints();
-    for (int event = order.length - 1; event >= 0; event--) {
-      if (missing[event] == 0) {
-        ready.add(event);
+    int event = 0;
+    for (int i = 0; i < count; i++) {
+      int edge = lastEdge[event];
+      if (edge > 0 && edge <= count && edgeBefore[edge] == 0) {
+        event = edge;
+      } else {
+        release(edge, ready);
+        event = ready.removeLast();
       }
+      order[i] = event + from - 1;
     }
-    for (int i = 0; i < order.length; i++) {
-      int event = ready.removeLast();
-      order[i] = event + from;
-      for (int edge = lastEdge[event]; edge > 0; edge = edgeBefore.get(edge)) {
-        int child = children.get(edge);
-        if (--missing[child] == 0) {
-          ready.add(child);
+    return order;
+  }
+
+  /** Adds the children that have waited for nothing else. */
+  private void release(int last, Ints ready) {
+    for (int edge = last; edge > 0; edge = edgeBefore[edge]) {
+      if (edge <= count) {
+        ready.add(edge);
+      } else {
+        int first = firstEdges.get(edge - count - 1);
+        missing.set(first, missing.get(first) - 1);
+        if (missing.get(first) == 0) {
+          ready.add(meetings.get(first));
         }
       }
     }

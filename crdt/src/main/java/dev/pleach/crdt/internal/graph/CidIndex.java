@@ -1,22 +1,30 @@
 package dev.pleach.crdt.internal.graph;
 
 import dev.pleach.dag.Cid;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The names of blocks by number, and the way back. Names are indexed when one is first looked up: a
  * history that is read from its beginning to its end never asks.
  */
 public final class CidIndex {
-  private static final int NEAR = 128;
+  /** So many names are passed by in the time that it takes to index one. */
+  private static final int STEPS = 32;
 
-  private final List<Cid> names = new ArrayList<>();
+  private Pages<Cid> names = new Pages<>();
 
   /** Open addressing; a number and 1, and above it the hash, which spares most comparisons. */
-  private long[] slots = new long[64];
+  private long[] slots = new long[8];
 
   private int indexed;
+
+  /** How many names {@link #findLink} has passed by. */
+  private long passedBy;
+
+  public CidIndex copy() {
+    CidIndex copy = new CidIndex();
+    copy.names = names.copy();
+    return copy;
+  }
 
   public void add(Cid name) {
     names.add(name);
@@ -27,17 +35,19 @@ public final class CidIndex {
   }
 
   /**
-   * Returns the number of the name if it is one of the last and the same object, else -1: most
-   * links are, and then nobody needs to read a name.
+   * Returns what {@link #find} does. Most links are the very object that is one of the last names,
+   * so they are searched from the end, as long as that has cost less than an index.
    */
   @SuppressWarnings("ReferenceEquality")
-  public int findNear(Cid name) {
-    for (int number = names.size() - 1; number >= Math.max(0, names.size() - NEAR); number--) {
-      if (names.get(number) == name) {
-        return number;
-      }
+  public int findLink(Cid name) {
+    long allowed = (long) STEPS * names.size() - passedBy;
+    int least = (int) Math.max(indexed, names.size() - allowed);
+    int number = names.size() - 1;
+    while (number >= least && names.get(number) != name) {
+      number--;
     }
-    return -1;
+    passedBy += names.size() - 1 - number;
+    return number >= least ? number : find(name);
   }
 
   /** Returns the number of the name, or -1. */

@@ -16,6 +16,10 @@ public final class Ints {
     return copy;
   }
 
+  public void clear() {
+    size = 0;
+  }
+
   public int size() {
     return size;
   }

@@ -1,6 +1,5 @@
 package dev.pleach.crdt.internal.graph;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +70,31 @@ public final class VersionVector {
     return inner;
   }
 
+  /** Adds to a list the chains of which the two have other counts. */
+  public void differences(VersionVector other, Ints chains) {
+    int needed = Math.max(height, other.height);
+    differences(raised(needed), other.raised(needed), needed, 0, chains);
+  }
+
+  private static void differences(
+      @Nullable Object left, @Nullable Object right, int level, int above, Ints chains) {
+    for (int i = 0; left != right && i < FAN_OUT; i++) {
+      if (level > 0) {
+        differences(below(left, i), below(right, i), level - 1, above << BITS | i, chains);
+      } else if (count(left, i) != count(right, i)) {
+        chains.add(above << BITS | i);
+      }
+    }
+  }
+
+  private static @Nullable Object below(@Nullable Object inner, int index) {
+    return inner == null ? null : ((Object[]) inner)[index];
+  }
+
+  private static int count(@Nullable Object leaf, int index) {
+    return leaf == null ? 0 : ((int[]) leaf)[index];
+  }
+
   /** Returns the greater count of each chain. */
   public VersionVector join(VersionVector other) {
     if (this == other || other.root == null) {
@@ -100,14 +124,20 @@ public final class VersionVector {
   }
 
   private static int[] joinLeaves(int[] left, int[] right) {
+    int leftLacks = 0;
+    int rightLacks = 0;
+    for (int i = 0; i < FAN_OUT; i++) {
+      leftLacks |= left[i] - right[i];
+      rightLacks |= right[i] - left[i];
+    }
+    if (leftLacks >= 0 || rightLacks >= 0) {
+      return leftLacks >= 0 ? left : right;
+    }
     int[] joined = new int[FAN_OUT];
     for (int i = 0; i < FAN_OUT; i++) {
       joined[i] = Math.max(left[i], right[i]);
     }
-    if (Arrays.equals(joined, left)) {
-      return left;
-    }
-    return Arrays.equals(joined, right) ? right : joined;
+    return joined;
   }
 
   private static Object[] joinInner(Object[] left, Object[] right, int level) {

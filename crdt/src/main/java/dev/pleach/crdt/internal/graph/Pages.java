@@ -1,0 +1,56 @@
+package dev.pleach.crdt.internal.graph;
+
+import java.util.Arrays;
+
+/**
+ * A growing list of objects, in short arrays. One long array would be copied as it grows, and soon
+ * be old to the garbage collector, which then takes note of everything that is put into it.
+ */
+public final class Pages<T> {
+  private static final int BITS = 10;
+  private static final int LENGTH = 1 << BITS;
+
+  private Object[][] pages = {new Object[4]};
+  private Object[] last = pages[0];
+  private int size;
+
+  /** Returns a list that grows by itself; it shares the pages that are full. */
+  public Pages<T> copy() {
+    Pages<T> copy = new Pages<>();
+    copy.pages = pages.clone();
+    copy.last = last.clone();
+    copy.pages[Math.max(0, size - 1) >>> BITS] = copy.last;
+    copy.size = size;
+    return copy;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  @SuppressWarnings("unchecked")
+  public T get(int index) {
+    if (index >= size) {
+      throw new IndexOutOfBoundsException(index + " of " + size);
+    }
+    return (T) pages[index >>> BITS][index & (LENGTH - 1)];
+  }
+
+  public void add(T value) {
+    int at = size & (LENGTH - 1);
+    if (at == last.length || (at == 0 && size > 0)) {
+      grow();
+    }
+    last[at] = value;
+    size++;
+  }
+
+  private void grow() {
+    int page = size >>> BITS;
+    if (page == pages.length) {
+      pages = Arrays.copyOf(pages, 2 * page);
+    }
+    last = page == 0 ? Arrays.copyOf(last, 2 * size) : new Object[LENGTH];
+    pages[page] = last;
+  }
+}
