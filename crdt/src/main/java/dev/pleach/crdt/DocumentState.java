@@ -5,8 +5,11 @@ import dev.pleach.crdt.internal.container.Container;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
+import dev.pleach.crdt.internal.graph.Deletes;
+import dev.pleach.crdt.internal.payload.FieldRun;
 import dev.pleach.crdt.internal.payload.ShortRun;
 import dev.pleach.dag.Value;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +26,7 @@ public final class DocumentState {
   private Container root;
   private int applied;
   private final ShortRun run = new ShortRun();
+  private final FieldRun fieldRun = new FieldRun();
 
   DocumentState(ContainerType rootType) {
     causality = new Causality(new EventGraph<Payload>());
@@ -84,13 +88,15 @@ public final class DocumentState {
     if (from != applied) {
       throw new IllegalStateException("the state holds " + applied + " events, not " + from);
     }
-    causality.use(all);
+    if (causality.events() != all) {
+      causality.use(all, all instanceof EventGraph<Payload> graph ? graph::others : null);
+    }
     causality.skips().advance(all, from, Payload::skips);
     causality.times().advance(all, from);
     int first = from;
     // Only a map is deleted as a whole; of a list or text a clear takes the elements.
     if (rootType == ContainerType.MAP
-        && causality.deletes().advance(all, causality.skips(), from)) {
+        && causality.deletes().advance(all, causality.skips(), from, DocumentState::isDelete)) {
       root = Container.create(rootType, causality, null);
       first = 0;
     }
@@ -102,18 +108,28 @@ public final class DocumentState {
     for (int next : BranchOrder.of(all, event)) {
       apply(next, all.op(next));
     }
+    if (root instanceof TextContainer text) {
+      text.settle();
+    }
     applied = all.size();
+  }
+
+  private static boolean isDelete(Payload payload) {
+    return !payload.isPlain() && Deletes.isDelete(payload.ops());
   }
 
   private void apply(int event, Payload payload) {
     if (root instanceof TextContainer text && payload.readInto(run)) {
       text.apply(Causality.op(event, 0), run);
-    } else if (payload.ops().size() == 1) {
+      return;
+    }
+    List<Op> ops = payload.ops(fieldRun);
+    if (ops.size() == 1) {
       long only = Causality.op(event, 0);
-      Op op = payload.ops().get(0);
+      Op op = ops.get(0);
       ops().find(op.container(), only).ifPresent(container -> container.apply(only, op));
     } else {
-      ops().apply(event, payload.ops());
+      ops().apply(event, ops);
     }
   }
 

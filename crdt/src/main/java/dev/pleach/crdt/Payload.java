@@ -1,5 +1,6 @@
 package dev.pleach.crdt;
 
+import dev.pleach.crdt.internal.payload.FieldRun;
 import dev.pleach.crdt.internal.payload.PayloadDecoder;
 import dev.pleach.crdt.internal.payload.PayloadEncoder;
 import dev.pleach.crdt.internal.payload.ShortRun;
@@ -76,7 +77,7 @@ public final class Payload {
       throw new IllegalArgumentException(
           "a payload of " + bytes.length + " bytes, at most " + Block.PAYLOAD_BYTES_MAX);
     }
-    return new Payload(own, (int) count, bytes);
+    return new Payload(ShortRun.isShort(bytes) ? null : own, (int) count, bytes);
   }
 
   /**
@@ -120,8 +121,8 @@ public final class Payload {
 
   private static long count(List<Op> ops) {
     long count = 0;
-    for (Op op : ops) {
-      count += op.opCount();
+    for (int i = 0; i < ops.size(); i++) {
+      count += ops.get(i).opCount();
     }
     return count;
   }
@@ -158,9 +159,33 @@ public final class Payload {
     }
   }
 
+  /**
+   * Returns what {@link #ops} does, sooner where the last payload that the reader was given is of
+   * the same text.
+   */
+  List<Op> ops(FieldRun reader) {
+    if (ops != null || !FieldRun.is(bytes)) {
+      return ops();
+    }
+    Optional<Op> run = reader.read(bytes, opCount);
+    if (run.isPresent()) {
+      return List.of(run.get());
+    }
+    List<Op> read = ops();
+    if (!read.isEmpty()) {
+      reader.learn(bytes, read.get(0).container());
+    }
+    return read;
+  }
+
+  /** True if it is known without reading them that the ops insert or delete, and do no more. */
+  boolean isPlain() {
+    return bytes.length == 0 || ShortRun.isShort(bytes) || FieldRun.is(bytes);
+  }
+
   /** What the author had skipped, if the block says so. */
   Optional<Value> skips() {
-    if (bytes.length == 0 || ShortRun.isShort(bytes) || ops().isEmpty()) {
+    if (isPlain() || ops().isEmpty()) {
       return Optional.empty();
     }
     Op first = ops().get(0);
@@ -175,7 +200,7 @@ public final class Payload {
    * stands on.
    */
   public OptionalLong time() {
-    if (bytes.length == 0 || ShortRun.isShort(bytes)) {
+    if (isPlain()) {
       return OptionalLong.empty();
     }
     for (Op op : ops()) {

@@ -9,43 +9,60 @@ import dev.pleach.crdt.Path;
 import dev.pleach.crdt.Payload;
 import dev.pleach.dag.block.Block;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /** Reads the ops of blocks and merges them, one by one or all at once. */
 final class MergedBlocks implements PleachPeer.Work {
   private static final DocumentCrdt TEXT = new DocumentCrdt(ContainerType.TEXT);
 
-  private final Supplier<Stream<Block>> blocks;
+  private final int count;
+
+  /** For each run what gives the blocks by their numbers, in order. */
+  private final Supplier<IntFunction<Block>> blocks;
+
   private final boolean isOneByOne;
 
-  private MergedBlocks(Supplier<Stream<Block>> blocks, boolean isOneByOne) {
+  private MergedBlocks(int count, Supplier<IntFunction<Block>> blocks, boolean isOneByOne) {
+    this.count = count;
     this.blocks = blocks;
     this.isOneByOne = isOneByOne;
   }
 
+  private MergedBlocks(List<Block> all, boolean isOneByOne) {
+    this(all.size(), () -> all::get, isOneByOne);
+  }
+
   /** Merges blocks that are here. */
   MergedBlocks(History history, boolean isOneByOne) {
-    this(HistoryBlocks.of(history)::stream, isOneByOne);
+    this(HistoryBlocks.of(history), isOneByOne);
   }
 
   /** Makes a hash-linked block for each transaction, and merges it before the next. */
   static MergedBlocks made(History history) {
     List<Transaction> transactions = history.transactions();
-    return new MergedBlocks(() -> transactions.stream().map(new HistoryBlocks()::add), true);
+    return new MergedBlocks(
+        transactions.size(),
+        () -> {
+          HistoryBlocks made = new HistoryBlocks();
+          return number -> made.add(transactions.get(number));
+        },
+        true);
   }
 
   @Override
   public long storedBytes() {
-    return HistoryBlocks.storedBytes(blocks.get().toList());
+    return HistoryBlocks.storedBytes(IntStream.range(0, count).mapToObj(blocks.get()).toList());
   }
 
   @Override
   public String run() {
     EventGraph<Payload> graph = new EventGraph<>();
     DocumentState state = TEXT.empty();
-    for (Block block : (Iterable<Block>) blocks.get()::iterator) {
-      int from = graph.size();
+    IntFunction<Block> next = blocks.get();
+    for (int from = 0; from < count; from++) {
+      Block block = next.apply(from);
       graph.append(block, Payload.of(block));
       if (isOneByOne) {
         state = TEXT.advance(state, graph, from);

@@ -26,19 +26,19 @@ class MergeSpeedTest {
 
   @Test
   void onePersonsEditsOneByOne() {
-    judge(new MergedBlocks(Typing.alone(EDITS), true), new PlainWork(Typing.alone(EDITS)), 1.7);
+    judge(new MergedBlocks(Typing.alone(EDITS), true), new PlainWork(Typing.alone(EDITS)), 1.5);
   }
 
   @Test
   void twoPeoplesEditsOneByOne() {
     History history = Typing.together(EDITS);
-    judge(new MergedBlocks(history, true), new PlainWork(history), 3.5);
+    judge(new MergedBlocks(history, true), new PlainWork(history), 2.0);
   }
 
   @Test
   void longBranchesAtOnce() {
     History history = Typing.apart(EDITS);
-    judge(new MergedBlocks(history, false), new PlainWork(history), 2.4);
+    judge(new MergedBlocks(history, false), new PlainWork(history), 1.0);
   }
 
   private static void judge(MergedBlocks merge, PlainWork plain, double usual) {

@@ -66,6 +66,16 @@ class Antichain<T> {
     append(op, content);
   }
 
+  /** Adds an op that stands on an added one alone, with what the last one carries. */
+  final void goOn(long before, long op, Causality causality) {
+    int last = contents.size() - 1;
+    if (ops[last] == before) {
+      ops[last] = op;
+    } else {
+      add(op, contents.get(last), causality);
+    }
+  }
+
   /** Adds an op, whatever is here. */
   final void append(long op, T content) {
     if (contents.size() == ops.length) {
@@ -82,16 +92,26 @@ class Antichain<T> {
 
   /** Removes those of these ops that the op dominates. */
   final boolean removePast(long op, Causality causality, LongPredicate ofThese) {
+    int size = contents.size();
+    int event = Causality.event(op);
+    // Where a crowd writes apart, nearly all have come after everything that the op stands on.
+    int newest = size > 2 ? causality.lastParent(event) : Integer.MAX_VALUE;
     int kept = 0;
-    for (int i = 0; i < contents.size(); i++) {
-      if (!ofThese.test(ops[i]) || !causality.isPast(ops[i], op)) {
-        ops[kept] = ops[i];
-        contents.set(kept++, contents.get(i));
+    for (int i = 0; i < size; i++) {
+      int other = Causality.event(ops[i]);
+      boolean mayBePast = other <= newest || other == event;
+      if (!mayBePast || !ofThese.test(ops[i]) || !causality.isPast(ops[i], op)) {
+        if (kept < i) {
+          ops[kept] = ops[i];
+          contents.set(kept, contents.get(i));
+        }
+        kept++;
       }
     }
-    boolean removed = kept < contents.size();
-    contents.subList(kept, contents.size()).clear();
-    return removed;
+    for (int i = size - 1; i >= kept; i--) {
+      contents.remove(i);
+    }
+    return kept < size;
   }
 
   /** True if an op has both of these in its past. */

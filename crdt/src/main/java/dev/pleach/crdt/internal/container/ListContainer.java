@@ -149,7 +149,7 @@ final class ListContainer extends SequenceContainer {
   @Override
   void enter(SequenceLog.Kind kind, long first, int position, int length, String text) {
     int entry = log.add(kind, first, position, length);
-    walker.apply(entry, SequenceWalker.Effect.NONE);
+    walker.applyUntil(entry + 1, SequenceWalker.Effect.NONE);
     if (kind.deletes() && log.counts(entry)) {
       int[] targets = walker.targetsOf(entry);
       for (int i = 0; i < targets.length; i += 2) {

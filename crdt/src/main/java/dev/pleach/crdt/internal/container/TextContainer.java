@@ -21,12 +21,17 @@ import org.jspecify.annotations.Nullable;
  * remembered as critical. Any other run needs a walker. It starts at the latest version that is
  * still critical, that is, one before which the new run knows everything. It is kept for a while:
  * where people type at the same time there may be no critical version for long.
+ *
+ * <p>The last streak of the log is applied when it has ended, or when somebody needs the text.
  */
 public final class TextContainer extends SequenceContainer {
   /** A walker may start so many entries too early: fewer versions are remembered. */
   private static final int APART = 8;
 
   private static final int ALL = Integer.MAX_VALUE;
+
+  /** Characters; room for more, as a pasted file needs it, is given back. */
+  private static final int ROOM_KEPT = 1_024;
 
   private final Rope rope;
 
@@ -50,6 +55,15 @@ public final class TextContainer extends SequenceContainer {
   /** The first entry that the last one does not know; {@link #ALL} if it knows all before it. */
   private int beside = ALL;
 
+  /** The first entry that is not applied; it and those behind it are of one streak. */
+  private int settled;
+
+  /** How many entries there are before the first one that they do not know. */
+  private int knownToOpen;
+
+  /** What they insert. */
+  private final StringBuilder gathered = new StringBuilder(0);
+
   TextContainer(Causality causality) {
     this(causality, "", -1);
   }
@@ -69,7 +83,7 @@ public final class TextContainer extends SequenceContainer {
       starts.add(0);
       lengths.add(string.codePointCount(0, string.length()));
     } else if (!string.isEmpty()) {
-      rope.insert(0, string);
+      rope.insert(0, new StringBuilder(string), string.codePointCount(0, string.length()));
     }
   }
 
@@ -78,6 +92,8 @@ public final class TextContainer extends SequenceContainer {
     rope = original.rope.copy();
     starts = original.starts.copy();
     lengths = original.lengths.copy();
+    settled = original.settled;
+    knownToOpen = original.knownToOpen;
     last = original.last;
     beside = original.beside;
     SequenceWalker current = original.walker;
@@ -90,6 +106,7 @@ public final class TextContainer extends SequenceContainer {
 
   @Override
   public Container copy(Causality ofCopy) {
+    settle();
     return new TextContainer(this, ofCopy);
   }
 
@@ -131,12 +148,15 @@ public final class TextContainer extends SequenceContainer {
 
   /** Applies a run that was read from a short form, as {@link #apply(long, Op)} does. */
   public void apply(long first, ShortRun run) {
+    long before = last;
     if (run.kind() == OpKind.INSERT_TEXT) {
       enter(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
     } else {
       delete(first, run.kind(), run.position(), run.length());
     }
-    if (causality.counts(first)) {
+    if (log.size() - settled > 1) {
+      touches.goOn(before, first, causality);
+    } else if (causality.counts(first)) {
       touches.add(first, true, causality);
     }
     changed();
@@ -144,11 +164,34 @@ public final class TextContainer extends SequenceContainer {
 
   @Override
   void enter(SequenceLog.Kind kind, long first, int position, int length, String text) {
-    int known = known(first);
-    int entry = log.add(kind, first, position, length);
+    boolean isOpen = log.size() > settled;
+    if (!isOpen || !log.join(kind, first, position, length)) {
+      settle();
+      knownToOpen = known(first);
+      beside = knownToOpen == log.size() ? ALL : knownToOpen;
+      if (isOpen || !log.join(kind, first, position, length)) {
+        log.add(kind, first, position, length);
+      }
+    }
     last = first;
-    beside = known == entry ? ALL : known;
-    if (known == entry && log.firstSkipped() > entry) {
+    if (text.length() == 1) {
+      gathered.append(text.charAt(0));
+    } else if (kind == SequenceLog.Kind.INSERT) {
+      gathered.append(text);
+    } else if (kind == SequenceLog.Kind.CLEAR) {
+      settle(); // whether it counts may change
+    }
+  }
+
+  /** Brings all that was entered into the text. */
+  public void settle() {
+    int entry = settled;
+    int end = log.size();
+    if (entry == end) {
+      return;
+    }
+    settled = end;
+    if (knownToOpen == entry && log.firstSkipped() > entry) {
       if (walker != null && walker.nextEntry() - walker.firstEntry() < entry - walker.nextEntry()) {
         walker = null;
       }
@@ -156,9 +199,14 @@ public final class TextContainer extends SequenceContainer {
         starts.add(entry);
         lengths.add(rope.length());
       }
-      applyDirectly(kind, position, length, text);
+      applyDirectly(log.kind(entry), log.position(entry, end), log.length(entry, end));
     } else {
-      walkerFrom(Math.min(known, log.firstSkipped()), entry).apply(entry, new Merge(rope, text));
+      walkerFrom(Math.min(knownToOpen, log.firstSkipped()), entry)
+          .applyUntil(end, new Merge(rope, gathered));
+    }
+    gathered.setLength(0);
+    if (gathered.capacity() > ROOM_KEPT) {
+      gathered.trimToSize();
     }
   }
 
@@ -172,10 +220,10 @@ public final class TextContainer extends SequenceContainer {
     return goesOn ? Math.min(beside, log.size()) : log.firstBeside(op, log.size());
   }
 
-  private void applyDirectly(SequenceLog.Kind kind, int position, int length, String text) {
+  private void applyDirectly(SequenceLog.Kind kind, int position, int length) {
     int start = Math.min(position, rope.length());
     switch (kind) {
-      case INSERT -> rope.insert(start, text);
+      case INSERT -> rope.insert(start, gathered, length);
       case DELETE -> rope.delete(start, Math.min(length, rope.length() - start));
       case CLEAR -> rope.clear();
       case MOVE_FROM, MOVE_TO -> throw new IllegalStateException("a text has no elements to move");
@@ -203,14 +251,13 @@ public final class TextContainer extends SequenceContainer {
         walker = current;
       }
     }
-    while (current.nextEntry() < entry) {
-      current.apply(current.nextEntry(), SequenceWalker.Effect.NONE);
-    }
+    current.applyUntil(entry, SequenceWalker.Effect.NONE);
     return current;
   }
 
   @Override
   boolean hasContent() {
+    settle();
     return rope.length() > 0;
   }
 
@@ -221,16 +268,17 @@ public final class TextContainer extends SequenceContainer {
 
   @Override
   Node build() {
+    settle();
     return marks == null
         ? new Node.OfText(rope.toString(), List.of(), List.of())
         : new Node.OfText(rope.toString(), marks.spans(rope.length()), marks.behind(rope.length()));
   }
 
   /** Brings what an op does into the text. */
-  private record Merge(Rope rope, String text) implements SequenceWalker.Effect {
+  private record Merge(Rope rope, StringBuilder text) implements SequenceWalker.Effect {
     @Override
     public void inserted(int index, int id, int length) {
-      rope.insert(index, text);
+      rope.insert(index, text, length);
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Causal questions about ops. Inside this package an op is one {@code long}: event and op number.
@@ -28,6 +30,9 @@ public final class Causality {
   private final Skips skips;
   private final Times times;
   private Events<?> events;
+
+  /** What each event knows of other chains than its own, if the events tell. */
+  private @Nullable IntFunction<VersionVector> vectors;
 
   /** Of each run of an event; a block may name each op of another one. */
   private final Map<Integer, int[]> firstNumbers = new HashMap<>();
@@ -46,6 +51,7 @@ public final class Causality {
   /** A copy that reads the same events. */
   public Causality copy() {
     Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
+    copy.vectors = vectors;
     copy.firstNumbers.putAll(firstNumbers);
     return copy;
   }
@@ -54,8 +60,33 @@ public final class Causality {
     return events;
   }
 
-  public void use(Events<?> all) {
+  public void use(Events<?> all, @Nullable IntFunction<VersionVector> ofAll) {
     events = all;
+    vectors = ofAll;
+  }
+
+  /**
+   * Adds to a list the chains of which two events may know more or less than each other.
+   *
+   * @return false if that may be any chain
+   */
+  public boolean differences(int event, int other, Ints chains) {
+    IntFunction<VersionVector> known = vectors;
+    if (known != null) {
+      chains.add(events.chain(event));
+      chains.add(events.chain(other));
+      known.apply(event).differences(known.apply(other), chains);
+    }
+    return known != null;
+  }
+
+  /** The greatest number of an event that this one stands on; -1 if there is none. */
+  public int lastParent(int event) {
+    int last = -1;
+    for (int i = events.parentCount(event) - 1; i >= 0; i--) {
+      last = Math.max(last, events.parent(event, i));
+    }
+    return last;
   }
 
   /** Which deletes of the document count. */

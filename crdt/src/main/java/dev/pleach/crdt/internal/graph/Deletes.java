@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,11 +69,12 @@ public final class Deletes {
    * @return true if what was merged before them must be merged anew: a delete counts no longer, or
    *     counts again, or one is overruled for the first time
    */
-  public boolean advance(Events<Payload> events, Skips skips, int from) {
+  public boolean advance(
+      Events<Payload> events, Skips skips, int from, Predicate<Payload> isDelete) {
     boolean areContestedBefore = areContested();
     boolean wereContestedBefore = wereContested();
     for (int event = from; event < events.size(); event++) {
-      add(events, skips.at(event), event);
+      add(events, skips.at(event), event, isDelete.test(events.op(event)));
     }
     if (lines.isEmpty()) {
       return false;
@@ -85,11 +87,10 @@ public final class Deletes {
             || firstDifference(before, overruled) < from);
   }
 
-  private void add(Events<Payload> events, Skips.@Nullable Said skipped, int event) {
+  private void add(Events<?> events, Skips.@Nullable Said skipped, int event, boolean isDelete) {
     if (events.counts(event)) {
       addHead(events, event);
     }
-    boolean isDelete = isDelete(events.op(event).ops());
     if (lines.isEmpty() && !isDelete) {
       return;
     }
@@ -109,6 +110,7 @@ public final class Deletes {
   }
 
   private void addHead(Events<?> events, int event) {
+    heads.set(event); // first: a set that is emptied looks at all its words
     for (int i = 0; i < events.parentCount(event); i++) {
       int parent = events.parent(event, i);
       if (events.counts(parent)) {
@@ -121,7 +123,6 @@ public final class Deletes {
             .forEach(heads::clear);
       }
     }
-    heads.set(event);
   }
 
   /** True for the ops of a block that deletes the document. */
@@ -259,7 +260,7 @@ public final class Deletes {
 
   /** True if any delete was overruled for the author of the event. */
   public boolean areContestedAt(int event) {
-    return overruledAt.containsKey(event);
+    return !overruledAt.isEmpty() && overruledAt.containsKey(event);
   }
 
   /** True if the event is a delete, in the past of {@code at}, that did not count there. */

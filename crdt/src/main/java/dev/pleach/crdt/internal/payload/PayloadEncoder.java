@@ -69,11 +69,15 @@ public final class PayloadEncoder {
     if (form == 0 || op.container().parent().isPresent()) {
       return Optional.empty();
     }
-    Column sink = new Column();
-    sink.put(form);
-    sink.putNumber(op.position());
-    sink.put(op.text().getBytes(StandardCharsets.UTF_8));
-    return Optional.of(sink.toBytes());
+    byte[] text = op.text().getBytes(StandardCharsets.UTF_8);
+    int at = 1 + Column.numberLength(op.position());
+    byte[] bytes = new byte[at + text.length];
+    bytes[0] = (byte) form;
+    for (int i = 1; i < at; i++) {
+      bytes[i] = (byte) (op.position() >>> 7 * (i - 1) & 0x7f | (i + 1 < at ? 0x80 : 0));
+    }
+    System.arraycopy(text, 0, bytes, at, text.length);
+    return Optional.of(bytes);
   }
 
   private byte[] columns() {

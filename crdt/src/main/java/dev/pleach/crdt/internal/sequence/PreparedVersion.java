@@ -25,7 +25,7 @@ final class PreparedVersion {
   /** The event whose parents it was moved to; -1 at the start. */
   int event = -1;
 
-  /** How many entries were taken back to get to where it is. */
+  /** How many streaks were taken back to get to where it is. */
   int takenBack;
 
   /** How many entries of each line it holds. */

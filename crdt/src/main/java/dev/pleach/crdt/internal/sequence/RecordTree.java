@@ -1,6 +1,7 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.Events;
+import dev.pleach.crdt.internal.graph.Ints;
 import java.util.Arrays;
 
 /**
@@ -213,13 +214,13 @@ final class RecordTree {
   void shift(int record, int by) {
     splay(record);
     prepared.states[record] += by;
-    sum(record);
+    prepared.sum(record, left[record], right[record], lengths[record]);
   }
 
   void hide(int record) {
     splay(record);
+    visibleSum[record] -= visible[record] ? lengths[record] : 0;
     visible[record] = false;
-    sum(record);
   }
 
   /** Number of elements that are visible at P. */
@@ -303,8 +304,19 @@ final class RecordTree {
     return at;
   }
 
+  /** Ids of all elements in order, or of the visible ones alone. */
+  Ints ids(boolean visibleAlone) {
+    Ints all = new Ints();
+    for (int record : inOrder()) {
+      for (int k = 0; (visible[record] || !visibleAlone) && k < lengths[record]; k++) {
+        all.add(ids[record] + k);
+      }
+    }
+    return all;
+  }
+
   /** All records in order. */
-  int[] inOrder() {
+  private int[] inOrder() {
     int[] order = new int[count - 1];
     int[] stack = new int[count];
     int depth = 0;
@@ -326,14 +338,18 @@ final class RecordTree {
     int l = left[record];
     int r = right[record];
     int length = lengths[record];
-    for (PreparedVersion version : versions) {
-      version.sum(record, l, r, length);
+    versions[0].sum(record, l, r, length); // mostly the only one, which needs no loop
+    for (int i = 1; i < versions.length; i++) {
+      versions[i].sum(record, l, r, length);
     }
     visibleSum[record] = visibleSum[l] + visibleSum[r] + (visible[record] ? length : 0);
     allSum[record] = allSum[l] + allSum[r] + length;
   }
 
   private void splay(int record) {
+    if (record == root) {
+      return;
+    }
     while (parent[record] != 0) {
       int above = parent[record];
       int top = parent[above];
@@ -343,10 +359,11 @@ final class RecordTree {
       }
       rotate(record);
     }
+    sum(record);
     root = record;
   }
 
-  /** Lifts a record over its parent. */
+  /** Lifts a record over its parent; its own sums are left to whoever lifts it last. */
   private void rotate(int record) {
     int above = parent[record];
     int top = parent[above];
@@ -373,6 +390,5 @@ final class RecordTree {
       }
     }
     sum(above);
-    sum(record);
   }
 }

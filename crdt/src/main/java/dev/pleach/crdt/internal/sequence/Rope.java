@@ -39,13 +39,17 @@ public final class Rope {
     return length;
   }
 
-  public void insert(int index, String text) {
-    int count = text.codePointCount(0, text.length());
+  /** Inserts a text of so many code points. */
+  public void insert(int index, StringBuilder text, int count) {
     if (index != typedAt + typedCount || typedCount > CHUNK_MAX) {
       settle();
       typedAt = index;
     }
-    typed.append(text);
+    if (text.length() == 1) {
+      typed.append(text.charAt(0));
+    } else {
+      typed.append(text);
+    }
     typedCount += count;
     length += count;
   }
@@ -81,7 +85,9 @@ public final class Rope {
   public void delete(int index, int count) {
     length -= count;
     if (index >= typedAt && index + count == typedAt + typedCount) {
-      typed.setLength(typed.offsetByCodePoints(typed.length(), -count));
+      boolean isBasic = typed.length() == typedCount;
+      typed.setLength(
+          isBasic ? typedCount - count : typed.offsetByCodePoints(typed.length(), -count));
       typedCount -= count;
       return;
     }
@@ -158,7 +164,7 @@ public final class Rope {
     }
 
     void insert(int index, CharSequence inserted, int insertedCount) {
-      text.insert(offset(index), inserted);
+      text.insert(offset(index), inserted.toString()); // a string is copied at once
       count += insertedCount;
     }
 

@@ -12,6 +12,10 @@ import java.util.function.IntConsumer;
 /**
  * The runs that were applied to one sequence, each behind its past: a few numbers each, no content.
  * It is all that is needed to find out again what an index meant at an old version.
+ *
+ * <p>Entries that together do what one could have done are a <em>streak</em>: letters that somebody
+ * typed or deleted one after the other, without hearing of anybody else. A streak is merged at
+ * once. Its entries stay, since a later block may stand on any of them.
  */
 public final class SequenceLog {
   /** What a run does. */
@@ -38,6 +42,9 @@ public final class SequenceLog {
   /** What the sequence began with, as an entry. */
   static final int START = -1;
 
+  /** Most elements of a streak. */
+  private static final int STREAK_MAX = 1 << 20;
+
   private static final Kind[] KINDS = Kind.values();
 
   /** Stays empty. */
@@ -52,8 +59,17 @@ public final class SequenceLog {
   private long[] ops = new long[8];
   private int[] positions = new int[8];
   private int[] lengths = new int[8];
-  private byte[] kinds = new byte[8];
-  private int[] lineOf = new int[8];
+  private int[] streakOf = new int[8];
+
+  /** By streak: its first entry, its kind, its line. */
+  private Ints streakStarts = new Ints();
+
+  private Ints streakKinds = new Ints();
+  private Ints streakLines = new Ints();
+
+  /** How many elements the last streak has; as many as may be if nothing can join it. */
+  private int streakLength = STREAK_MAX;
+
   private Ints clears = new Ints();
   private Ints skipped = NONE;
 
@@ -79,8 +95,11 @@ public final class SequenceLog {
     copy.ops = ops.clone();
     copy.positions = positions.clone();
     copy.lengths = lengths.clone();
-    copy.kinds = kinds.clone();
-    copy.lineOf = lineOf.clone();
+    copy.streakOf = streakOf.clone();
+    copy.streakStarts = streakStarts.copy();
+    copy.streakKinds = streakKinds.copy();
+    copy.streakLines = streakLines.copy();
+    copy.streakLength = streakLength;
     copy.clears = clears.copy();
     copy.skipped = skipped == NONE ? NONE : skipped.copy();
     copy.startedBy = startedBy;
@@ -92,26 +111,132 @@ public final class SequenceLog {
     return size;
   }
 
-  /** Appends an entry and returns its number. */
+  /** Appends an entry that begins a streak, and returns its number. */
   public int add(Kind kind, long op, int position, int length) {
-    if (size == ops.length) {
-      grow();
-    }
-    int line = line(causality.events().chain(Causality.event(op)));
-    ops[size] = op;
-    positions[size] = position;
-    lengths[size] = length;
-    kinds[size] = (byte) kind.ordinal();
-    lineOf[size] = line;
-    lines[line].add(size);
+    streakStarts.add(size);
+    streakKinds.add(kind.ordinal());
+    streakLines.add(line(causality.events().chain(Causality.event(op))));
+    boolean counts = causality.counts(op);
+    streakLength = counts && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : STREAK_MAX;
     if (kind == Kind.CLEAR) {
       clears.add(size);
     }
-    if (!causality.counts(op)) {
+    if (!counts) {
       skipped = skipped == NONE ? new Ints() : skipped;
       skipped.add(size);
     }
+    return put(op, position, length);
+  }
+
+  /** Appends an entry to the last streak if it goes on with that; else returns false. */
+  public boolean join(Kind kind, long op, int position, int length) {
+    if (length > STREAK_MAX - streakLength
+        || streakLength == STREAK_MAX
+        || kind.ordinal() != streakKinds.last()
+        || !isNextTo(kind, position, length)) {
+      return false;
+    }
+    int event = Causality.event(op);
+    int before = Causality.event(ops[size - 1]);
+    boolean goesOn =
+        event == before
+            || (causality.isNext(event, before)
+                && causality.events().chain(event) == lastChain
+                && causality.counts(op)
+                && causality.leavesTheSame(event, before));
+    if (goesOn) {
+      put(op, position, length);
+    }
+    return goesOn;
+  }
+
+  /** A streak of deletions stays at its position or goes backward, not both. */
+  private boolean isNextTo(Kind kind, int position, int length) {
+    int last = positions[size - 1];
+    if (kind == Kind.INSERT) {
+      return position - last == lengths[size - 1];
+    }
+    int first = streakStarts.last();
+    return position == last
+        ? position == positions[first]
+        : last - position == length && (first == size - 1 || last != positions[first]);
+  }
+
+  private int put(long op, int position, int length) {
+    if (size == ops.length) {
+      grow();
+    }
+    ops[size] = op;
+    positions[size] = position;
+    lengths[size] = length;
+    streakOf[size] = streakStarts.size() - 1;
+    streakLength += length;
+    lines[lastLine].add(size);
     return size++;
+  }
+
+  /** The first entry of the entry's streak. */
+  int streakStart(int entry) {
+    return streakStarts.get(streakOf[entry]);
+  }
+
+  /** The entry behind the last one of the entry's streak. */
+  int streakEnd(int entry) {
+    int next = streakOf[entry] + 1;
+    return next < streakStarts.size() ? streakStarts.get(next) : size;
+  }
+
+  /** Where some entries of a streak begin, as one run. */
+  public int position(int from, int to) {
+    return Math.min(positions[from], positions[to - 1]);
+  }
+
+  /** How many elements some entries of a streak have. */
+  public int length(int from, int to) {
+    int length = 0;
+    for (int entry = from; entry < to; entry++) {
+      length += lengths[entry];
+    }
+    return length;
+  }
+
+  /**
+   * The end of those of some entries of a streak that find all they delete in a sequence of this
+   * length; behind the first at least.
+   */
+  int insideUntil(int from, int to, int length) {
+    int left = length;
+    int entry = from;
+    while (entry < to && lengths[entry] <= left - positions[entry]) {
+      left -= lengths[entry++];
+    }
+    return Math.max(entry, from + 1);
+  }
+
+  /** The first of some entries of a streak that is not in the past of the op, or their end. */
+  int pastUntil(int from, int to, long op) {
+    if (isPast(to - 1, op)) {
+      return to;
+    }
+    if (!isPast(from, op)) {
+      return from;
+    }
+    int low = from + 1;
+    int high = to - 1;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (isPast(middle, op)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** The line of a chain; -1 if it has no entries. */
+  int lineOfChain(int chain) {
+    return lineOfChain.getOrDefault(chain, -1);
   }
 
   private int line(int chain) {
@@ -137,12 +262,11 @@ public final class SequenceLog {
     ops = Arrays.copyOf(ops, capacity);
     positions = Arrays.copyOf(positions, capacity);
     lengths = Arrays.copyOf(lengths, capacity);
-    kinds = Arrays.copyOf(kinds, capacity);
-    lineOf = Arrays.copyOf(lineOf, capacity);
+    streakOf = Arrays.copyOf(streakOf, capacity);
   }
 
   public Kind kind(int entry) {
-    return KINDS[kinds[entry]];
+    return KINDS[streakKinds.get(streakOf[entry])];
   }
 
   public long op(int entry) {
@@ -159,7 +283,7 @@ public final class SequenceLog {
 
   /** The entries of one chain stand in a line; this is the line of an entry. */
   int lineOf(int entry) {
-    return lineOf[entry];
+    return streakLines.get(streakOf[entry]);
   }
 
   int lineCount() {
@@ -248,7 +372,7 @@ public final class SequenceLog {
   /** Calls with each entry of an event. */
   private void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
-    Ints entries = entry < 0 ? new Ints() : lines[lineOf[entry]];
+    Ints entries = entry < 0 ? new Ints() : lines[lineOf(entry)];
     int at = entries.below(entry);
     while (entry >= 0 && at >= 0 && Causality.event(ops[entries.get(at)]) == event) {
       action.accept(entries.get(at--));
@@ -278,7 +402,8 @@ public final class SequenceLog {
   /** The first entry that is not in the past of the op; {@code until} if all before it are. */
   public int firstBeside(long op, int until) {
     int first = until;
-    for (int line = 0; line < lineCount; line++) {
+    // Lines stand in the order of their first entries.
+    for (int line = 0; line < lineCount && lines[line].get(0) < first; line++) {
       Ints entries = lines[line];
       int known = known(entries, op);
       if (known < entries.size()) {
@@ -294,7 +419,12 @@ public final class SequenceLog {
     if (high > 0 && isPast(entries.get(high - 1), op)) {
       return high;
     }
-    int low = 0;
+    // Mostly but a few are not, so the search begins at the end.
+    int low = high;
+    for (int step = 4; low > 0 && !isPast(entries.get(low - 1), op); step *= 2) {
+      high = low - 1;
+      low = Math.max(0, high - step);
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       if (isPast(entries.get(middle), op)) {

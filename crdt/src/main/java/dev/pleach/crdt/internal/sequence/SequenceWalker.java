@@ -4,7 +4,6 @@ import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.Ints;
 import dev.pleach.crdt.internal.graph.Skips;
 import java.util.Arrays;
-import java.util.TreeMap;
 
 /**
  * Finds out what indexes mean that were valid at other versions, and where concurrent insertions
@@ -40,6 +39,9 @@ public final class SequenceWalker {
   /** The place behind everything, as a right origin. */
   private static final int END = -1;
 
+  /** So many lines are all looked at sooner than it is found out which have to be. */
+  private static final int FEW = 8;
+
   /** What an op does to the merged sequence. */
   public interface Effect {
     /** For ops whose effect is there already. */
@@ -62,27 +64,34 @@ public final class SequenceWalker {
   private final SequenceLog log;
   private final Causality causality;
   private final RecordTree tree;
-  private final TreeMap<Integer, Integer> recordOfId;
+  private final RecordIndex records;
   private int[] rightOrigins = new int[16];
+
+  /** By record: the oldest of its children on that side, which is the top of their search tree. */
   private int[] rightChildren = new int[16];
+
   private int[] leftChildren = new int[16];
+
+  /** The search trees of siblings: a crowd may write at one place. */
+  private int[] earlier = new int[16];
+
+  private int[] later = new int[16];
+
+  /** The siblings from the oldest on, in no order. */
   private int[] nextSibling = new int[16];
 
-  /** The ops that inserted the first elements of records. */
+  /** The ops that inserted the first elements of records, and 1; 0 until somebody asks. */
   private long[] firstOps = new long[16];
 
-  /** Entries that insert, and the first ids they were given. */
-  private final Ints inserting;
-
-  private final Ints firstIds;
+  private final Applied applied;
   private final int firstEntry;
   private final int startLength;
-  private int nextId;
 
-  /** By entry since the start: its first id, or where its targets are. */
-  private final Ints firstIdOf;
+  /** The first op of the run that is being inserted. */
+  private long placing;
 
-  private int[][] targetsOf = new int[8][];
+  /** For the time of one call. */
+  private final Ints scratch = new Ints();
 
   /**
    * Where somebody is typing: the record that the last op inserted into, and the index of its end
@@ -112,17 +121,14 @@ public final class SequenceWalker {
     this.firstEntry = firstEntry;
     this.startLength = startLength;
     tree = new RecordTree();
-    recordOfId = new TreeMap<>();
-    inserting = new Ints();
-    firstIds = new Ints();
-    firstIdOf = new Ints();
+    records = new RecordIndex();
+    applied = new Applied(log, firstEntry, startLength);
     if (startLength > 0) {
       int start = newRecord(0, 0, startLength, END);
       if (log.isStartSkipped()) {
         tree.hide(start);
       }
     }
-    nextId = startLength;
     for (int line = 0; line < log.lineCount(); line++) {
       tree.prepared().setKnown(line, log.entries(line).below(firstEntry));
     }
@@ -135,17 +141,16 @@ public final class SequenceWalker {
     firstEntry = original.firstEntry;
     startLength = original.startLength;
     tree = original.tree.copy();
-    recordOfId = new TreeMap<>(original.recordOfId);
+    records = original.records.copy();
     rightOrigins = original.rightOrigins.clone();
     rightChildren = original.rightChildren.clone();
     leftChildren = original.leftChildren.clone();
+    earlier = original.earlier.clone();
+    later = original.later.clone();
     nextSibling = original.nextSibling.clone();
     firstOps = original.firstOps.clone();
-    inserting = original.inserting.copy();
-    firstIds = original.firstIds.copy();
-    nextId = original.nextId;
-    firstIdOf = original.firstIdOf.copy();
-    targetsOf = original.targetsOf.clone(); // what is in it never changes
+    applied = new Applied(original.applied, log);
+    placing = original.placing;
     typed = original.typed;
     typedPresent = original.typedPresent;
     typedVisible = original.typedVisible;
@@ -160,21 +165,24 @@ public final class SequenceWalker {
 
   /** The entry that is to be applied next. */
   public int nextEntry() {
-    return firstEntry + firstIdOf.size();
+    return applied.nextEntry();
   }
 
-  /** Applies the next entry of the log. */
-  public void apply(int entry, Effect effect) {
-    moveTo(log.op(entry));
-    firstIdOf.add(nextId);
-    switch (log.kind(entry)) {
-      case INSERT, MOVE_TO -> insert(entry, effect);
-      case DELETE, MOVE_FROM -> delete(entry, log.position(entry), log.length(entry), effect);
-      case CLEAR -> clear(entry, effect);
+  /** Applies the next entries of the log, streak by streak, up to before this one. */
+  public void applyUntil(int end, Effect effect) {
+    for (int from = nextEntry(); from < end; from = nextEntry()) {
+      int to = Math.min(end, log.streakEnd(from));
+      moveTo(log.op(from));
+      switch (log.kind(from)) {
+        case INSERT, MOVE_TO -> insert(from, to, effect);
+        case DELETE, MOVE_FROM -> delete(from, to, effect);
+        case CLEAR -> clear(from, effect);
+      }
+      int line = log.lineOf(from);
+      PreparedVersion prepared = tree.prepared();
+      prepared.setKnown(line, prepared.known(line) + nextEntry() - from);
+      prepared.event = Causality.event(log.op(nextEntry() - 1));
     }
-    int line = log.lineOf(entry);
-    PreparedVersion prepared = tree.prepared();
-    prepared.setKnown(line, prepared.known(line) + 1);
   }
 
   /** The id of the element that the author of the op saw at this index; -1 if there was none. */
@@ -195,50 +203,34 @@ public final class SequenceWalker {
 
   /** How many visible elements stand before the one with this id, or up to and with it. */
   int visibleBefore(int id, boolean andItself) {
-    int record = recordOfId.floorEntry(id).getValue();
+    int record = records.holding(id);
     int inside = tree.isVisible(record) ? id - tree.id(record) + (andItself ? 1 : 0) : 0;
     return tree.visibleBefore(record) + inside;
   }
 
   /** The op that inserted an element since the start. */
   public long opOf(int id) {
-    int last = firstIds.size() - 1;
-    boolean isLast = last >= 0 && firstIds.get(last) <= id;
-    int at = isLast ? last : Math.max(0, firstIds.below(id + 1) - 1);
-    return log.op(inserting.get(at)) + (id - firstIds.get(at));
+    return applied.opOf(id);
   }
 
   /** The id of the element that the entry's k-th op inserted. */
   public int idOf(int entry, int k) {
-    return firstIdOf.get(entry - firstEntry) + k;
+    return applied.firstId(entry) + k;
   }
 
   /** What the entry deletes, pair by pair: a first id and how many there are. */
   public int[] targetsOf(int entry) {
-    return targetsOf[entry - firstEntry];
+    return applied.targetsOf(entry);
   }
 
   /** Ids of the visible elements in order. */
   public Ints visibleIds() {
-    Ints ids = new Ints();
-    for (int record : tree.inOrder()) {
-      for (int k = 0; tree.isVisible(record) && k < tree.length(record); k++) {
-        ids.add(tree.id(record) + k);
-      }
-    }
-    return ids;
+    return tree.ids(true);
   }
 
   /** Ids of all elements in order, deleted ones too. */
   int[] allIds() {
-    int[] ids = new int[nextId];
-    int count = 0;
-    for (int record : tree.inOrder()) {
-      for (int k = 0; k < tree.length(record); k++) {
-        ids[count++] = tree.id(record) + k;
-      }
-    }
-    return ids;
+    return tree.ids(false).toArray();
   }
 
   // Moving P. Versions are closed, so P holds a prefix of every line; ops take effect on the state
@@ -253,8 +245,8 @@ public final class SequenceWalker {
       typed = 0;
     }
     PreparedVersion prepared = tree.prepared();
-    boolean isThere =
-        causality.isNext(event, prepared.event) && causality.leavesTheSame(event, prepared.event);
+    int before = prepared.event;
+    boolean isThere = causality.isNext(event, before) && causality.leavesTheSame(event, before);
     prepared.event = event;
     if (isThere) {
       return;
@@ -263,22 +255,44 @@ public final class SequenceWalker {
     while (prepared.left.size() > 0) {
       leave(prepared.left.removeLast(), -1);
     }
-    for (int line = 0; line < log.lineCount(); line++) {
-      Ints entries = log.entries(line);
-      int known = prepared.known(line);
-      int at = known;
-      while (at > 0 && !log.isPast(entries.get(at - 1), op)) {
-        shift(entries.get(--at), -1);
+    scratch.clear();
+    if (log.lineCount() > FEW && before >= 0 && causality.differences(event, before, scratch)) {
+      scratch.forEach(chain -> moveLine(log.lineOfChain(chain), op));
+    } else {
+      for (int line = 0; line < log.lineCount(); line++) {
+        moveLine(line, op);
       }
-      prepared.takenBack += known - at;
-      while (at < entries.size() && isApplied(entries.get(at)) && log.isPast(entries.get(at), op)) {
-        shift(entries.get(at++), 1);
-      }
-      prepared.setKnown(line, at);
     }
-    prepared.left = log.leftBy(op).filter(this::isHere);
-    prepared.left.forEach(one -> leave(one, 1));
+    Ints left = log.leftBy(op);
+    if (left.size() > 0) {
+      prepared.left = left.filter(this::isHere);
+      prepared.left.forEach(one -> leave(one, 1));
+    }
     shiftGathered();
+  }
+
+  /** Makes P hold as much of a line, if it is one, as is in the past of the op. */
+  private void moveLine(int line, long op) {
+    if (line < 0) {
+      return;
+    }
+    PreparedVersion prepared = tree.prepared();
+    Ints entries = log.entries(line);
+    int at = prepared.known(line);
+    while (at > 0 && !log.isPast(entries.get(at - 1), op)) {
+      int to = entries.get(at - 1) + 1;
+      int from = log.pastUntil(log.streakStart(to - 1), to, op);
+      shift(from, to, -1);
+      at -= to - from;
+      prepared.takenBack++;
+    }
+    while (at < entries.size() && isApplied(entries.get(at)) && log.isPast(entries.get(at), op)) {
+      int from = entries.get(at);
+      int to = log.pastUntil(from, Math.min(nextEntry(), log.streakEnd(from)), op);
+      shift(from, to, 1);
+      at += to - from;
+    }
+    prepared.setKnown(line, at);
   }
 
   /**
@@ -291,7 +305,7 @@ public final class SequenceWalker {
     if (entry == SequenceLog.START) {
       gather(0, startLength, by);
     } else {
-      shift(entry, log.kind(entry).inserts() ? by : -by);
+      shift(entry, entry + 1, log.kind(entry).inserts() ? by : -by);
     }
   }
 
@@ -303,14 +317,13 @@ public final class SequenceWalker {
     return entry < nextEntry();
   }
 
-  private void shift(int entry, int by) {
-    if (log.kind(entry).inserts()) {
-      gather(idOf(entry, 0), log.length(entry), by);
-      return;
+  /** Puts entries of one streak into P, or takes them out. */
+  private void shift(int from, int to, int by) {
+    if (log.kind(from).inserts()) {
+      gather(applied.firstId(from), applied.firstId(to) - applied.firstId(from), by);
     }
-    int[] targets = targetsOf[entry - firstEntry];
-    for (int i = 0; i < targets.length; i += 2) {
-      gather(targets[i], targets[i + 1], by);
+    for (int at = applied.firstTarget(from); at < applied.firstTarget(to); at += 2) {
+      gather(applied.target(at), applied.target(at + 1), by);
     }
   }
 
@@ -329,36 +342,31 @@ public final class SequenceWalker {
   }
 
   private void shiftGathered() {
-    shiftIds(gatheredFrom, gatheredTo - gatheredFrom, gatheredBy);
-    gatheredTo = gatheredFrom;
+    while (gatheredFrom < gatheredTo) {
+      int record = startingAt(gatheredFrom);
+      if (tree.length(record) > gatheredTo - gatheredFrom) {
+        split(record, gatheredTo - gatheredFrom);
+      }
+      tree.shift(record, gatheredBy);
+      gatheredFrom += tree.length(record);
+    }
     gatheredBy = 0;
   }
 
-  private void shiftIds(int id, int length, int by) {
-    int at = id;
-    int end = id + length;
-    while (at < end) {
-      int record = startingAt(at);
-      if (tree.length(record) > end - at) {
-        split(record, end - at);
-      }
-      tree.shift(record, by);
-      at += tree.length(record);
-    }
-  }
-
   private int startingAt(int id) {
-    int record = recordOfId.floorEntry(id).getValue();
+    int record = records.holding(id);
     int inside = id - tree.id(record);
     return inside == 0 ? record : split(record, inside);
   }
 
   // Deleting.
 
-  private void delete(int entry, int from, int length, Effect effect) {
-    Ints targets = new Ints();
-    delete(from, length, log.counts(entry), effect, targets);
-    setTargets(entry, targets);
+  /** Applies entries of one streak, as far as they stay inside the sequence, and one at least. */
+  private void delete(int from, int end, Effect effect) {
+    int to = log.insideUntil(from, end, tree.presentCount());
+    scratch.clear();
+    delete(log.position(from, to), log.length(from, to), log.counts(from), effect, scratch);
+    applied.deleted(to, scratch);
   }
 
   /** Deletes what the author saw, and what they did not see for what is or was skipped alone. */
@@ -378,7 +386,7 @@ public final class SequenceWalker {
       inserts.forEach(one -> leave(one, 1));
       shiftGathered();
     }
-    setTargets(entry, targets);
+    applied.deleted(entry + 1, targets);
   }
 
   private void delete(int from, int length, boolean counts, Effect effect, Ints targets) {
@@ -402,14 +410,6 @@ public final class SequenceWalker {
     }
   }
 
-  private void setTargets(int entry, Ints targets) {
-    int index = entry - firstEntry;
-    if (index >= targetsOf.length) {
-      targetsOf = Arrays.copyOf(targetsOf, 2 * index);
-    }
-    targetsOf[index] = targets.toArray();
-  }
-
   private void delete(int record, boolean counts, Effect effect) {
     tree.shift(record, 1);
     if (counts && tree.isVisible(record)) {
@@ -421,12 +421,11 @@ public final class SequenceWalker {
 
   // Inserting.
 
-  private void insert(int entry, Effect effect) {
-    int length = log.length(entry);
-    int id = nextId;
-    nextId += length;
-    inserting.add(entry);
-    firstIds.add(id);
+  private void insert(int entry, int to, Effect effect) {
+    int id = applied.nextId();
+    applied.inserted(to);
+    int length = applied.nextId() - id;
+    placing = log.op(entry);
     int position = Math.min(log.position(entry), tree.presentCount());
     if (!log.counts(entry)) {
       typed = 0;
@@ -450,13 +449,13 @@ public final class SequenceWalker {
     int right = tree.nextKnown(left);
     int rightOrigin = right == 0 ? END : tree.id(right);
     if (knowsRightChild(left)) {
-      return placeLeft(right, id, length, rightOrigin);
+      return placeChild(right, true, id, length, rightOrigin);
     }
     if (counts && continues(left, id, rightOrigin)) {
       tree.setLength(left, tree.length(left) + length);
       return left;
     }
-    return placeRight(left, id, length, rightOrigin);
+    return placeChild(left, false, id, length, rightOrigin);
   }
 
   /** The record that ends with the element before the index; 0 at the start. */
@@ -491,31 +490,43 @@ public final class SequenceWalker {
         && !tree.isKnownElsewhere(record);
   }
 
-  private int placeRight(int parent, int id, int length, int rightOrigin) {
+  private int placeChild(int parent, boolean isLeft, int id, int length, int rightOrigin) {
+    int oldest = isLeft ? leftChildren[parent] : rightChildren[parent];
     int previous = 0;
-    int next = rightChildren[parent];
-    while (next != 0 && standsBefore(next, id, rightOrigin)) {
-      previous = next;
-      next = nextSibling[next];
+    int next = 0;
+    int above = 0;
+    for (int at = oldest; at != 0; at = at == previous ? later[at] : earlier[at]) {
+      if (isLeft ? hasLesserKey(at) : standsBefore(at, rightOrigin)) {
+        previous = at;
+      } else {
+        next = at;
+      }
+      above = at;
     }
-    int after = previous == 0 ? parent : lastBelow(previous);
-    int record = newRecord(after, id, length, rightOrigin);
-    nextSibling[record] = next;
-    if (previous == 0) {
-      rightChildren[parent] = record;
+    int after;
+    if (previous != 0) {
+      after = lastBelow(previous);
     } else {
-      nextSibling[previous] = record;
+      after = isLeft ? tree.previous(next == 0 ? parent : firstBelow(next)) : parent;
+    }
+    int record = newRecord(after, id, length, rightOrigin);
+    if (oldest == 0) {
+      (isLeft ? leftChildren : rightChildren)[parent] = record;
+    } else {
+      (above == previous ? later : earlier)[above] = record;
+      nextSibling[record] = nextSibling[oldest];
+      nextSibling[oldest] = record;
     }
     return record;
   }
 
   /** The order of right siblings. */
-  private boolean standsBefore(int sibling, int id, int rightOrigin) {
+  private boolean standsBefore(int sibling, int rightOrigin) {
     int other = rightOrigins[sibling];
     if (other != rightOrigin) {
       return placeOf(other) > placeOf(rightOrigin);
     }
-    return hasLesserKey(sibling, id);
+    return hasLesserKey(sibling);
   }
 
   private int placeOf(int origin) {
@@ -524,28 +535,12 @@ public final class SequenceWalker {
     return origin == END ? Integer.MAX_VALUE : tree.placeOf(startingAt(origin));
   }
 
-  private int placeLeft(int parent, int id, int length, int rightOrigin) {
-    int previous = 0;
-    int next = leftChildren[parent];
-    while (next != 0 && hasLesserKey(next, id)) {
-      previous = next;
-      next = nextSibling[next];
-    }
-    int after =
-        previous != 0 ? lastBelow(previous) : tree.previous(next == 0 ? parent : firstBelow(next));
-    int record = newRecord(after, id, length, rightOrigin);
-    nextSibling[record] = next;
-    if (previous == 0) {
-      leftChildren[parent] = record;
-    } else {
-      nextSibling[previous] = record;
-    }
-    return record;
-  }
-
   /** Compares with the run that is being inserted. */
-  private boolean hasLesserKey(int record, int id) {
-    return causality.compareNumbers(firstOps[record], opOf(id)) < 0;
+  private boolean hasLesserKey(int record) {
+    if (firstOps[record] == 0) {
+      firstOps[record] = opOf(tree.id(record)) + 1;
+    }
+    return causality.compareNumbers(firstOps[record] - 1, placing) < 0;
   }
 
   /** The last record of the subtree, in order. */
@@ -553,8 +548,8 @@ public final class SequenceWalker {
     int at = record;
     while (rightChildren[at] != 0) {
       at = rightChildren[at];
-      while (nextSibling[at] != 0) {
-        at = nextSibling[at];
+      while (later[at] != 0) {
+        at = later[at];
       }
     }
     return at;
@@ -565,6 +560,9 @@ public final class SequenceWalker {
     int at = record;
     while (leftChildren[at] != 0) {
       at = leftChildren[at];
+      while (earlier[at] != 0) {
+        at = earlier[at];
+      }
     }
     return at;
   }
@@ -586,12 +584,13 @@ public final class SequenceWalker {
       rightOrigins = Arrays.copyOf(rightOrigins, tree.capacity());
       rightChildren = Arrays.copyOf(rightChildren, tree.capacity());
       leftChildren = Arrays.copyOf(leftChildren, tree.capacity());
+      earlier = Arrays.copyOf(earlier, tree.capacity());
+      later = Arrays.copyOf(later, tree.capacity());
       nextSibling = Arrays.copyOf(nextSibling, tree.capacity());
       firstOps = Arrays.copyOf(firstOps, tree.capacity());
     }
     rightOrigins[record] = rightOrigin;
-    firstOps[record] = opOf(tree.id(record));
-    recordOfId.put(tree.id(record), record);
+    records.add(tree.id(record), record);
     return record;
   }
 }

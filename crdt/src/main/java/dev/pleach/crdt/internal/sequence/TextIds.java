@@ -33,9 +33,7 @@ public final class TextIds {
 
   /** The walker, which knows all runs so far. */
   private SequenceWalker walker() {
-    while (walker.nextEntry() < log.size()) {
-      walker.apply(walker.nextEntry(), SequenceWalker.Effect.NONE);
-    }
+    walker.applyUntil(log.size(), SequenceWalker.Effect.NONE);
     return walker;
   }
 

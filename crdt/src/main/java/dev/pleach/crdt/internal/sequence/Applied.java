@@ -1,0 +1,123 @@
+package dev.pleach.crdt.internal.sequence;
+
+import dev.pleach.crdt.internal.graph.Ints;
+
+/** Which elements the entries of a log have inserted and deleted, from a walker's start on. */
+final class Applied {
+  private final SequenceLog log;
+  private final int firstEntry;
+
+  /** By entry, and one more for the next: its first id, and where its targets begin. */
+  private final Ints firstIds;
+
+  private final Ints firstTargets;
+
+  /** What was deleted, pair by pair: a first id and how many there are. */
+  private final Ints targets;
+
+  Applied(SequenceLog log, int firstEntry, int firstId) {
+    this.log = log;
+    this.firstEntry = firstEntry;
+    firstIds = new Ints();
+    firstTargets = new Ints();
+    targets = new Ints();
+    end(firstId);
+  }
+
+  Applied(Applied original, SequenceLog log) {
+    this.log = log;
+    firstEntry = original.firstEntry;
+    firstIds = original.firstIds.copy();
+    firstTargets = original.firstTargets.copy();
+    targets = original.targets.copy();
+  }
+
+  int nextEntry() {
+    return firstEntry + firstIds.size() - 1;
+  }
+
+  int nextId() {
+    return firstIds.last();
+  }
+
+  private void end(int nextId) {
+    firstIds.add(nextId);
+    firstTargets.add(targets.size());
+  }
+
+  /** Gives ids to the next entries, which insert. */
+  void inserted(int to) {
+    int id = nextId();
+    for (int entry = nextEntry(); entry < to; entry++) {
+      id += log.length(entry);
+      end(id);
+    }
+  }
+
+  /**
+   * Shares out what the next entries have deleted as one run.
+   *
+   * @param all pairs, from left to right; as many elements as the entries name, if they are several
+   */
+  void deleted(int to, Ints all) {
+    int from = nextEntry();
+    boolean isBackward = log.position(to - 1) < log.position(from);
+    int entry = from;
+    int wanted = to - from == 1 ? Integer.MAX_VALUE : log.length(from);
+    for (int i = 0; i < all.size(); i += 2) {
+      int pair = isBackward ? all.size() - 2 - i : i;
+      int id = all.get(pair);
+      int left = all.get(pair + 1);
+      while (left > 0) {
+        if (wanted == 0) {
+          end(nextId());
+          wanted = log.length(++entry);
+        }
+        int taken = Math.min(wanted, left);
+        left -= taken;
+        wanted -= taken;
+        targets.add(isBackward ? id + left : id);
+        targets.add(taken);
+        id += isBackward ? 0 : taken;
+      }
+    }
+    end(nextId());
+  }
+
+  /** The id that the entry gave to its first element, or would have. */
+  int firstId(int entry) {
+    return firstIds.get(entry - firstEntry);
+  }
+
+  /** Where the pairs of the entry begin. */
+  int firstTarget(int entry) {
+    return firstTargets.get(entry - firstEntry);
+  }
+
+  int target(int at) {
+    return targets.get(at);
+  }
+
+  int[] targetsOf(int entry) {
+    int[] pairs = new int[firstTarget(entry + 1) - firstTarget(entry)];
+    for (int i = 0; i < pairs.length; i++) {
+      pairs[i] = targets.get(firstTarget(entry) + i);
+    }
+    return pairs;
+  }
+
+  /** The op that inserted an element. */
+  long opOf(int id) {
+    int low = 0;
+    int high = firstIds.size() - 2;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (firstIds.get(middle) <= id) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return log.op(firstEntry + low) + (id - firstIds.get(low));
+  }
+}

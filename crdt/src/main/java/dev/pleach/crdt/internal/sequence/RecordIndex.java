@@ -1,0 +1,95 @@
+package dev.pleach.crdt.internal.sequence;
+
+import java.util.Arrays;
+
+/** Finds the record that holds an element: first ids with their records, in sorted pages. */
+final class RecordIndex {
+  private static final int PAGE_MAX = 128;
+
+  /** A first id, and below it the record. */
+  private long[][] pages = {new long[8]};
+
+  private int[] sizes = new int[1];
+
+  /** By page: the least id that belongs there. */
+  private int[] leasts = new int[1];
+
+  private int count = 1;
+
+  RecordIndex copy() {
+    RecordIndex copy = new RecordIndex();
+    copy.pages = pages.clone();
+    for (int page = 0; page < count; page++) {
+      copy.pages[page] = pages[page].clone();
+    }
+    copy.sizes = sizes.clone();
+    copy.leasts = leasts.clone();
+    copy.count = count;
+    return copy;
+  }
+
+  /** The record with the greatest first id that is not above this one; there is one. */
+  int holding(int id) {
+    int page = page(id);
+    return (int) pages[page][upTo(page, id) - 1];
+  }
+
+  void add(int id, int record) {
+    int page = page(id);
+    int at = upTo(page, id);
+    int size = sizes[page]++;
+    if (size == pages[page].length) {
+      pages[page] = Arrays.copyOf(pages[page], 4 * size);
+    }
+    if (at < size) {
+      System.arraycopy(pages[page], at, pages[page], at + 1, size - at);
+    }
+    pages[page][at] = (long) id << Integer.SIZE | record;
+    if (size + 1 == PAGE_MAX) {
+      divide(page);
+    }
+  }
+
+  private void divide(int page) {
+    if (count == pages.length) {
+      pages = Arrays.copyOf(pages, 2 * count);
+      sizes = Arrays.copyOf(sizes, 2 * count);
+      leasts = Arrays.copyOf(leasts, 2 * count);
+    }
+    int next = page + 1;
+    System.arraycopy(pages, next, pages, next + 1, count - next);
+    System.arraycopy(sizes, next, sizes, next + 1, count - next);
+    System.arraycopy(leasts, next, leasts, next + 1, count - next);
+    count++;
+    pages[next] = new long[PAGE_MAX];
+    System.arraycopy(pages[page], PAGE_MAX / 2, pages[next], 0, PAGE_MAX / 2);
+    sizes[page] = PAGE_MAX / 2;
+    sizes[next] = PAGE_MAX / 2;
+    leasts[next] = (int) (pages[next][0] >>> Integer.SIZE);
+  }
+
+  private int page(int id) {
+    if (id >= leasts[count - 1]) {
+      return count - 1;
+    }
+    int at = Arrays.binarySearch(leasts, 0, count, id);
+    return at >= 0 ? at : -at - 2;
+  }
+
+  /** How many first ids of a page are not above this one. */
+  private int upTo(int page, int id) {
+    long[] keys = pages[page];
+    long bound = (long) id + 1 << Integer.SIZE;
+    int left = sizes[page];
+    if (left == 0 || keys[left - 1] < bound) {
+      return left;
+    }
+    int at = 0;
+    while (left > 1) {
+      int half = left >>> 1;
+      at += half & (int) (keys[at + half - 1] - bound >> 63); // no jump, which would be a guess
+      left -= half;
+    }
+    return at;
+  }
+}

@@ -1,0 +1,133 @@
+package dev.pleach.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.crdt.internal.payload.FieldRun;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
+
+/** What is typed letter by letter and merged at once is what it is block by block. */
+@Tag("once")
+class StreakTest {
+  private static final ContainerRef FIELD = ContainerRef.ROOT.child("body", ContainerType.TEXT);
+  private static final List<String> LETTERS = List.of("a", "b", "c", "d", "e", "é", "😀", "xy");
+
+  /** People who type, and hear of each other up to any letter, also in the middle of a word. */
+  private static List<Block> typed(Random random, ContainerRef text, int bursts, boolean marks) {
+    ContainerType type = text.equals(FIELD) ? ContainerType.MAP : ContainerType.TEXT;
+    List<Replica> writers = new ArrayList<>();
+    for (int i = random.nextBoolean() ? 2 : 12; i > 0; i--) {
+      writers.add(new Replica(i, type));
+    }
+    for (int burst = 0; burst < bursts; burst++) {
+      Replica writer = writers.get(random.nextInt(writers.size()));
+      List<Block> heard = List.copyOf(writers.get(random.nextInt(writers.size())).blocks.values());
+      heard.subList(0, Math.max(0, heard.size() - random.nextInt(6))).forEach(writer::receive);
+      if (marks && random.nextInt(4) == 0) {
+        writer.commit(Op.mark(text, random.nextInt(9), 3, "bold", Value.of(burst)));
+      }
+      type(random, writer, text, random.nextInt(4 + burst));
+    }
+    Replica all = new Replica(99, type);
+    writers.forEach(all::pull);
+    return List.copyOf(all.blocks.values());
+  }
+
+  /** Positions may lie beyond the end, and deletions may change their direction. */
+  private static void type(Random random, Replica writer, ContainerRef text, int start) {
+    int cursor = start;
+    int key = random.nextInt(5);
+    for (int left = 1 + random.nextInt(7); left > 0; left--) {
+      key = random.nextInt(6) == 0 ? random.nextInt(5) : key;
+      int length = random.nextInt(6) == 0 ? 2 : 1;
+      if (key == 0) {
+        writer.commit(Op.delete(OpKind.DELETE, text, cursor, length));
+      } else if (key == 1 && cursor >= length) {
+        cursor -= length;
+        writer.commit(Op.delete(OpKind.DELETE, text, cursor, length));
+      } else {
+        Op op = Op.insertText(text, cursor, LETTERS.get(random.nextInt(LETTERS.size())));
+        cursor += op.length();
+        writer.commit(op);
+      }
+    }
+  }
+
+  /** Merges so many blocks at a time, at most; now and then it looks, or goes on with a copy. */
+  private static DocumentSnapshot merged(
+      ContainerType type, List<Block> blocks, Random random, int atOnce) {
+    DocumentCrdt crdt = new DocumentCrdt(type);
+    EventGraph<Payload> graph = new EventGraph<>();
+    DocumentState state = crdt.empty();
+    for (Block block : blocks) {
+      graph.append(block, Payload.of(block));
+      if (random.nextInt(atOnce) == 0) {
+        state = crdt.advance(state, graph, state.eventCount());
+        state = random.nextInt(20) == 0 ? state.copy() : state;
+        graph = random.nextInt(20) == 0 ? graph.copy() : graph;
+        if (atOnce == 1 || random.nextBoolean()) {
+          state.snapshot();
+        }
+      }
+    }
+    return crdt.advance(state, graph, state.eventCount()).snapshot();
+  }
+
+  @Property(tries = 150)
+  void streaks_ofWhichSomeBlocksMayBeSkipped_giveTheTextOfTheDefinition(@ForAll long seed) {
+    Random random = new Random(seed);
+    boolean skips = random.nextInt(3) == 0;
+    EventGraph<Payload> graph = new EventGraph<>();
+    for (Block block : typed(random, ContainerRef.ROOT, 24, false)) {
+      graph.append(block, Payload.of(block), !skips || random.nextInt(12) > 0);
+    }
+    assertThat(new DocumentCrdt(ContainerType.TEXT).replay(graph).snapshot().text(Path.ROOT))
+        .contains(new NaiveSequence(graph).text());
+  }
+
+  @Property(tries = 60)
+  void streaks_inAnyBatchesAndInTheOrderOfPacks_giveWhatSingleBlocksDo(@ForAll long seed) {
+    Random random = new Random(seed);
+    boolean isField = random.nextBoolean();
+    ContainerType type = isField ? ContainerType.MAP : ContainerType.TEXT;
+    List<Block> blocks = typed(random, isField ? FIELD : ContainerRef.ROOT, 60, true);
+    byte[] singly = merged(type, blocks, random, 1).canonicalBytes();
+    List<Block> packed = blocks.stream().sorted(Block.TOPOLOGICAL).toList();
+    for (int atOnce : new int[] {2, 20, 10_000}) {
+      assertThat(merged(type, blocks, random, atOnce).canonicalBytes()).isEqualTo(singly);
+      assertThat(merged(type, packed, random, atOnce).canonicalBytes()).isEqualTo(singly);
+    }
+  }
+
+  @Property(tries = 3_000)
+  void payloadBehindOneOfTheSameField_whateverIsChangedInIt_isReadAsByItself(@ForAll long seed) {
+    Random random = new Random(seed);
+    FieldRun reader = new FieldRun();
+    payload(Payload.of(List.of(Op.insertText(FIELD, 7, "a"))).bytes(), 1).ops(reader);
+    int position = random.nextInt(1 << random.nextInt(31));
+    Op op =
+        random.nextBoolean()
+            ? Op.insertText(FIELD, position, LETTERS.get(random.nextInt(LETTERS.size())))
+            : Op.delete(OpKind.DELETE + random.nextInt(2), FIELD, position, 1 + position % 300);
+    byte[] bytes = Payload.of(List.of(op)).bytes();
+    assertThat(reader.read(bytes, op.opCount())).contains(op);
+    for (int changes = random.nextInt(3); changes > 0; changes--) {
+      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+    }
+    int opCount = op.opCount() + random.nextInt(8) / 7;
+    assertThat(payload(bytes, opCount).ops(reader)).isEqualTo(payload(bytes, opCount).ops());
+  }
+
+  private static Payload payload(byte[] bytes, int opCount) {
+    return Payload.of(
+        Block.append(
+            Replica.map(1).author, Replica.DOCUMENT, Optional.empty(), List.of(), opCount, bytes));
+  }
+}
