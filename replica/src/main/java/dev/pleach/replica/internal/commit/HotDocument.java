@@ -155,7 +155,7 @@ public final class HotDocument {
   void merge(List<Block> blocks) {
     Set<Cid> hidden = access.hidden(blocks);
     for (Block block : blocks) {
-      if (!merged.contains(block.cid())) {
+      if (!merged.contains(block)) {
         boolean isShown = !hidden.contains(block.cid());
         merged.append(access.opened(block), isShown);
         appended(block, isShown);

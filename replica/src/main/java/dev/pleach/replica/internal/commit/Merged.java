@@ -2,7 +2,6 @@ package dev.pleach.replica.internal.commit;
 
 import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.EventGraph;
-import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -50,7 +49,7 @@ final class Merged<S, V, O> {
     return (Merged<T, W, P>) this;
   }
 
-  boolean contains(Cid block) {
+  boolean contains(Block block) {
     return graph.contains(block);
   }
 
