@@ -44,12 +44,16 @@ final class HistoryBlocks {
   Block add(Transaction transaction) {
     int writer = transaction.writer();
     Payload payload = Payload.of(ops(transaction.patches()));
+    List<Block> parents = new ArrayList<>(transaction.parents().size());
+    for (int parent : transaction.parents()) {
+      parents.add(blocks.get(parent));
+    }
     Block block =
         Block.append(
             authors.computeIfAbsent(writer, Writer::author),
             DOCUMENT,
             Optional.ofNullable(newest.get(writer)),
-            transaction.parents().stream().map(blocks::get).toList(),
+            parents,
             payload.opCount(),
             payload.bytes());
     newest.put(writer, block);
@@ -58,7 +62,7 @@ final class HistoryBlocks {
   }
 
   private static List<Op> ops(List<Patch> patches) {
-    List<Op> ops = new ArrayList<>();
+    List<Op> ops = new ArrayList<>(patches.size());
     for (Patch patch : patches) {
       if (patch.deleted() > 0) {
         ops.add(Op.delete(OpKind.DELETE, ContainerRef.ROOT, patch.position(), patch.deleted()));
