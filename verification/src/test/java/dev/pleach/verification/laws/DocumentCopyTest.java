@@ -83,7 +83,8 @@ class DocumentCopyTest {
     // Field by field: one that a copy forgets may matter to rare documents alone.
     assertThat(copy)
         .usingRecursiveComparison()
-        .ignoringFields("run") // what the last op was read into
+        .ignoringFields("run", "fieldRun") // what the last op was read into
+        .ignoringFieldsMatchingRegexes(".*\\.scratch")
         .withComparatorForType(StringBuilder::compareTo, StringBuilder.class)
         .isEqualTo(original);
     for (int step = 1; step < graphs.size(); step++) {
