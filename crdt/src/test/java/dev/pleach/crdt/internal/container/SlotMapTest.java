@@ -22,7 +22,7 @@ class SlotMapTest {
     for (int i = random.nextInt(3_000); i > 0; i--) {
       expected.put("k" + random.nextInt(keys), slot(i));
     }
-    SlotMap map = SlotMap.copyOf(expected);
+    SlotMap map = SlotMap.of(List.copyOf(expected.keySet()), List.copyOf(expected.values()));
     SlotMap before = map;
     TreeMap<String, Node.Slot> atFirst = new TreeMap<>(expected);
     for (int i = 0; i < 2_000; i++) {
