@@ -41,6 +41,8 @@ public final class PeersRun {
   }
 
   private void run() throws IOException {
+    List<History> traces = options.traces().stream().map(History::read).toList();
+    tellUnused(traces);
     Path folder = Install.folder();
     Install.writeScripts(folder);
     if (options.installs()) {
@@ -48,7 +50,6 @@ public final class PeersRun {
     }
     Map<Peer, String> versions = installed(folder);
     Rounds rounds = new Rounds(folder, options.rounds(), options.limit(), progress);
-    List<History> traces = options.traces().stream().map(History::read).toList();
     List<Figure> figures = new ArrayList<>();
     double loadBefore = load();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
@@ -68,6 +69,19 @@ public final class PeersRun {
     }
     if (options.plot().isPresent()) {
       Files.writeString(options.plot().get(), new PeersPlot(report).toSvg());
+    }
+  }
+
+  private void tellUnused(List<History> traces) {
+    for (int i = 0; i < traces.size(); i++) {
+      History trace = traces.get(i);
+      if (options.workloads().stream().noneMatch(row -> row.takes(trace))) {
+        progress.println(
+            "left out, since no row takes it: the trace "
+                + options.traces().get(i)
+                + "; choose "
+                + (trace.isConcurrent() ? "live, whole or repeated" : "typed, told or opened"));
+      }
     }
   }
 

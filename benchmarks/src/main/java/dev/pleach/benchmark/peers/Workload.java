@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 /** The rows of the table: who wrote what, and what is timed. */
 enum Workload {
   TYPED(Task.EDIT, "one person types, edit by edit", Workload::alone),
-  TOLD(Task.UPDATE, "the same, each edit in a form for others", Workload::alone),
-  OPENED(Task.OPEN, "the same, from its stored form to the text", Workload::alone),
+  TOLD(Task.UPDATE, "typed, each edit in a form for others", Workload::alone),
+  OPENED(Task.OPEN, "typed, from its stored form to the text", Workload::alone),
   LIVE(Task.STREAM, "two people type at once, edit by edit", Workload::together),
-  WHOLE(Task.MERGE, "the same, in one piece", Workload::together),
-  REPEATED(Task.MERGE, "the same 25 times over, in one piece", () -> together().repeated(25)),
+  WHOLE(Task.MERGE, "live, in one piece", Workload::together),
+  REPEATED(Task.MERGE, "live, 25 times over, in one piece", () -> together().repeated(25)),
   APART(Task.MERGE, "two people meet after 25,000 edits each", () -> Typing.apart(50_000)),
   CROWD(Task.STREAM, "1,540 people write a word at one place", () -> Typing.crowd(1_540)),
   FIELDS(Task.FIELDS, "100,000 fields are set, one by one", () -> Typing.fields(100_000)),
@@ -56,12 +56,14 @@ enum Workload {
    * @param traces recorded histories, which take the place of those made up where they fit
    */
   History history(List<History> traces) {
-    boolean isConcurrent = this == LIVE || this == WHOLE || this == REPEATED;
-    boolean isSequential = this == TYPED || this == TOLD || this == OPENED;
-    Optional<History> recorded =
-        traces.stream()
-            .filter(trace -> trace.isConcurrent() ? isConcurrent : isSequential)
-            .findFirst();
+    Optional<History> recorded = traces.stream().filter(this::takes).findFirst();
     return recorded.map(trace -> this == REPEATED ? trace.repeated(25) : trace).orElseGet(made);
+  }
+
+  /** True if a recorded history fits this row. */
+  boolean takes(History trace) {
+    return trace.isConcurrent()
+        ? this == LIVE || this == WHOLE || this == REPEATED
+        : this == TYPED || this == TOLD || this == OPENED;
   }
 }

@@ -68,9 +68,7 @@ class PeersRunTest {
             out.toString()),
         new PrintStream(text, true, UTF_8),
         new PrintStream(new ByteArrayOutputStream(), true, UTF_8));
-    assertThat(text.toString(UTF_8))
-        .contains("whole: the same, in one piece")
-        .doesNotContain("failed");
+    assertThat(text.toString(UTF_8)).contains("whole: live, in one piece").doesNotContain("failed");
     assertThat(Files.readString(out)).contains("peers.whole");
   }
 

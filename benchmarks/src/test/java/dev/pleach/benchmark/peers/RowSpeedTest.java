@@ -32,7 +32,7 @@ class RowSpeedTest {
 
   @Test
   void crowd() {
-    judge(Workload.CROWD, Typing.crowd(500), 5, SLOWER_MAX);
+    judge(Workload.CROWD, Typing.crowd(500), 0.6, SLOWER_MAX);
   }
 
   @Test
