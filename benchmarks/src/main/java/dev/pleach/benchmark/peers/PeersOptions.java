@@ -44,7 +44,7 @@ record PeersOptions(
                            %s
         --rounds N         timed runs of each (5)
         --limit SECONDS    leave out who takes more processor time for one run, or twice that to
-                           prepare (30); five times as much where nodes are started
+                           prepare (30); more where stores are filled or nodes started
         --out FILE         write the figures as JSON, for the command "compare" too
         --plot FILE        draw them, as SVG
       """

@@ -35,8 +35,8 @@ final class Rounds {
    *
    * @param folder where the peers are installed
    * @param count of timed runs
-   * @param limit of processor time; a peer that takes more for one run, or twice that to prepare,
-   *     is left out
+   * @param limit of processor time; a peer that takes more for one run, or twice that to prepare
+   *     (four times to type and store what it opens), is left out
    */
   Rounds(Path folder, int count, Duration limit, PrintStream progress) {
     this.folder = folder;
@@ -100,7 +100,7 @@ final class Rounds {
           Optional.of(
               PeerProcess.start(
                   peer.command(folder, workload.task(), file), peer.home(folder), log.toFile()));
-      answer(allowed().multipliedBy(2));
+      answer(allowed().multipliedBy(workload.task() == Task.OPEN ? 4 : 2));
     }
 
     /** Starting and ending nodes is not timed, but takes longer than what is. */
