@@ -160,4 +160,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- One of these tests starts a node; no other build need wait for that module. -->
+      <id>long</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-node</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -48,7 +48,7 @@ public record Libp2pOptions(
     /** Read in all before the peer is proven. */
     SET_UP_BYTES_MAX(65_536),
     /** Inbound connections whose peer is not proven yet; one more ends the oldest of them. */
-    SET_UP_CONNECTIONS_MAX(1_024),
+    SET_UP_CONNECTIONS_MAX(4_096),
     /**
      * The same, of one IPv4 address or IPv6 /64 network.
      *
@@ -57,7 +57,7 @@ public record Libp2pOptions(
     @Deprecated
     SET_UP_CONNECTIONS_PER_IP_MAX(16),
     /** Connections with proven peers; inbound ones beyond it are refused. */
-    CONNECTIONS_MAX(1_024),
+    CONNECTIONS_MAX(16_384),
     /** For connecting to one address. */
     DIAL_ADDRESS_MILLIS_MAX(5_000),
     /** From the call of dial to its result. */

@@ -9,8 +9,8 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Topic;
-import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.Lane;
+import dev.pleach.replica.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,8 +20,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,9 +50,9 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
   private final Ticker ticker;
   private final Timer timer;
   private final Router router;
-  private final CallbackThreads threads = new CallbackThreads("pleach-libp2p-gossip");
-  private final CallbackThreads listenerThreads = new CallbackThreads("pleach-libp2p-topic");
-  private final Lane lane = new Lane(threads, e -> LOG.error("gossip failed", e));
+
+  private final Executor listenerThreads;
+  private final Lane lane;
   private final Map<Link, Peering> peerings = new ConcurrentHashMap<>();
   private final AtomicLong unsignedBytes = new AtomicLong();
   private volatile boolean isClosed;
@@ -63,8 +65,17 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
    * Begins.
    *
    * @param carriedMax topics of others whose messages are passed on; 0 but for a relay
+   * @param threads gives threads by their name, which stay their giver's to end
    */
-  public Gossip(SigningKey identity, int carriedMax, Entropy entropy, Ticker ticker, Timer timer) {
+  public Gossip(
+      SigningKey identity,
+      int carriedMax,
+      Entropy entropy,
+      Ticker ticker,
+      Timer timer,
+      Function<String, Executor> threads) {
+    this.lane = new Lane(threads.apply("pleach-libp2p-gossip"), e -> LOG.error("gossip failed", e));
+    this.listenerThreads = threads.apply("pleach-libp2p-topic");
     this.ticker = ticker;
     this.timer = timer;
     byte[] seed = new byte[Long.BYTES];
@@ -205,11 +216,9 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
         });
   }
 
-  /** Ends the threads; whoever listens hears no more. To be called when all links have ended. */
+  /** Ends the heartbeats. To be called when all links have ended. */
   @Override
   public void close() {
     isClosed = true;
-    threads.close();
-    listenerThreads.close();
   }
 }

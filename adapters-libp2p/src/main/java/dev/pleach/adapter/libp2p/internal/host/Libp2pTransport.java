@@ -20,6 +20,7 @@ import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.Lane;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,13 +45,12 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private final Optional<Gossip> gossip;
   private final Optional<Mdns> mdns;
 
+  private final List<CallbackThreads> ownThreads = new ArrayList<>();
+
   /** Complete dials: whoever goes on from there may block, which an event loop must not. */
-  private final CallbackThreads dialThreads = new CallbackThreads("pleach-libp2p-dial");
+  private final Executor dialThreads;
 
-  /** Look up names that strangers tell, which may take long. */
-  private final CallbackThreads hintThreads = new CallbackThreads("pleach-libp2p-hint");
-
-  private final Hints hints = new Hints(InetAddress::getAllByName, hintThreads);
+  private final Hints hints;
 
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
   private final Map<Link, SyncConnection> byLink = new ConcurrentHashMap<>();
@@ -70,14 +72,33 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    * @param mdns finds peers on the local network; closed with the transport
    */
   public Libp2pTransport(Switch host, Libp2pOptions options, Optional<Mdns> mdns) {
+    this(host, options, mdns, Optional.empty());
+  }
+
+  /**
+   * A transport, perhaps one of thousands in a process.
+   *
+   * @param shared takes the place of threads of its own, and stays its giver's to end
+   */
+  public Libp2pTransport(
+      Switch host, Libp2pOptions options, Optional<Mdns> mdns, Optional<Executor> shared) {
+    Function<String, Executor> threads = name -> shared.orElseGet(() -> ownThreads(name));
+    this.dialThreads = threads.apply("pleach-libp2p-dial");
+    this.hints = new Hints(InetAddress::getAllByName, threads.apply("pleach-libp2p-hint"));
     this.host = host;
     this.options = options;
-    this.gossip = options.gossip() ? Optional.of(host.gossip()) : Optional.empty();
+    this.gossip = options.gossip() ? Optional.of(host.gossip(threads)) : Optional.empty();
     this.mdns = mdns;
     host.answerDialers(
         link ->
             new StreamProtocol(
                 SyncStream.ID, 1, 0, stream -> new SyncStream(stream, receiver(link))));
+  }
+
+  private Executor ownThreads(String name) {
+    CallbackThreads threads = new CallbackThreads(name);
+    ownThreads.add(threads);
+    return threads;
   }
 
   private SyncStream.Receiver receiver(Link link) {
@@ -136,12 +157,16 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   @Override
   public boolean canDial(PeerAddress address) {
-    return parse(address).filter(Libp2pTransport::leadsToAPeer).filter(host::canDial).isPresent();
+    return dialable(address).isPresent();
+  }
+
+  private Optional<Multiaddr> dialable(PeerAddress address) {
+    return parse(address).filter(Libp2pTransport::leadsToAPeer).filter(host::canDial);
   }
 
   @Override
   public boolean canFollow(PeerAddress hint) {
-    return parse(hint).filter(Libp2pTransport::leadsToAPeer).filter(this::mayFollow).isPresent();
+    return dialable(hint).filter(this::mayFollow).isPresent();
   }
 
   /** A peer at a relay that we are connected with is as near as can be. */
@@ -432,7 +457,6 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     List.copyOf(byPeer.values()).forEach(connection -> connection.close("the transport closes"));
     host.close();
     gossip.ifPresent(Gossip::close);
-    dialThreads.close();
-    hintThreads.close();
+    ownThreads.forEach(CallbackThreads::close);
   }
 }

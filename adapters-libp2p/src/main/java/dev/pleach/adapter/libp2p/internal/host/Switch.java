@@ -42,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -219,9 +220,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Makes the gossip of this host, which speaks on all its links. */
-  Gossip gossip() {
+  Gossip gossip(Function<String, Executor> threads) {
     int carriedMax = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
-    Gossip gossip = new Gossip(identity, carriedMax, entropy, ticker, this::later);
+    Gossip gossip = new Gossip(identity, carriedMax, entropy, ticker, this::later, threads);
     Gossip.PROTOCOLS.forEach(id -> answer(link -> gossip.protocol(id, link)));
     whenIdentified(gossip::identified);
     return gossip;
@@ -244,7 +245,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     List<Multiaddr> own = wanted.stream().filter(a -> a.relay().isEmpty()).toList();
     sockets.listen(own, carrier -> accepted(carrier, Optional.empty()));
     listenedAtRelays = atRelays;
-    networks.begin();
+    if (sockets.changesNetworks()) {
+      networks.begin();
+    }
     relays.listen(atRelays.stream().flatMap(a -> a.relay().stream()).toList());
   }
 

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A socket that carries a link. */
 public final class SocketCarrier extends ChannelInboundHandlerAdapter implements Carrier {
-  private static final int TICK_MILLIS = 250;
 
   /** How long last words may take before the socket is closed over them. */
   private static final int LAST_WORDS_MILLIS_MAX = 1_000;
@@ -37,6 +37,8 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
           return new byte[READ_BYTES];
         }
       };
+
+  private static final FastThreadLocal<Ticks> TICKS = new FastThreadLocal<>();
 
   private final Channel channel;
 
@@ -63,12 +65,26 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    var ticks =
-        channel
-            .eventLoop()
-            .scheduleAtFixedRate(link::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    channel.closeFuture().addListener(closed -> ticks.cancel(false));
+    ticksOf(channel.eventLoop()).add(this::tick);
     link.pump();
+  }
+
+  private static Ticks ticksOf(EventLoop loop) {
+    if (!TICKS.isSet()) {
+      TICKS.set(
+          new Ticks(
+              round -> {
+                var unused = loop.schedule(round, Ticks.ROUND_MILLIS, TimeUnit.MILLISECONDS);
+              }));
+    }
+    return TICKS.get();
+  }
+
+  private boolean tick() {
+    if (channel.isOpen()) {
+      link.tick();
+    }
+    return channel.isOpen();
   }
 
   @Override

@@ -25,6 +25,11 @@ public interface Sockets {
     return true;
   }
 
+  /** Whether the addresses of this machine may change, so that they are to be watched. */
+  default boolean changesNetworks() {
+    return true;
+  }
+
   /**
    * Connects to the first address of the target that answers.
    *

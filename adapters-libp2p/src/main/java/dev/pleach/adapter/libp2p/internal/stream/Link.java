@@ -138,7 +138,7 @@ public final class Link implements Wire.Events {
 
   // ---- what the carrier tells
 
-  /** Time passes; called about four times a second. */
+  /** Time passes; called about four times a second, among thousands of links every other second. */
   public void tick() {
     guard(() -> wire.tick(host.nowMillis()));
     pump();

@@ -1,0 +1,252 @@
+package dev.pleach.benchmark.crowd;
+
+import dev.pleach.benchmark.BadInputException;
+import dev.pleach.benchmark.ScratchDirectory;
+import dev.pleach.benchmark.TextTable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * What a crowd of devices costs one node, and how soon it answers them. The node is a process of
+ * its own with RocksDB; the devices are whole engines in this one, with stores in memory, and reach
+ * it over libp2p on loopback. {@code --help} lists the options:
+ *
+ * <pre>
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures --help
+ * </pre>
+ */
+public final class CrowdFigures {
+  /** Devices that connect at a time, until all are there. */
+  private static final int ARRIVING = 32;
+
+  /** Growth of the live heap over the second half of a run that counts as none. */
+  private static final double LEVEL_PART_MAX = 0.1;
+
+  private static final int FAILURES_SHOWN_MAX = 10;
+
+  private final CrowdOptions options;
+  private final Path folder;
+  private final PrintStream out;
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong deviceFaults = new AtomicLong();
+  private final List<Double> heaps = new ArrayList<>();
+  private MeasuredNode node;
+
+  private CrowdFigures(CrowdOptions options, Path folder, PrintStream out) throws IOException {
+    this.options = options;
+    this.folder = folder;
+    this.out = out;
+    Files.createDirectories(folder);
+    long begun = System.nanoTime();
+    int databases =
+        CrowdData.make(
+            MeasuredNode.data(folder), folder.resolve("databases.txt"), options.databases());
+    say("%d databases, ready after %.1f s", databases, secondsSince(begun));
+    Files.deleteIfExists(folder.resolve("node.log"));
+    this.node = new MeasuredNode(folder, 0, options.node());
+  }
+
+  /** Ends with status 1 if a task has failed or an acknowledged write is lost. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    if (List.of(arguments).contains("--help")) {
+      System.out.print(CrowdOptions.HELP);
+      return;
+    }
+    // The devices of a database check the same signatures; the node checks all by itself.
+    System.getProperties().putIfAbsent("pleach.signatures.remembered", "50000");
+    System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
+    try {
+      System.exit(run(CrowdOptions.of(List.of(arguments)), System.out) ? 0 : 1);
+    } catch (BadInputException e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+    }
+  }
+
+  /** Returns true if nothing has failed and nothing is lost. */
+  static boolean run(CrowdOptions options, PrintStream out)
+      throws IOException, InterruptedException {
+    if (options.folder().isPresent()) {
+      return new CrowdFigures(options, options.folder().get(), out).run();
+    }
+    try (ScratchDirectory scratch = ScratchDirectory.create()) {
+      return new CrowdFigures(options, scratch.path(), out).run();
+    }
+  }
+
+  private boolean run() throws IOException, InterruptedException {
+    try (SharedSockets sockets = new SharedSockets(node.port());
+        Crowd crowd =
+            new Crowd(options, node.address(), sockets, fault -> deviceFaults.incrementAndGet())) {
+      say(
+          "node: started in %.1f s; %.0f MB resident, %.0f MB live heap",
+          node.startSeconds(), node.resident(false), node.liveHeap());
+      Load load = new Load(options, crowd, this::failed);
+      gather(crowd, load);
+      measure(crowd, load, sockets);
+      if (options.restarts()) {
+        restart(crowd);
+      }
+      long lost = load.lost(node);
+      say("acknowledged writes: %d, of which the node lacks %d", load.acknowledged(), lost);
+      say(
+          "failed tasks: %d; left out while too many were under way: %d",
+          failures.get(), load.leftOut());
+      say(
+          "lines in the node's log: %d; warnings of devices: %d",
+          Files.readAllLines(node.log()).size(), deviceFaults.get());
+      return lost == 0 && failures.get() == 0;
+    } finally {
+      node.close();
+    }
+  }
+
+  private void failed(String why) {
+    if (failures.incrementAndGet() <= FAILURES_SHOWN_MAX) {
+      say("failed: %s", why);
+    }
+  }
+
+  private void gather(Crowd crowd, Load load) {
+    long begun = System.nanoTime();
+    double cpu = node.cpuSeconds();
+    Workers.forEach(
+        ARRIVING,
+        0,
+        options.devices(),
+        seat -> crowd.arrive(seat, (from, to) -> load.arrivals.add(to - from)));
+    say(
+        "%d devices of %d databases in sync after %.1f s, for %.1f s of the node's processor time",
+        options.devices(), options.inUse(), secondsSince(begun), node.cpuSeconds() - cpu);
+  }
+
+  /** The load rests while the live heap is taken, since that stops the node. */
+  private void measure(Crowd crowd, Load load, SharedSockets sockets)
+      throws IOException, InterruptedException {
+    say("%ntimes in ms, as median/99th percentile/slowest; processor time in %% of one core");
+    String line = "%7s %7s %11s %7s %5s %7s %7s %6s %5s" + "  %17s".repeat(load.timings().size());
+    say(
+        line,
+        Stream.concat(
+                Stream.of(
+                    "minute",
+                    "devices",
+                    "resident MB",
+                    "heap MB",
+                    "node",
+                    "devices",
+                    "threads",
+                    "files",
+                    "dials"),
+                load.timings().stream().map(Timings::name))
+            .toArray());
+    long intervals =
+        Math.max(
+            1, Math.round((double) options.duration().toMillis() / options.interval().toMillis()));
+    long begun = System.nanoTime();
+    load.begin(node);
+    for (int i = 1; i <= intervals; i++) {
+      long from = System.nanoTime();
+      double nodeCpu = node.cpuSeconds();
+      double ownCpu = ownCpuSeconds();
+      long dials = sockets.dialled();
+      Thread.sleep(options.duration().toMillis() / intervals);
+      long nodePart = Math.round(100 * (node.cpuSeconds() - nodeCpu) / secondsSince(from));
+      long ownPart = Math.round(100 * (ownCpuSeconds() - ownCpu) / secondsSince(from));
+      long resident = Math.round(node.resident(false));
+      load.rest();
+      double heap = node.liveHeap();
+      heaps.add(heap);
+      say(
+          line,
+          Stream.concat(
+                  Stream.of(
+                      String.format(Locale.ROOT, "%.1f", secondsSince(begun) / 60),
+                      crowd.connected(),
+                      resident,
+                      Math.round(heap),
+                      nodePart,
+                      ownPart,
+                      node.threads(),
+                      node.openFiles(),
+                      sockets.dialled() - dials),
+                  load.timings().stream().map(Timings::interval))
+              .toArray());
+      if (i < intervals) {
+        load.resume();
+      }
+    }
+    load.end();
+    sumUp(load);
+  }
+
+  private void sumUp(Load load) throws IOException {
+    TextTable table = new TextTable();
+    table.add(List.of("ms", "count", "median", "99th percentile", "slowest"));
+    table.add(load.arrivals.row());
+    load.timings().forEach(timings -> table.add(timings.row()));
+    say("%n%s", table);
+    say(
+        "node: %.0f s of processor time, at most %.0f MB resident",
+        node.cpuSeconds(), node.resident(true));
+    say(
+        "longest pause of its collector: %.0f ms; of the full collections that were asked for: %.0f ms",
+        node.longestPause(false), node.longestPause(true));
+    say("%s", level(heaps));
+  }
+
+  /** Compares the live heap in the middle of a run with that at its end, by three lines each. */
+  static String level(List<Double> heaps) {
+    int count = heaps.size();
+    if (count < 6) {
+      return "whether memory is level takes six lines to tell";
+    }
+    double middle = middleOf(heaps.subList(count / 2 - 2, count / 2 + 1));
+    double end = middleOf(heaps.subList(count - 3, count));
+    return String.format(
+        Locale.ROOT,
+        "memory %s: the live heap had %.1f MB in the middle, and %.1f MB at the end",
+        end <= middle * (1 + LEVEL_PART_MAX) ? "is level" : "grows",
+        middle,
+        end);
+  }
+
+  private static double middleOf(List<Double> three) {
+    return three.stream().sorted().toList().get(1);
+  }
+
+  private void restart(Crowd crowd) throws IOException {
+    node.kill();
+    node = new MeasuredNode(folder, node.port(), options.node());
+    long begun = System.nanoTime();
+    Workers.forEach(ARRIVING, 0, options.devices(), crowd::awaitInSync);
+    say(
+        "after kill -9: started in %.1f s; %.1f s later %d devices are in sync, for %.1f s of its processor time; at most %.0f MB resident",
+        node.startSeconds(),
+        secondsSince(begun),
+        crowd.connected(),
+        node.cpuSeconds(),
+        node.resident(true));
+  }
+
+  private static double ownCpuSeconds() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
+  private void say(String format, Object... values) {
+    out.println(String.format(Locale.ROOT, format, values));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.pleach.benchmark.crowd;
+
+import dev.pleach.benchmark.BadInputException;
+import dev.pleach.port.PeerAddress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A node in a process of its own: that of {@code ./pleach}, or with the same options that of the
+ * class path, if it has one. For many threads.
+ */
+final class MeasuredNode implements AutoCloseable {
+  private static final String MAIN = "dev.pleach.node.Main";
+  private static final int CALL_MILLIS_MAX = 120_000;
+  private static final double MEGABYTE = 1e6;
+
+  private final Process process;
+  private final Path folder;
+  private final String greeting;
+  private final URI http;
+  private final double startSeconds;
+  private final Thread atExit;
+
+  /**
+   * Starts one, and waits until it is up.
+   *
+   * @param folder has its data directory and its logs
+   * @param port where it listens for peers; 0 for any
+   */
+  MeasuredNode(Path folder, int port, List<String> options) throws IOException {
+    this.folder = folder;
+    List<String> jvm =
+        new ArrayList<>(List.of("-Xlog:gc:file=" + folder.resolve("gc.log") + "::filecount=0"));
+    jvm.addAll(List.of(System.getenv().getOrDefault("PLEACH_OPTS", "").strip().split("\\s+")));
+    jvm.remove("");
+    List<String> command = new ArrayList<>(launcher(jvm));
+    command.addAll(List.of("start", "--data", data(folder).toString(), "--http", "127.0.0.1:0"));
+    command.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/" + port));
+    command.addAll(options);
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    builder.environment().put("PLEACH_OPTS", String.join(" ", jvm));
+    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
+    long begun = System.nanoTime();
+    process = builder.start();
+    atExit = new Thread(process::destroy);
+    Runtime.getRuntime().addShutdownHook(atExit);
+    String line = process.inputReader().readLine();
+    if (line == null) {
+      throw new BadInputException("the node did not start:\n" + Files.readString(log()));
+    }
+    startSeconds = (System.nanoTime() - begun) / 1e9;
+    greeting = line;
+    http = URI.create("http://" + find(line, "(127\\.0\\.0\\.1:\\d+)") + "/v1/");
+  }
+
+  static Path data(Path folder) {
+    return folder.resolve("node");
+  }
+
+  Path log() {
+    return folder.resolve("node.log");
+  }
+
+  private static List<String> launcher(List<String> jvm) {
+    if (ClassLoader.getSystemResource(MAIN.replace('.', '/') + ".class") == null) {
+      return List.of("./pleach");
+    }
+    List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1"));
+    if (jvm.stream().noneMatch(option -> option.matches("-XX:.Use\\w*GC"))) {
+      command.add("-XX:+UseSerialGC");
+    }
+    if (jvm.stream().noneMatch(option -> option.matches("-Xm[nsx].*"))) {
+      command.add("-Xms32m");
+    }
+    command.addAll(jvm);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
+    return command;
+  }
+
+  private static String tool(String name) {
+    return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  private static String find(String text, String pattern) {
+    Matcher found = Pattern.compile(pattern).matcher(text);
+    if (!found.find()) {
+      throw new IllegalStateException("no " + pattern + " in " + text);
+    }
+    return found.group(1);
+  }
+
+  double startSeconds() {
+    return startSeconds;
+  }
+
+  PeerAddress address() {
+    return new PeerAddress(find(greeting, "(/ip4/127\\.0\\.0\\.1/tcp/\\d+/p2p/\\w+)"));
+  }
+
+  int port() {
+    return Integer.parseInt(find(address().text(), "/tcp/(\\d+)"));
+  }
+
+  /** Makes an HTTP call about the collection of a database; the rest is members of its JSON. */
+  String call(String path, int database, String rest) {
+    return call(
+        path,
+        "{\"database\": \"%s\", \"collection\": \"%s\", %s}"
+            .formatted(CrowdData.id(database).address(), CrowdData.COLLECTION, rest));
+  }
+
+  String call(String path, String body) {
+    try {
+      HttpURLConnection call = (HttpURLConnection) http.resolve(path).toURL().openConnection();
+      call.setReadTimeout(CALL_MILLIS_MAX);
+      call.setDoOutput(true);
+      call.setRequestProperty("Content-Type", "application/json");
+      try (OutputStream out = call.getOutputStream()) {
+        out.write(body.getBytes(StandardCharsets.UTF_8));
+      }
+      try (InputStream in = call.getInputStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  double cpuSeconds() {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+  }
+
+  /** Megabytes now, or the most that it had; like the next two 0 where there is no Linux. */
+  double resident(boolean isMost) throws IOException {
+    return status(isMost ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
+  }
+
+  long threads() throws IOException {
+    return status("Threads");
+  }
+
+  int openFiles() {
+    String[] all = proc("fd").toFile().list();
+    return all == null ? 0 : all.length;
+  }
+
+  private Path proc(String name) {
+    return Path.of("/proc", "" + process.pid(), name);
+  }
+
+  private long status(String field) throws IOException {
+    Path status = proc("status");
+    return Files.exists(status)
+        ? Long.parseLong(find(Files.readString(status), field + ":\\s*(\\d+)"))
+        : 0;
+  }
+
+  /** Megabytes after a full collection, which stops the node; {@code heap.txt} says of what. */
+  double liveHeap() throws IOException {
+    Path classes = folder.resolve("heap.txt");
+    new ProcessBuilder(tool("jcmd"), "" + process.pid(), "GC.class_histogram")
+        .redirectErrorStream(true)
+        .redirectOutput(classes.toFile())
+        .start()
+        .onExit()
+        .join();
+    return Long.parseLong(find(Files.readString(classes), "Total\\s+\\d+\\s+(\\d+)")) / MEGABYTE;
+  }
+
+  /** Milliseconds, among the full collections that {@link #liveHeap} asked for or the others. */
+  double longestPause(boolean isAsked) throws IOException {
+    return Pattern.compile("Pause .* ([0-9.]+)ms")
+        .matcher(Files.readString(folder.resolve("gc.log")))
+        .results()
+        .filter(pause -> pause.group().contains("Heap Inspection") == isAsked)
+        .mapToDouble(pause -> Double.parseDouble(pause.group(1)))
+        .max()
+        .orElse(0);
+  }
+
+  /** Ends it without a chance to tidy up. */
+  void kill() {
+    process.destroyForcibly().onExit().join();
+    close();
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().join();
+    Runtime.getRuntime().removeShutdownHook(atExit);
+  }
+}

@@ -1,0 +1,140 @@
+package dev.pleach.benchmark.crowd;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.adapter.inmem.SerialScheduler;
+import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
+import dev.pleach.adapter.libp2p.internal.host.Switch;
+import dev.pleach.adapter.libp2p.internal.socket.Sockets;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.WriteResult;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.Store;
+import dev.pleach.port.Ticker;
+import dev.pleach.port.Transport;
+import dev.pleach.replica.Subscription;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A device while its app is open: a whole {@link Pleach} over libp2p, without threads of its own.
+ */
+final class Phone implements AutoCloseable {
+  /** For anything that is waited for. */
+  static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private static final Libp2pOptions LIBP2P = Libp2pOptions.defaults().withoutMdns();
+
+  /** What a device keeps while it is away. */
+  record Disk(Store store, KeyStore keys) {
+    static Disk empty() {
+      return new Disk(InMemStore.create(), InMemKeyStore.create());
+    }
+  }
+
+  private final Disk disk;
+  private final SerialScheduler lane;
+  private final Switch host;
+  private final Pleach pleach;
+  private final Database database;
+
+  /** Opens it, and begins to dial the node of an invite. */
+  Phone(
+      Disk disk,
+      Invite invite,
+      Sockets sockets,
+      ScheduledExecutorService threads,
+      Consumer<String> faults) {
+    this.disk = disk;
+    this.lane = SerialScheduler.over(threads);
+    this.host =
+        new Switch(
+            disk.keys().peerKey(),
+            LIBP2P,
+            Entropy.system(),
+            Ticker.system(),
+            faults,
+            sockets,
+            ip -> false);
+    Transport transport =
+        new Libp2pTransport(host, LIBP2P, Optional.empty(), Optional.of(Runnable::run));
+    this.pleach =
+        Pleach.open(
+            PleachOptions.builder(disk.store(), disk.keys())
+                .scheduler(lane)
+                .transport(transport)
+                .build());
+    this.database = pleach.join(invite);
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  boolean isConnected() {
+    return host.connections() > 0;
+  }
+
+  void awaitInSync() {
+    database.awaitCollection(CrowdData.COLLECTION, PATIENCE);
+    await(pleach.replica().awaitInSync());
+  }
+
+  private Collection todos() {
+    return database.collection(CrowdData.COLLECTION);
+  }
+
+  WriteResult insert(String id) {
+    return todos().insertOne(CrowdData.document(id));
+  }
+
+  /** Waits until the node has said that it holds a write durably. */
+  void awaitNode(WriteResult write) {
+    if (!database.awaitPeers(write, 1, PATIENCE)) {
+      throw new IllegalStateException("the node has not acknowledged a write within " + PATIENCE);
+    }
+  }
+
+  /** Returns when a document will have come here, by {@link System#nanoTime}; to be cancelled. */
+  CompletableFuture<Long> expect(String id) {
+    CompletableFuture<Long> come = new CompletableFuture<>();
+    DocumentId document = todos().documentId(id);
+    Subscription watch =
+        await(
+            pleach
+                .replica()
+                .subscribe(
+                    database.scope(CrowdData.COLLECTION).scopeId(),
+                    change -> {
+                      if (change.document().equals(document)) {
+                        come.complete(System.nanoTime());
+                      }
+                    }));
+    var unused = come.whenComplete((nanos, failure) -> watch.close());
+    return come;
+  }
+
+  static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  /** The connection ends first: a phone that leaves says nothing under its topics. */
+  @Override
+  public void close() {
+    host.close();
+    pleach.close();
+    lane.close();
+  }
+}

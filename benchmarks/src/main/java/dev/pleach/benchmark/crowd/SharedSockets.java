@@ -1,0 +1,123 @@
+package dev.pleach.benchmark.crowd;
+
+import dev.pleach.adapter.libp2p.Libp2pOptions;
+import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
+import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
+import dev.pleach.adapter.libp2p.internal.socket.NettySockets;
+import dev.pleach.adapter.libp2p.internal.socket.Sockets;
+import dev.pleach.adapter.libp2p.internal.stream.Carrier;
+import dev.pleach.adapter.libp2p.internal.stream.Link;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The sockets of all devices, on the threads of one. A device dials the node alone. It says that it
+ * listens where every connection is closed at once, as a phone behind a router cannot be reached.
+ * For many threads.
+ */
+final class SharedSockets implements AutoCloseable {
+  private final NettySockets all =
+      new NettySockets(Libp2pOptions.defaults(), InetAddress::getAllByName);
+  private final ServerSocket router = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
+  private final AtomicLong dialled = new AtomicLong();
+  private final List<Multiaddr> announced;
+  private final int nodePort;
+
+  SharedSockets(int nodePort) throws IOException {
+    this.nodePort = nodePort;
+    this.announced = List.of(Multiaddr.ofTcp((InetSocketAddress) router.getLocalSocketAddress()));
+    Workers.named("crowd-router").newThread(this::turnAway).start();
+  }
+
+  private void turnAway() {
+    while (!router.isClosed()) {
+      try {
+        router.accept().close();
+        dialled.incrementAndGet();
+      } catch (IOException e) {
+        // Closed, or the caller has gone.
+      }
+    }
+  }
+
+  /** How often the node has dialled a device. */
+  long dialled() {
+    return dialled.get();
+  }
+
+  Sockets ofOneDevice() {
+    return new Share();
+  }
+
+  @Override
+  public void close() throws IOException {
+    router.close();
+    all.close();
+  }
+
+  private final class Share implements Sockets {
+    private volatile boolean isClosed;
+
+    @Override
+    public void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {}
+
+    @Override
+    public List<Multiaddr> listening() {
+      return announced;
+    }
+
+    @Override
+    public boolean canDial(TcpTarget target) {
+      return target.port() == nodePort && target.host().equals("127.0.0.1");
+    }
+
+    @Override
+    public boolean changesNetworks() {
+      return false;
+    }
+
+    @Override
+    public void connect(
+        TcpTarget target, Function<Carrier, Link> connected, Consumer<String> failed) {
+      if (canDial(target)) {
+        all.connect(target, connected, failed);
+      } else {
+        failed.accept("only the node can be reached");
+      }
+    }
+
+    @Override
+    public void connectFrom(
+        InetSocketAddress local,
+        TcpTarget target,
+        Function<Carrier, Link> connected,
+        Consumer<String> failed) {
+      failed.accept("only the node can be reached");
+    }
+
+    @Override
+    public void later(long millis, Runnable task) {
+      all.later(
+          millis,
+          () -> {
+            if (!isClosed) {
+              task.run();
+            }
+          });
+    }
+
+    @Override
+    public void stopListening() {}
+
+    @Override
+    public void close() {
+      isClosed = true;
+    }
+  }
+}
