@@ -3,8 +3,6 @@ package dev.pleach.node;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.PleachOptions;
-import dev.pleach.node.internal.http.AdminApi;
-import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeParts;
@@ -13,12 +11,8 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.PeerAddress;
-import dev.pleach.port.Settings;
 import dev.pleach.port.Topic;
-import dev.pleach.port.WebOrigin;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,154 +56,11 @@ class StartCommand implements Callable<Integer> {
   private @Nullable Path config;
 
   @Mixin private EncryptOptions encryption = new EncryptOptions();
-
-  @Option(
-      names = "--listen",
-      paramLabel = "MULTIADDR",
-      arity = "1..*",
-      description =
-          "Where peers can connect, such as /ip4/0.0.0.0/tcp/4001; port 0 takes a free"
-              + " one. Add /ws for WebSocket. To be reached through a relay, give its address"
-              + " and add /p2p-circuit.")
-  private List<String> listen = new ArrayList<>();
-
-  @Option(
-      names = "--origin",
-      paramLabel = "ORIGIN",
-      description =
-          "Web origins whose pages may connect to a --listen with /ws or /wss, such as"
-              + " https://example.org; by default all. May be given several times. Other programs"
-              + " than browsers may always connect.")
-  private List<WebOrigin> origins = new ArrayList<>();
-
-  @Option(
-      names = "--peer",
-      paramLabel = "MULTIADDR",
-      arity = "1..*",
-      description =
-          "Peers to stay connected to while running; an address that ends with"
-              + " /p2p/<peer id> is used for that peer only.")
-  private List<String> peers = new ArrayList<>();
-
-  @Option(
-      names = "--relay",
-      description =
-          "Makes this node a relay for peers that cannot be reached directly, such as"
-              + " those behind routers. They add /p2p-circuit to its address, and --listen"
-              + " there.")
-  private boolean relay;
-
-  @Option(
-      names = "--http",
-      paramLabel = "HOST:PORT",
-      converter = HostPort.Converter.class,
-      description = "Where 'pleach client' can reach the node; by default nowhere.")
-  private @Nullable HostPort http;
-
-  @Option(
-      names = "--http-token",
-      paramLabel = "TOKEN",
-      defaultValue = "${env:PLEACH_HTTP_TOKEN}",
-      description =
-          "Token that clients must send; needed if --http is not loopback. Other users of the"
-              + " machine do not see it if it is set as PLEACH_HTTP_TOKEN.")
-  private @Nullable String httpToken;
-
-  @Option(names = "--no-p2p", description = "Connects to no peers: a local database.")
-  private boolean noP2p;
-
-  @Option(
-      names = "--no-pubsub",
-      description =
-          "Carries no messages under topics, and does not look for peers of its"
-              + " databases: connects only to those that --peer and 'client p2p' name.")
-  private boolean noPubsub;
-
-  @Option(
-      names = "--store",
-      paramLabel = "NAME[,KEY=VALUE...]",
-      defaultValue = NodeParts.STORE,
-      description =
-          "Where documents are kept ("
-              + NodeParts.STORE
-              + "); 'memory' keeps them only"
-              + " while the node runs. Other adapters on the class path are found by the name"
-              + " of their StoreProvider.")
-  private String store = NodeParts.STORE;
-
-  @Option(
-      names = "--transport",
-      paramLabel = "NAME[,KEY=VALUE...]",
-      description =
-          "How peers are reached ("
-              + NodeParts.TRANSPORT
-              + "); may be given several times."
-              + " Other adapters on the class path are found by the name of their"
-              + " TransportProvider.")
-  private List<String> transports = new ArrayList<>();
-
-  @Option(
-      names = "--topic",
-      paramLabel = "TOPIC",
-      description =
-          "Syncs with everybody who names the same topic; may be given several times."
-              + " Anyone who knows it can find you: choose one that nobody can guess.")
-  private List<String> topics = new ArrayList<>();
-
-  @Option(
-      names = "--signal",
-      paramLabel = "URL",
-      description =
-          "A signalling server, ws://... or wss://..., where peers of a topic find"
-              + " each other for WebRTC; may be given several times, and any one of them is"
-              + " enough. See 'pleach signal'.")
-  private List<String> signals = new ArrayList<>();
-
-  @Option(
-      names = "--via",
-      paramLabel = "STORAGE",
-      description =
-          "Syncs through a storage with others who use it too, even if they are never"
-              + " online at the same time: folder:DIR, a folder that a tool such as Dropbox"
-              + " or Syncthing syncs between devices, or on a USB stick; s3://BUCKET/PREFIX."
-              + " May be given several times.")
-  private List<String> storages = new ArrayList<>();
-
-  @Option(
-      names = "--attachments",
-      paramLabel = "WHICH",
-      defaultValue = "ALL",
-      description =
-          "Which photos and other attachments the node downloads from peers: all (default), or"
-              + " asked, only those that somebody opens.")
-  private AttachmentsKept attachments = AttachmentsKept.ALL;
-
-  @Option(
-      names = "--room",
-      paramLabel = "SIZE",
-      parameterConsumer = GivenSize.class,
-      description =
-          "What the store is to take at most, such as 2GB or 500 MiB. Above it attachments go"
-              + " that were downloaded, the least recently read first; documents and attachments"
-              + " that were stored here always stay.")
-  private @Nullable Long roomBytes;
-
-  @Option(
-      names = "--collections-max",
-      paramLabel = "COUNT",
-      description =
-          "How many collections of a database may be on this node (4096); further ones are left out.")
-  private @Nullable Integer collectionsMax;
+  @Mixin private PeerOptions network = new PeerOptions();
+  @Mixin private StoreOptions keeping = new StoreOptions();
+  @Mixin private HttpOptions http = new HttpOptions();
 
   private boolean hasGreeted;
-
-  /** Which attachments of others a node keeps. */
-  enum AttachmentsKept {
-    /** Those of all documents. */
-    ALL,
-    /** Those that somebody has read here. */
-    ASKED
-  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -220,24 +69,10 @@ class StartCommand implements Callable<Integer> {
 
   /** Runs the node, and first takes up an invite if there is one. */
   final int run(Optional<Invite> invite) throws InterruptedException {
-    invite.filter(link -> !link.signals().isEmpty()).ifPresent(this::meetAsInvited);
-    boolean isForPeers =
-        Stream.of(listen, peers, transports, topics, signals).anyMatch(list -> !list.isEmpty());
-    if (noP2p && (isForPeers || relay)) {
-      throw new Failures.BadInputException(
-          "--no-p2p cannot be combined with --listen, --peer, --relay, --transport, --topic or --signal");
-    }
-    if (relay && listen.isEmpty()) {
-      throw new Failures.BadInputException("--relay needs a --listen where others can reach it");
-    }
-    if (!signals.isEmpty() && topics.isEmpty() && peers.isEmpty()) {
-      System.err.println("pleach: --signal finds no peers without a --topic");
-    }
-    if (!origins.isEmpty() && listen.stream().noneMatch(address -> address.contains("/ws"))) {
-      System.err.println("pleach: --origin lets in no pages without a --listen with /ws or /wss");
-    }
+    invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::meetAsInvited);
+    network.check();
     DataDirectory directory = encryption.open(folder());
-    List<Topic> gatherings = topics.stream().map(Topic::new).toList();
+    List<Topic> gatherings = network.topics();
     CompletableFuture<Ending> asked = new CompletableFuture<>();
     CountDownLatch closed = new CountDownLatch(1);
     AtomicBoolean isSound = new AtomicBoolean();
@@ -278,7 +113,7 @@ class StartCommand implements Callable<Integer> {
     CompletableFuture<Ending> ending = new CompletableFuture<>();
     var unused = asked.thenAccept(ending::complete);
     try (NodeRuntime node =
-        NodeRuntime.open(directory, parts(), addresses(peers), gatherings, this::choose)) {
+        NodeRuntime.open(directory, parts(), network.peers(), gatherings, this::choose)) {
       node.replica()
           .failure()
           .thenAccept(
@@ -290,9 +125,10 @@ class StartCommand implements Callable<Integer> {
               });
       node.roomAgain().thenRun(() -> ending.complete(Ending.FOR_ROOM));
       invite.ifPresent(link -> join(node, link));
-      storages.forEach(node::via);
+      keeping.storages().forEach(node::via);
       Ending why;
-      try (AutoCloseable face = openFace(node)) {
+      try (AutoCloseable face = http.open(node)) {
+        greet(node);
         why = ending.get();
         if (!why.isForRoom()) {
           System.err.println("pleach: ending");
@@ -312,7 +148,8 @@ class StartCommand implements Callable<Integer> {
 
   /** Returns false if closing takes too long. To publish in IPFS may take a minute. */
   private boolean isClosedInTime(CountDownLatch closed) {
-    boolean publishes = storages.stream().anyMatch(address -> address.startsWith("ipfs:"));
+    boolean publishes =
+        keeping.storages().stream().anyMatch(address -> address.startsWith("ipfs:"));
     try {
       return closed.await(
           publishes ? PUBLISHING_SECONDS_MAX : CLOSING_SECONDS_MAX, TimeUnit.SECONDS);
@@ -339,62 +176,16 @@ class StartCommand implements Callable<Integer> {
     }
   }
 
-  /** Over WebRTC peers are met by a topic, not by an address. */
-  private void meetAsInvited(Invite invite) {
-    signals = Stream.concat(signals.stream(), invite.signals().stream()).toList();
-    topics =
-        Stream.concat(topics.stream(), Stream.of(NodeRuntime.topic(invite).text()))
-            .distinct()
-            .toList();
+  private PleachOptions.Builder choose(PleachOptions.Builder options) {
+    return keeping.choose(network.choose(options));
   }
 
-  private PleachOptions.Builder choose(PleachOptions.Builder options) {
-    Optional.ofNullable(roomBytes).ifPresent(options::roomBytesMax);
-    Optional.ofNullable(collectionsMax).ifPresent(options::collectionsMax);
-    return options.findsPeers(!noPubsub).keepsAttachments(attachments == AttachmentsKept.ALL);
+  private NodeParts parts() {
+    return new NodeParts(keeping.store(), network.transports(), network.listen());
   }
 
   private Path folder() {
     return Optional.ofNullable(data).orElseGet(DataDirectory::usual);
-  }
-
-  private NodeParts parts() {
-    return new NodeParts(
-        NodeParts.Choice.parse("--store", store),
-        noP2p ? List.of() : chosenTransports(),
-        addresses(listen));
-  }
-
-  private List<NodeParts.Choice> chosenTransports() {
-    List<NodeParts.Choice> chosen = new ArrayList<>();
-    for (String text : transports.isEmpty() ? List.of(NodeParts.TRANSPORT) : transports) {
-      chosen.add(NodeParts.Choice.parse("--transport", text));
-    }
-    if (relay) {
-      set(chosen, NodeParts.TRANSPORT, "RELAY", "true");
-    }
-    if (noPubsub) {
-      set(chosen, NodeParts.TRANSPORT, "GOSSIP", "false");
-    }
-    if (!origins.isEmpty()) {
-      set(
-          chosen,
-          NodeParts.TRANSPORT,
-          "ORIGIN",
-          origins.stream().map(WebOrigin::text).collect(Collectors.joining("|")));
-    }
-    if (!signals.isEmpty()) {
-      if (chosen.stream().noneMatch(one -> one.name().equals(NodeParts.WEBRTC))) {
-        chosen.add(new NodeParts.Choice(NodeParts.WEBRTC, Settings.NONE));
-      }
-      set(chosen, NodeParts.WEBRTC, "SIGNAL", String.join("|", signals));
-    }
-    return chosen;
-  }
-
-  private static void set(
-      List<NodeParts.Choice> chosen, String transport, String setting, String value) {
-    chosen.replaceAll(one -> one.name().equals(transport) ? one.with(setting, value) : one);
   }
 
   /** Returns the patterns of the collections to keep of the database that is joined. */
@@ -417,8 +208,8 @@ class StartCommand implements Callable<Integer> {
             + "', and 'pleach start' continues with it");
     if (invite.peers().isEmpty()
         && invite.signals().isEmpty()
-        && peers.isEmpty()
-        && storages.isEmpty()) {
+        && network.peers().isEmpty()
+        && keeping.storages().isEmpty()) {
       System.err.println(
           "pleach: the invite names no peer: name a peer with --peer, a storage with --via,"
               + " or let somebody dial this node");
@@ -437,25 +228,7 @@ class StartCommand implements Callable<Integer> {
                             + String.join(", ", database.collectionsHere())));
   }
 
-  private AutoCloseable openFace(NodeRuntime node) {
-    if (http == null) {
-      greet(node, Optional.empty());
-      return () -> {};
-    }
-    AdminServer server =
-        AdminServer.start(http, new AdminApi(node), Optional.ofNullable(httpToken));
-    http = server.address(); // where a node that is opened anew is to be found too
-    greet(node, Optional.of(server.address()));
-    return () -> {
-      if (node.storeTrouble().isPresent()) {
-        server.close(Duration.ZERO); // calls that wait for the store would wait in vain
-      } else {
-        server.close();
-      }
-    };
-  }
-
-  private void greet(NodeRuntime node, Optional<HostPort> face) {
+  private void greet(NodeRuntime node) {
     if (hasGreeted) {
       return;
     }
@@ -464,10 +237,6 @@ class StartCommand implements Callable<Integer> {
         Json.object(
             "peerId", node.replica().peerId().toString(),
             "listen", node.replica().listenAddresses().stream().map(PeerAddress::text).toList(),
-            "http", face.map(HostPort::toString)));
-  }
-
-  private static List<PeerAddress> addresses(List<String> texts) {
-    return texts.stream().map(PeerAddress::new).toList();
+            "http", http.address().map(HostPort::toString)));
   }
 }

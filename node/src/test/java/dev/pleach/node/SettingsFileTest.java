@@ -60,7 +60,7 @@ class SettingsFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "lisen = x | only: attachments",
+        "lisen = x | only: announce, attachments",
         "room = much | --room",
         "http = 80:80:x | --http",
         "relay = yes | true, or false",

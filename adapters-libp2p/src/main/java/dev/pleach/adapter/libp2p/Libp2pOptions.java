@@ -1,5 +1,6 @@
 package dev.pleach.adapter.libp2p;
 
+import dev.pleach.adapter.libp2p.internal.address.Announced;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.WebOrigin;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param mdns whether peers of a topic are looked for on the local networks where we listen
  * @param origins web origins whose pages may connect over WebSocket; empty for all. Other programs
  *     than browsers may always connect.
+ * @param announce where others reach us, if that is not where we listen; see {@link #withAnnounce}
  */
 public record Libp2pOptions(
     List<PeerAddress> listen,
@@ -31,7 +33,8 @@ public record Libp2pOptions(
     boolean relay,
     boolean gossip,
     boolean mdns,
-    List<WebOrigin> origins) {
+    List<WebOrigin> origins,
+    List<PeerAddress> announce) {
 
   /**
    * PEM files.
@@ -159,6 +162,7 @@ public record Libp2pOptions(
     listen = List.copyOf(listen);
     limits = Map.copyOf(limits);
     origins = List.copyOf(origins);
+    announce = announce.stream().map(Libp2pOptions::asMultiaddr).distinct().toList();
     if (agentVersion.length() > AGENT_CHARS_MAX) {
       throw new IllegalArgumentException("agentVersion has at most 128 characters");
     }
@@ -168,6 +172,19 @@ public record Libp2pOptions(
             throw new IllegalArgumentException(limit + " must be positive, got " + value);
           }
         });
+  }
+
+  /** With the addresses to listen on as those that are announced. */
+  public Libp2pOptions(
+      List<PeerAddress> listen,
+      String agentVersion,
+      Map<Limit, Integer> limits,
+      Optional<TlsFiles> tls,
+      boolean relay,
+      boolean gossip,
+      boolean mdns,
+      List<WebOrigin> origins) {
+    this(listen, agentVersion, limits, tls, relay, gossip, mdns, origins, List.of());
   }
 
   /** With web pages of all origins. */
@@ -216,12 +233,12 @@ public record Libp2pOptions(
   /** These options with other addresses to listen on. */
   public Libp2pOptions withListen(PeerAddress... addresses) {
     return new Libp2pOptions(
-        List.of(addresses), agentVersion, limits, tls, relay, gossip, mdns, origins);
+        List.of(addresses), agentVersion, limits, tls, relay, gossip, mdns, origins, announce);
   }
 
   /** These options with another name for ourselves. */
   public Libp2pOptions withAgentVersion(String version) {
-    return new Libp2pOptions(listen, version, limits, tls, relay, gossip, mdns, origins);
+    return new Libp2pOptions(listen, version, limits, tls, relay, gossip, mdns, origins, announce);
   }
 
   /** These options with one limit changed. */
@@ -229,28 +246,32 @@ public record Libp2pOptions(
     Map<Limit, Integer> changed = new EnumMap<>(Limit.class);
     changed.putAll(limits);
     changed.put(limit, value);
-    return new Libp2pOptions(listen, agentVersion, changed, tls, relay, gossip, mdns, origins);
+    return new Libp2pOptions(
+        listen, agentVersion, changed, tls, relay, gossip, mdns, origins, announce);
   }
 
   /** These options with certificate and key, to listen on {@code /wss}. */
   public Libp2pOptions withTls(TlsFiles files) {
     return new Libp2pOptions(
-        listen, agentVersion, limits, Optional.of(files), relay, gossip, mdns, origins);
+        listen, agentVersion, limits, Optional.of(files), relay, gossip, mdns, origins, announce);
   }
 
   /** These options for a relay: peers that nobody can dial may be dialled through us. */
   public Libp2pOptions asRelay() {
-    return new Libp2pOptions(listen, agentVersion, limits, tls, true, gossip, mdns, origins);
+    return new Libp2pOptions(
+        listen, agentVersion, limits, tls, true, gossip, mdns, origins, announce);
   }
 
   /** These options without gossip: {@link dev.pleach.port.Transport#broadcaster} is empty. */
   public Libp2pOptions withoutGossip() {
-    return new Libp2pOptions(listen, agentVersion, limits, tls, relay, false, mdns, origins);
+    return new Libp2pOptions(
+        listen, agentVersion, limits, tls, relay, false, mdns, origins, announce);
   }
 
   /** These options without mDNS: nothing is sent to the local network but to known peers. */
   public Libp2pOptions withoutMdns() {
-    return new Libp2pOptions(listen, agentVersion, limits, tls, relay, gossip, false, origins);
+    return new Libp2pOptions(
+        listen, agentVersion, limits, tls, relay, gossip, false, origins, announce);
   }
 
   /**
@@ -258,7 +279,26 @@ public record Libp2pOptions(
    */
   public Libp2pOptions withOrigins(WebOrigin... allowed) {
     return new Libp2pOptions(
-        listen, agentVersion, limits, tls, relay, gossip, mdns, List.of(allowed));
+        listen, agentVersion, limits, tls, relay, gossip, mdns, List.of(allowed), announce);
+  }
+
+  /**
+   * These options, with the addresses at which others reach us through a proxy, a router or the
+   * port of a container. {@link dev.pleach.port.Transport#listenAddresses}, and so invites, and all
+   * that peers are told name these instead of the sockets. Relays where we listen are named
+   * besides, and mDNS goes on naming the sockets.
+   *
+   * @param addresses multiaddrs, or URLs such as {@code wss://node.example.org} and {@code
+   *     tcp://203.0.113.7:4001}
+   * @throws IllegalArgumentException if nobody could dial one; the message says what to write
+   */
+  public Libp2pOptions withAnnounce(PeerAddress... addresses) {
+    return new Libp2pOptions(
+        listen, agentVersion, limits, tls, relay, gossip, mdns, origins, List.of(addresses));
+  }
+
+  private static PeerAddress asMultiaddr(PeerAddress given) {
+    return new PeerAddress(Announced.parse(given.text()).toString());
   }
 
   /** Returns the value of a limit. */

@@ -9,6 +9,7 @@ import dev.pleach.port.WebOrigin;
 import java.nio.file.Paths;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.openjdk.jmh.annotations.Setup;
 
 /**
  * The libp2p transport, by the name {@code libp2p}. Each {@link Libp2pOptions.Limit} is a setting
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
  * name the PEM files with which it listens on {@code /wss}, {@code RELAY=true} makes it a relay,
  * and with {@code GOSSIP=false} it has no {@link Transport#broadcaster}, with {@code MDNS=false} it
  * looks for nobody on the local network. {@code ORIGIN} names the {@link WebOrigin}s whose pages
- * may connect, with {@code |} between them.
+ * may connect, and {@code ANNOUNCE} the addresses of {@link Libp2pOptions#withAnnounce}, each with
+ * {@code |} between them.
  */
 public final class Libp2pTransportProvider implements TransportProvider {
   private static final String CERTIFICATE = "TLS_CERTIFICATE";
@@ -25,6 +27,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
   private static final String GOSSIP = "GOSSIP";
   private static final String MDNS = "MDNS";
   private static final String ORIGIN = "ORIGIN";
+  private static final String ANNOUNCE = "ANNOUNCE";
 
   @Override
   public String name() {
@@ -49,7 +52,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
   private static Libp2pOptions chosen(Libp2pOptions preset, Settings settings) {
     Stream<String> limits = Arrays.stream(Libp2pOptions.Limit.values()).map(Enum::name);
     settings.allowOnly(
-        Stream.concat(limits, Stream.of(CERTIFICATE, KEY, RELAY, GOSSIP, MDNS, ORIGIN))
+        Stream.concat(limits, Stream.of(CERTIFICATE, KEY, RELAY, GOSSIP, MDNS, ORIGIN, ANNOUNCE))
             .toArray(String[]::new));
     Libp2pOptions limited = preset;
     for (Libp2pOptions.Limit limit : Libp2pOptions.Limit.values()) {
@@ -58,7 +61,11 @@ public final class Libp2pTransportProvider implements TransportProvider {
     Libp2pOptions served = settings.isOn(RELAY, false) ? limited.asRelay() : limited;
     Libp2pOptions heard = settings.isOn(GOSSIP, true) ? served : served.withoutGossip();
     Libp2pOptions found = settings.isOn(MDNS, true) ? heard : heard.withoutMdns();
-    Libp2pOptions options = found.withOrigins(origins(settings));
+    Libp2pOptions options =
+        found
+            .withOrigins(each(settings, ORIGIN).map(WebOrigin::new).toArray(WebOrigin[]::new))
+            .withAnnounce(
+                each(settings, ANNOUNCE).map(PeerAddress::new).toArray(PeerAddress[]::new));
     if (settings.find(CERTIFICATE).isEmpty() && settings.find(KEY).isEmpty()) {
       return options;
     }
@@ -67,10 +74,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
             Paths.get(settings.require(CERTIFICATE)), Paths.get(settings.require(KEY))));
   }
 
-  private static WebOrigin[] origins(Settings settings) {
-    return settings.find(ORIGIN).stream()
-        .flatMap(all -> Stream.of(all.split("\\|", -1)))
-        .map(WebOrigin::new)
-        .toArray(WebOrigin[]::new);
+  private static Stream<String> each(Settings settings, String name) {
+    return settings.find(name).stream().flatMap(all -> Stream.of(all.split("\\|", -1)));
   }
 }

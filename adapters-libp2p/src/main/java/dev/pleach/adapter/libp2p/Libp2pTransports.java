@@ -42,7 +42,7 @@ public final class Libp2pTransports {
     Optional<Mdns> mdns =
         options.mdns() && Mdns.isOfUse(options.listen())
             ? Optional.of(
-                Mdns.create(new PeerId(identity.publicKey()), host::listening, entropy, ticker))
+                Mdns.create(new PeerId(identity.publicKey()), host::listeningHere, entropy, ticker))
             : Optional.empty();
     return new Libp2pTransport(host, options, mdns);
   }

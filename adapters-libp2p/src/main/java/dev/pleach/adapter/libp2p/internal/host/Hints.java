@@ -59,6 +59,15 @@ final class Hints {
     return distance(target).compareTo(farthest) >= 0;
   }
 
+  /**
+   * Returns whether an address is no nearer than one at which others reach us. A name of ours is
+   * taken for public: on this machine it often stands for loopback.
+   */
+  boolean isAsFarAs(TcpTarget target, TcpTarget own) {
+    Distance ours = own.literal() ? nearest(own) : Distance.WORLD;
+    return distance(target).compareTo(ours) >= 0;
+  }
+
   private Distance distance(TcpTarget target) {
     if (target.family() == TcpTarget.Family.LITERAL) {
       return nearest(target);

@@ -4,6 +4,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
+import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
 import dev.pleach.adapter.libp2p.internal.mdns.Mdns;
@@ -182,7 +183,18 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                 .isPresent();
     List<InetSocketAddress> peers = byLink.keySet().stream().map(Link::socketAddress).toList();
     return isAtOurRelay
-        || first.tcpTarget().filter(target -> hints.mayFollow(target, peers)).isPresent();
+        || first
+            .tcpTarget()
+            .filter(target -> hints.mayFollow(target, peers))
+            .filter(this::isAsFarAsWeAre)
+            .isPresent();
+  }
+
+  /** Behind a proxy all peers seem to be on this machine: the announced address tells better. */
+  private boolean isAsFarAsWeAre(TcpTarget target) {
+    return options.announce().stream()
+        .flatMap(own -> parse(own).flatMap(Multiaddr::tcpTarget).stream())
+        .allMatch(own -> hints.isAsFarAs(target, own));
   }
 
   /** Whether the transport can dial the address or listen there. */

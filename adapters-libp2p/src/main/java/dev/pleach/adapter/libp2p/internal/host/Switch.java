@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
+import dev.pleach.adapter.libp2p.internal.address.Announced;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.address.Reach;
@@ -48,6 +49,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +91,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private final Map<PeerId, Identify> identified = new ConcurrentHashMap<>();
   private final Map<Link, CompletableFuture<Link>> dials = new ConcurrentHashMap<>();
   private final AtomicLong streamsFailed = new AtomicLong();
+  private final List<Multiaddr> announced;
   private final RelayClient relays;
   private final DirectLinks directLinks;
   private final PublicAddresses publicAddresses;
@@ -145,6 +148,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     this.identity = identity;
     this.self = new PeerId(identity.publicKey());
     this.options = options;
+    this.announced =
+        options.announce().stream().map(one -> Announced.of(one.text(), self)).toList();
     this.entropy = entropy;
     this.ticker = ticker;
     this.faultLog = new FaultLog(ticker, faults);
@@ -183,7 +188,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   /** Where we listen ourselves, with our peer id. */
   private List<Multiaddr> named() {
     List<Multiaddr> named = new ArrayList<>();
-    for (Multiaddr address : sockets.listening()) {
+    for (Multiaddr address : announced.isEmpty() ? sockets.listening() : announced) {
       if (address.tcpTarget().isPresent() && named.size() < ADDRESSES_TOLD_MAX) {
         named.add(parse(address + "/p2p/" + self));
       }
@@ -285,6 +290,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Where others can dial us, ports filled in, without our peer id. */
   public List<Multiaddr> listening() {
+    List<Multiaddr> here = listeningHere();
+    return announced.isEmpty() || here.isEmpty()
+        ? here
+        : Stream.concat(announced.stream(), listenedAtRelays.stream()).toList();
+  }
+
+  /** The same without regard to what is announced: for the local network. */
+  public List<Multiaddr> listeningHere() {
     List<Multiaddr> all = new ArrayList<>(sockets.listening());
     all.addAll(listenedAtRelays);
     all.addAll(publicAddresses.confirmed());

@@ -69,6 +69,21 @@ class HintsTest {
     assertThat(mayFollow(host, HERE)).isEqualTo(withAllHere);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "/dns/home.example, /ip4/203.0.113.9, true",
+    "/dns/home.example, /ip4/10.1.2.3, false",
+    "/ip4/198.51.100.7, /ip4/127.0.0.1, false",
+    "/ip4/192.168.1.2, /ip4/10.1.2.3, true",
+    "/ip4/192.168.1.2, /ip4/127.0.0.1, false"
+  })
+  void address_isNoNearerThanTheAnnouncedOne(String own, String host, boolean isFollowed)
+      throws WireFault {
+    TcpTarget ours = Multiaddr.parse(own + "/tcp/443").tcpTarget().orElseThrow();
+    TcpTarget told = Multiaddr.parse(host + "/tcp/4001").tcpTarget().orElseThrow();
+    assertThat(hints.isAsFarAs(told, ours)).isEqualTo(isFollowed);
+  }
+
   @Test
   void name_isFollowedOnceItIsKnownWhereItLeads() {
     assertThat(mayFollow("/dns4/node.example", OUTSIDE)).isFalse();

@@ -1,0 +1,101 @@
+package dev.pleach.adapter.libp2p.internal.address;
+
+import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.port.PeerId;
+import java.net.InetAddress;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads where others reach us, as an operator writes it: a multiaddr or a URL. */
+public final class Announced {
+  private static final String HOST = "([a-z0-9._-]+|\\[[0-9a-f:.]+\\])";
+  private static final Pattern URL =
+      Pattern.compile(
+          "(?:(tcp|wss?|https?)://)?" + HOST + "(?::([0-9]{1,5}))?(?:/([^?#%]*))?",
+          Pattern.CASE_INSENSITIVE);
+  private static final String EXAMPLES =
+      "write one such as wss://node.example.org, tcp://203.0.113.7:4001 or"
+          + " /dns/node.example.org/tcp/4001";
+
+  private Announced() {}
+
+  /**
+   * Returns the address, with the peer id that it may end with.
+   *
+   * @throws IllegalArgumentException if nobody could dial it; the message says what to write
+   */
+  public static Multiaddr parse(String text) {
+    Multiaddr address;
+    try {
+      address = Multiaddr.parse(text.startsWith("/") ? text : ofUrl(text));
+    } catch (WireFault e) {
+      throw wrong(text, e.text() + "; " + EXAMPLES);
+    }
+    if (address.relay().isPresent()) {
+      throw wrong(text, "the address of a relay is one to listen at, and is then named by itself");
+    }
+    TcpTarget target = address.tcpTarget().orElseThrow(() -> wrong(text, EXAMPLES));
+    if (target.port() == 0 || target.ip().filter(InetAddress::isAnyLocalAddress).isPresent()) {
+      throw wrong(text, "give the host and the port that others dial, not 0.0.0.0, :: or port 0");
+    }
+    return address;
+  }
+
+  /** As above, without the peer id, which has to be ours. */
+  public static Multiaddr of(String text, PeerId self) {
+    Multiaddr address = parse(text);
+    if (address.peerMultihash().filter(id -> !Arrays.equals(id, self.multihash())).isPresent()) {
+      throw wrong(text, "this peer is " + self + "; leave /p2p/ and the id away");
+    }
+    try {
+      return address.withoutPeer();
+    } catch (WireFault impossible) {
+      throw new IllegalStateException("a part of a good address", impossible);
+    }
+  }
+
+  private static String ofUrl(String text) {
+    Matcher url = URL.matcher(text);
+    if (!url.matches()) {
+      throw wrong(text, EXAMPLES);
+    }
+    Optional<String> port = Optional.ofNullable(url.group(3));
+    String tcp = "tcp://" + url.group(2) + ":" + port.orElse("4001");
+    if (url.group(1) == null) {
+      throw wrong(
+          text, "write wss://" + text + " for WebSocket over TLS, or " + tcp + " for plain TCP");
+    }
+    String scheme = url.group(1).toLowerCase(Locale.ROOT).replace("http", "ws");
+    String path = Objects.requireNonNullElse(url.group(4), "");
+    String host = host(url.group(2).toLowerCase(Locale.ROOT)) + "/tcp/";
+    if (scheme.equals("tcp")) {
+      if (port.isEmpty() || !path.isEmpty()) {
+        throw wrong(text, "TCP has a port and no path, as in " + tcp);
+      }
+      return host + port.get();
+    }
+    String socket = host + port.orElse(scheme.equals("wss") ? "443" : "80") + "/" + scheme;
+    return path.isEmpty() ? socket : socket + "/http-path/" + escaped(path);
+  }
+
+  private static String host(String name) {
+    if (name.startsWith("[")) {
+      return "/ip6/" + name.substring(1, name.length() - 1);
+    }
+    return (name.matches("[0-9.]+") ? "/ip4/" : "/dns/") + name;
+  }
+
+  private static String escaped(String path) {
+    return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private static IllegalArgumentException wrong(String text, String remedy) {
+    return new IllegalArgumentException("'" + text + "' is no address to announce: " + remedy);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.pleach.adapter.libp2p;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
+import dev.pleach.port.PeerAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Addresses that are named instead of the sockets; none of them is dialled here. */
+class AnnounceTest {
+  private static final String PUBLIC = "/dns/node.example/tcp/443/wss";
+
+  private static Libp2pOptions announcing(String address) {
+    return Libp2pOptions.defaults().withAnnounce(new PeerAddress(address));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "wss://node.example, /dns/node.example/tcp/443/wss",
+    "HTTPS://Node.Example/, /dns/node.example/tcp/443/wss",
+    "ws://node.example, /dns/node.example/tcp/80/ws",
+    "wss://node.example:8443/a/b, /dns/node.example/tcp/8443/wss/http-path/a%2Fb",
+    "tcp://203.0.113.7:4001, /ip4/203.0.113.7/tcp/4001",
+    "tcp://[2001:db8::1]:4001, /ip6/2001:db8::1/tcp/4001",
+    "/dns4/node.example/tcp/443/tls/ws, /dns4/node.example/tcp/443/tls/ws"
+  })
+  void address_becomesAMultiaddr(String given, String meant) {
+    assertThat(announcing(given).withoutMdns().announce()).containsExactly(new PeerAddress(meant));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node.example:443, wss://node.example:443 for WebSocket",
+    "203.0.113.7:4001, tcp://203.0.113.7:4001 for plain TCP",
+    "tcp://node.example, tcp://node.example:4001",
+    "wss://node.example:70000, not a port",
+    "wss://user@node.example, such as wss://",
+    "/dns/node.example, such as wss://",
+    "/ip4/0.0.0.0/tcp/4001, that others dial",
+    "/dns/node.example/tcp/0, that others dial"
+  })
+  void addressThatNobodyCouldDial_isRefusedWithWhatToWrite(String given, String remedy) {
+    assertThatThrownBy(() -> announcing(given))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("'" + given + "'", remedy);
+  }
+
+  @Test
+  void announced_isWhatTheTransportAndIdentifyName_andTheLocalNetworkGetsTheSocket()
+      throws Exception {
+    try (Node alice = Node.started(1, announcing(PUBLIC));
+        Node bob = Node.started(2)) {
+      assertThat(alice.transport.listenAddresses())
+          .containsExactly(new PeerAddress(PUBLIC + "/p2p/" + alice.id()));
+      Multiaddr socket = alice.host.listeningHere().get(0);
+      assertThat(Node.get(bob.transport.dial(new PeerAddress(socket.toString()))))
+          .isEqualTo(alice.id());
+      Node.until(() -> bob.host.identified(alice.id()).isPresent());
+      assertThat(bob.host.identified(alice.id()).orElseThrow().listenAddresses())
+          .containsExactly(Multiaddr.parse(PUBLIC));
+      assertThat(alice.transport.canFollow(bob.address())).as("a hint at its machine").isFalse();
+    }
+  }
+
+  @Test
+  void peerIdAtTheEnd_hasToBeOurs() {
+    String named;
+    try (Node alice = Node.started(1)) {
+      named = PUBLIC + "/p2p/" + alice.id();
+    }
+    try (Node alice = Node.started(1, announcing(named))) {
+      assertThat(alice.transport.listenAddresses()).containsExactly(new PeerAddress(named));
+    }
+    assertThatThrownBy(() -> Node.started(2, announcing(named)))
+        .hasMessageContainingAll(named, "leave /p2p/");
+  }
+}
