@@ -29,7 +29,7 @@ class CloudDriveProperties {
   private final List<Device> devices = new ArrayList<>();
   private final Map<String, String> written = new TreeMap<>();
 
-  private void begin() {
+  private void begin(Random random) {
     drive = new CloudDrive();
     folders.clear();
     devices.clear();
@@ -37,7 +37,7 @@ class CloudDriveProperties {
     for (int i = 0; i < 3; i++) {
       CloudDrive.Folder folder = drive.new Folder();
       folders.add(folder);
-      devices.add(new Device(folder::open));
+      devices.add(new Device(folder::open, random));
     }
   }
 
@@ -89,7 +89,7 @@ class CloudDriveProperties {
 
   @Property(tries = 12)
   void filesComeLateAndInNoOrder_allHaveAllInTheEnd(@ForAll Random random) {
-    begin();
+    begin(random);
     for (int i = 0; i < STEPS; i++) {
       int who = random.nextInt(devices.size());
       if (random.nextBoolean()) {
@@ -103,7 +103,7 @@ class CloudDriveProperties {
 
   @Property(tries = 8)
   void filesAreDamaged_whoeverComesLaterHasAllAsWell(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random);
     meet(random);
     devices.remove(0); // for ever
@@ -115,7 +115,7 @@ class CloudDriveProperties {
 
   @Property(tries = 8)
   void folderIsEmptied_whoeverComesLaterHasAllAsWell(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random);
     meet(random);
     folders.get(0).empty();
@@ -126,14 +126,14 @@ class CloudDriveProperties {
   private void assertNewcomerHasAll(Random random) {
     CloudDrive.Folder folder = drive.new Folder();
     folders.add(folder);
-    devices.add(new Device(folder::open));
+    devices.add(new Device(folder::open, random));
     meet(random);
     assertAllHaveAll();
   }
 
   @Property(tries = 12)
   void devicesAreRestoredAndCopied_allHaveAllInTheEnd(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random);
     meet(random);
     assertAllHaveAll();

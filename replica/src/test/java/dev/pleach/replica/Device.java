@@ -2,23 +2,51 @@ package dev.pleach.replica;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Value;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Store;
+import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** A device without network: now and then it is on, and looks into a storage. */
 final class Device {
-  private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
+  private final Random chance;
+  private final KeyStore keys;
   private final Supplier<RemoteStorage> storage;
   private Store store = InMemStore.create();
 
+  private long millis = 1_700_000_000_000L;
+
   Device(Supplier<RemoteStorage> storage) {
+    this(storage, new Random());
+  }
+
+  /** Makes one whose keys, clock and names of files follow from a seed. */
+  Device(Supplier<RemoteStorage> storage, Random seeds) {
     this.storage = storage;
+    this.chance = new Random(seeds.nextLong());
+    this.keys = InMemKeyStore.create(chance::nextBytes);
+  }
+
+  /** Turns the device on, and nothing else. */
+  Replica open() {
+    millis += chance.nextInt(1_000);
+    long now = millis;
+    ReplicaPorts real = ReplicaPorts.of(store, keys);
+    Entropy entropy = new Random(chance.nextLong())::nextBytes;
+    return Replica.open(
+        new ReplicaPorts(
+            store, keys, real.scheduler(), real.ticker(), () -> now, entropy, List.of()),
+        ReplicaOptions.defaults());
+  }
+
+  KeyStore keys() {
+    return keys;
   }
 
   Store store() {
@@ -41,11 +69,12 @@ final class Device {
    * @return how things stood with the storage in the end
    */
   StorageStatus on(Work work) {
-    Replica replica = Replica.open(ReplicaPorts.of(store, keys), ReplicaOptions.defaults());
+    Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       try {
         await(replica.join(ScopeMembership.open(Histories.SECRET)));
         StorageSync sync = replica.via(opened);
+        await(replica.roots()); // the look at the start goes first, and so not beside the work
         await(sync.sync());
         work.with(replica);
         return await(sync.sync());
@@ -57,7 +86,7 @@ final class Device {
 
   /** As {@link #on}, whatever the storage does. */
   void tryOn(Work work) {
-    Replica replica = Replica.open(ReplicaPorts.of(store, keys), ReplicaOptions.defaults());
+    Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       await(replica.join(ScopeMembership.open(Histories.SECRET)));
       replica.via(opened);
@@ -68,7 +97,7 @@ final class Device {
 
   /** Returns how many fields a document has here. */
   int fields(String document) {
-    Replica replica = Replica.open(ReplicaPorts.of(store, keys), ReplicaOptions.defaults());
+    Replica replica = open();
     try {
       return await(replica.read(Histories.name(document).documentId()))
           .map(state -> ((Value.MapValue) state.toValue()).entries().size())
@@ -79,7 +108,7 @@ final class Device {
   }
 
   ReplicaRoots roots() {
-    Replica replica = Replica.open(ReplicaPorts.of(store, keys), ReplicaOptions.defaults());
+    Replica replica = open();
     try {
       return await(replica.roots());
     } finally {

@@ -35,18 +35,18 @@ class ErasedInStorageProperties {
   private final List<Device> devices = new ArrayList<>();
   private final Map<String, Integer> fields = new TreeMap<>();
 
-  private void begin() {
+  private void begin(Random random) {
     drive = new CloudDrive();
     folders.clear();
     devices.clear();
     fields.clear();
-    IntStream.range(0, 3).forEach(i -> add());
+    IntStream.range(0, 3).forEach(i -> add(random));
   }
 
-  private Device add() {
+  private Device add(Random random) {
     CloudDrive.Folder folder = drive.new Folder();
     folders.add(folder);
-    devices.add(new Device(folder::open));
+    devices.add(new Device(folder::open, random));
     return devices.get(devices.size() - 1);
   }
 
@@ -86,7 +86,7 @@ class ErasedInStorageProperties {
     ReplicaRoots roots = devices.get(0).roots();
     devices.forEach(device -> assertThat(device.roots()).isEqualTo(roots));
 
-    Device newcomer = add();
+    Device newcomer = add(random);
     folders.get(folders.size() - 1).sync(random, 1);
     assertThat(newcomer.on(replica -> {}).findings()).isEmpty();
     assertThat(newcomer.roots()).isEqualTo(roots);
@@ -103,7 +103,7 @@ class ErasedInStorageProperties {
 
   @Property(tries = 5)
   void twoEraseApart_noFileKeepsIt_andNothingElseIsLost(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random, random.nextDouble());
     erase(0, "x");
     erase(1, "y");
@@ -118,7 +118,7 @@ class ErasedInStorageProperties {
 
   @Property(tries = 2)
   void logOfADeviceThatIsGoneForEver_isSweptByAnother(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random, 1);
     IntStream.range(0, 40).forEach(i -> write(random, 2, i % 2 == 0 ? "x" : "a")); // it merges
     folders.remove(2).sync(random, 1);
@@ -131,7 +131,7 @@ class ErasedInStorageProperties {
 
   @Property(tries = 2)
   void deviceRestoredFromBeforeTheErasure_bringsNothingBack(@ForAll Random random) {
-    begin();
+    begin(random);
     live(random, 1);
     meet(random);
     Store backup = StoreCopy.of(devices.get(1).store());
@@ -144,7 +144,7 @@ class ErasedInStorageProperties {
 
   @Property(tries = 2)
   void scopeThatWasDiscarded_comesBackFromTheStorage(@ForAll Random random) {
-    begin();
+    begin(random);
     write(random, 0, "a");
     write(random, 1, "b");
     meet(random);

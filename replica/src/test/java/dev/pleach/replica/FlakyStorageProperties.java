@@ -63,7 +63,7 @@ class FlakyStorageProperties {
     chance.setSeed(random.nextLong());
     List<Device> devices = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      devices.add(new Device(this::open));
+      devices.add(new Device(this::open, random));
     }
     failing = 20;
     for (int i = 0; i < STEPS; i++) {
