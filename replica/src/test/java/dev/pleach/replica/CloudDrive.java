@@ -50,6 +50,11 @@ final class CloudDrive {
       return List.copyOf(files.values());
     }
 
+    /** Returns the files by their names, for a test to change. */
+    SortedMap<String, byte[]> byName() {
+      return files;
+    }
+
     /** Somebody deletes everything. */
     void empty() {
       files.clear();

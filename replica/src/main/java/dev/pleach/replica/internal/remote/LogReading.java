@@ -18,6 +18,7 @@ import java.util.TreeSet;
  */
 final class LogReading {
   private final String name;
+  private final boolean isOwn;
   private final String version;
   private final LogRecord record;
   private final Digest digest;
@@ -39,8 +40,14 @@ final class LogReading {
   private Optional<Long> bottom = Optional.empty();
 
   LogReading(
-      String name, String version, LogRecord record, Digest digest, Collection<ReadLog> before) {
+      String name,
+      boolean isOwn,
+      String version,
+      LogRecord record,
+      Digest digest,
+      Collection<ReadLog> before) {
     this.name = name;
+    this.isOwn = isOwn;
     this.version = version;
     this.record = record;
     this.digest = digest;
@@ -54,6 +61,11 @@ final class LogReading {
 
   String name() {
     return name;
+  }
+
+  /** Returns true for the log that this device writes now. */
+  boolean isOwn() {
+    return isOwn;
   }
 
   PeerId writer() {

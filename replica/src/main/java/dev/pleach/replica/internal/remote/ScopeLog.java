@@ -88,7 +88,7 @@ final class ScopeLog {
 
   private boolean isChecked;
 
-  /** Whether something is gone that counted as being there. */
+  /** Whether a part of the log cannot be read, though it may have its name and length. */
   private boolean isDoubted;
 
   /** Contents that the log says this device lacks. */
@@ -179,7 +179,7 @@ final class ScopeLog {
 
   /**
    * Looks, once, whether all that the log refers to is there. If not, or in doubt, what was known
-   * of the storage is forgotten, so that all that it lacks is written again under the same name.
+   * of the storage is forgotten, so that everything is written again under the same name.
    */
   boolean isSound() {
     if (!isDoubted && (isChecked || isComplete())) {
@@ -276,9 +276,22 @@ final class ScopeLog {
     own = Optional.of(log);
   }
 
-  /** What is known of the storage turned out wrong. */
+  /** The log could not be read whole. */
   void doubt() {
     isDoubted = true;
+  }
+
+  /**
+   * Returns true while the log is being written again. It then counts on no other: their writers
+   * may be doing the same, and each would leave out what the other one had.
+   */
+  boolean isAnew() {
+    return isAnew;
+  }
+
+  /** The storage may lack blocks of any document, not only of those that have moved. */
+  void rewind() {
+    reached(Position.START);
   }
 
   private boolean isThere(LogEntry entry) {

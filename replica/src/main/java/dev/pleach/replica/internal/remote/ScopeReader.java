@@ -72,8 +72,17 @@ final class ScopeReader {
   /** Documents about which more is known than is written down; for the lane. */
   private final Map<DocumentId, Ranges> noted = new HashMap<>();
 
-  /** True while the logs that are read are about to be deleted. */
-  private boolean isSwept;
+  /** Records that were read once, and were gone or unreadable at the last look. */
+  private Set<String> missed = Set.of();
+
+  /** True if a record that was read has turned back, or was missed twice. */
+  private boolean isRecordLost;
+
+  /** True if the log of this device was read at the last look, and not whole. */
+  private boolean isOwnBroken;
+
+  /** False while the blocks of other logs do not count as being there. */
+  private boolean isRelying = true;
 
   /** Entries whose blocks wait for others, and those blocks. */
   private final List<Waiting> waiting = new ArrayList<>();
@@ -132,12 +141,40 @@ final class ScopeReader {
 
   /** What was known of the storage is forgotten. */
   void forget() {
+    isRecordLost = false;
     logs = Optional.empty();
   }
 
-  /** Says whether the logs are deleted once they are read. */
-  void swept(boolean is) {
-    isSwept = is;
+  /** Forgets records that nothing counts on, so that nobody misses them. */
+  void forget(Set<String> names) {
+    if (logs().keySet().removeAll(names)) {
+      lane.run(() -> memory.write(names.stream().map(memory::delete).toList()));
+    }
+  }
+
+  /**
+   * Forgets which blocks are there: the next look reads all logs again, also that of this device.
+   * So only what the storage lacks is added to that, and nothing leaves it that others count on.
+   *
+   * @param own the name of its record
+   */
+  void recount(String own) {
+    boolean isMore = true;
+    while (isMore) {
+      isMore = lane.call(memory::forgetSomeBlocks);
+    }
+    lane.run(() -> memory.write(List.of(memory.put(own, ReadLog.UNREAD))));
+    forget();
+  }
+
+  /** Returns true if the last look has read the log of this device, and not whole. */
+  boolean isOwnBroken() {
+    return isOwnBroken;
+  }
+
+  /** Says whether the blocks of other logs count as being there. */
+  void relies(boolean is) {
+    isRelying = is;
   }
 
   /**
@@ -155,15 +192,11 @@ final class ScopeReader {
     waiting.clear();
     Set<Digest> before = absent;
     absent = new HashSet<>();
-    List<LogReading> readings = new ArrayList<>();
-    names.forEach(
-        (name, version) -> {
-          ReadLog known = logs().get(name);
-          if (!name.equals(own) && (known == null || !known.version().equals(version))) {
-            open(name).ifPresent(readings::add);
-          }
-        });
+    List<LogReading> readings = openChanged(names, own);
     long blocks = take(readings);
+    isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isWhole());
+    readings.removeIf(LogReading::isOwn);
+    forget(Set.of(own));
     for (LogReading log : readings) {
       if (!log.isWhole()) {
         incomplete(log);
@@ -174,7 +207,26 @@ final class ScopeReader {
     return blocks;
   }
 
-  private Optional<LogReading> open(String name) {
+  /** A record may be missed once while a tool replaces it. */
+  private List<LogReading> openChanged(SortedMap<String, String> names, String own) {
+    Set<String> before = missed;
+    missed = new HashSet<>(logs().keySet());
+    List<LogReading> readings = new ArrayList<>();
+    names.forEach(
+        (name, version) -> {
+          ReadLog known = logs().get(name);
+          if (known == null ? name.equals(own) : known.version().equals(version)) {
+            missed.remove(name);
+          } else {
+            open(name, name.equals(own)).ifPresent(readings::add);
+          }
+        });
+    readings.forEach(log -> missed.remove(log.name()));
+    isRecordLost |= missed.stream().anyMatch(before::contains);
+    return readings;
+  }
+
+  private Optional<LogReading> open(String name, boolean isOwn) {
     Optional<NameSystem.Named> there = storage.names().read(name);
     if (there.isEmpty()) {
       return Optional.empty(); // it has gone meanwhile
@@ -196,7 +248,8 @@ final class ScopeReader {
       return Optional.empty();
     }
     findTurnedBack(name, record, digest);
-    LogReading log = new LogReading(name, there.get().version(), record, digest, logs().values());
+    LogReading log =
+        new LogReading(name, isOwn, there.get().version(), record, digest, logs().values());
     addPages(log);
     return Optional.of(log);
   }
@@ -206,6 +259,7 @@ final class ScopeReader {
     ReadLog before = logs().get(name);
     if (before != null && before.log().equals(record.log())) {
       if (before.number() > record.number()) {
+        isRecordLost = true;
         turnedBack.put(
             name, new StorageFinding.RolledBack(name, writer, before.number(), record.number()));
       } else if (before.number() < record.number()) {
@@ -273,7 +327,7 @@ final class ScopeReader {
     try (Fetches.Ahead ahead = fetches.ahead(unsure)) {
       unsure.stream().filter(one -> ahead.next().isEmpty()).forEach(gone::add);
     }
-    return !gone.isEmpty() && names.stream().anyMatch(name -> refersTo(name, gone));
+    return isRecordLost || !gone.isEmpty() && names.stream().anyMatch(name -> refersTo(name, gone));
   }
 
   private boolean refersTo(String name, Set<Digest> contents) {
@@ -380,10 +434,10 @@ final class ScopeReader {
   /**
    * Returns where is noted which blocks a log has. Those of our former logs, as there are after a
    * backup was restored, count as lacking: if a part got lost, nobody would write it again. So do
-   * those of logs that are about to be deleted.
+   * those of all others while nothing may count on them.
    */
   private Function<DocumentId, Ranges> storedBy(LogReading log) {
-    return log.writer().equals(self) || isSwept
+    return !log.isOwn() && (log.writer().equals(self) || !isRelying)
         ? document -> new Ranges()
         : document -> noted.computeIfAbsent(document, memory::stored);
   }

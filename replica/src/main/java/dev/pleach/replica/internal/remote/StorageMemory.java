@@ -119,6 +119,10 @@ final class StorageMemory {
       apart = List.copyOf(apart);
     }
 
+    /** Of a log that is yet to be read. */
+    static final ReadLog UNREAD =
+        new ReadLog("", "", 0, Digest.sha256(new byte[0]), List.of(), List.of());
+
     /** Returns true if all that the record says was taken in. */
     boolean isWhole() {
       return !version.isEmpty();
@@ -266,8 +270,16 @@ final class StorageMemory {
                 Value.of(log.digest().bytes()),
                 Value.of(longs(log.ends())),
                 Value.of(longs(log.apart()))));
-    return IndexRow.put(
-        TABLE, key(READ, name.getBytes(StandardCharsets.UTF_8)), DagCbor.encode(value));
+    return IndexRow.put(TABLE, key(name), DagCbor.encode(value));
+  }
+
+  /** Returns the row that forgets how far the log of this record was read. */
+  IndexRow delete(String name) {
+    return IndexRow.delete(TABLE, key(name));
+  }
+
+  private byte[] key(String name) {
+    return key(READ, name.getBytes(StandardCharsets.UTF_8));
   }
 
   private static ReadLog readLog(byte[] row) {
@@ -317,15 +329,27 @@ final class StorageMemory {
 
   /** Forgets all but abandoned logs, a part at a time; returns false once there is nothing. */
   boolean forgetSome() {
+    return forgetSome(OWN, SWEPT);
+  }
+
+  /**
+   * As {@link #forgetSome()}, but only which blocks are there and what was read. That goes last: if
+   * this is cut off, it still shows that something has gone.
+   */
+  boolean forgetSomeBlocks() {
+    return forgetSome(DOCUMENT, DOCUMENT) || forgetSome(READ, READ);
+  }
+
+  private boolean forgetSome(byte firstKind, byte lastKind) {
     List<IndexRow> rows = new ArrayList<>();
     store
         .indexes()
         .scan(
             TABLE,
             prefix,
-            prefix,
+            key(firstKind, new byte[0]),
             (key, row) -> {
-              return key[PREFIX_BYTES] < ABANDONED
+              return key[PREFIX_BYTES] <= lastKind
                   && rows.add(IndexRow.delete(TABLE, key))
                   && rows.size() < FORGOTTEN_AT_ONCE;
             });

@@ -78,6 +78,14 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       reader.forget();
       log.beginAnew();
     }
+
+    long read(SortedMap<String, String> names) {
+      long blocks = reader.read(names, log.name());
+      if (reader.isOwnBroken()) {
+        log.doubt();
+      }
+      return blocks;
+    }
   }
 
   private final Map<ScopeId, Place> places = new HashMap<>();
@@ -383,22 +391,16 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         chunks.forget();
       }
       place.sweep().begin(names, place::beginAnew);
-      place.reader().swept(place.sweep().isDeleting());
-      in = place.reader().read(names, place.log().name());
+      in = read(place, names);
       lane.await(engine.erasures()::done); // what is erased is not written again
       boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
       if (areOthers && place.reader().findings().isEmpty()) {
         lane.run(() -> engine.links().readFromStorage(membership.scopeId()));
       }
-      Set<Digest> asked = place.reader().takeAsked();
-      chunks.asked(asked);
-      if (place.reader().isMistaken(names.keySet(), asked)) {
-        place.log().doubt();
-      }
       Set<Digest> lacking = new HashSet<>(place.reader().lacking());
       lacking.addAll(chunks.lacking());
       out = place.log().writeAll(place.reader().logs(), lacking);
-      place.sweep().end(place.reader().logs());
+      place.reader().forget(place.sweep().end(place.reader().logs()));
       if (membership.isMemberLog()) {
         tellMembers(place, membership.scopeId(), in > 0 && out == 0);
       }
@@ -406,6 +408,23 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       out = place.log().write(place.reader().logs(), lane.call(this::authors), own);
     }
     hasFound |= in > 0 || out > 0;
+  }
+
+  /** Takes in what is new; if something has gone, finds out anew which blocks are there. */
+  private long read(Place place, SortedMap<String, String> names) {
+    ScopeReader reader = place.reader();
+    reader.relies(!place.sweep().isDeleting() && !place.log().isAnew());
+    long in = place.read(names);
+    Set<Digest> asked = reader.takeAsked();
+    chunks.asked(asked);
+    if (reader.isMistaken(names.keySet(), asked)) {
+      LOG.warn("{}: a part of what was there is gone; all is read again", storage.address());
+      place.log().rewind();
+      reader.recount(place.log().name());
+      chunks.forget();
+      in += place.read(names);
+    }
+    return in;
   }
 
   /** What is lost is written again, once all logs are known. */

@@ -172,6 +172,11 @@ final class Sweep {
                   .or(() -> entry.address().flatMap(at -> opened(at, this::holdsErased, absent)))
                   .orElse(false);
     }
+    // A log that was written again may have left to others what its former contents still hold.
+    isSoiled =
+        isSoiled
+            || record.replaced().stream()
+                .anyMatch(at -> opened(at, this::holdsErased, new HashSet<>()).orElse(false));
     return new Found(
         there.version(), Digest.sha256(there.bytes()), record.log(), contents, absent, isSoiled);
   }
@@ -197,15 +202,18 @@ final class Sweep {
    * Deletes the doomed logs of which all is here, and so in the log of this device by now.
    *
    * @param read what is known of logs, by the names of their records
+   * @return the names of the records that were deleted
    */
-  void end(Map<String, ReadLog> read) {
+  Set<String> end(Map<String, ReadLog> read) {
     if (begun.isEmpty()) {
-      return;
+      return Set.of();
     }
+    Set<String> deleted = new HashSet<>(left.keySet());
     List<Abandoned> abandoned = lane.call(memory::abandoned);
     if (erased.losses(scope).erasures() > 0 && (isDeleting() || !abandoned.isEmpty())) {
       deleteRead(read, abandoned);
     }
+    deleted.removeAll(left.keySet());
     Set<String> open = logs(found -> found.isSoiled() || !found.absent().isEmpty());
     left.values().removeIf(found -> !open.contains(found.log()));
     doomed.retainAll(logs(Found::isSoiled));
@@ -214,6 +222,7 @@ final class Sweep {
       lane.run(() -> memory.write(List.of(memory.put(done))));
       begun = Optional.empty();
     }
+    return deleted;
   }
 
   private Set<String> logs(Predicate<Found> some) {

@@ -1,11 +1,14 @@
 package dev.pleach.replica.internal.remote;
 
 import dev.pleach.adapter.inmem.SystemPorts;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.replica.ScopeMembership;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Reads the files of a storage one by one, as somebody might who has the scope's secret. */
@@ -28,6 +31,25 @@ public final class StorageFiles {
       }
     }
     return found;
+  }
+
+  /** Returns the next record of a log, which has replaced all its contents by nothing. */
+  public static byte[] withAllReplaced(ScopeMembership scope, byte[] record, SigningKey key) {
+    Seal seal = new Seal(scope.secret(), SystemPorts.entropy(), false);
+    String folder = scope.secret().storageFolder();
+    LogRecord last = LogRecord.read(seal.open(record), folder);
+    Set<Digest> contents = new HashSet<>();
+    last.page().entries().forEach(entry -> entry.address().ifPresent(contents::add));
+    LogRecord next =
+        new LogRecord(
+            LogPage.EMPTY,
+            key.publicKey(),
+            last.log(),
+            last.number() + 1,
+            Map.of(),
+            Set.of(),
+            contents);
+    return seal.close(next.toBytes(key, folder));
   }
 
   private static boolean isRecord(byte[] bytes, ScopeMembership scope) {
