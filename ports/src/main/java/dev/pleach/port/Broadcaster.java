@@ -26,6 +26,15 @@ public interface Broadcaster {
   Subscription subscribe(Topic topic, Listener listener);
 
   /**
+   * As {@link #subscribe}, for a topic whose senders all listen too, and whose messages are hints
+   * that are said again and again. Whoever has many peers may then keep the topic from those who do
+   * not listen, and pass on only some of its messages to each.
+   */
+  default Subscription subscribeToHints(Topic topic, Listener listener) {
+    return subscribe(topic, listener);
+  }
+
+  /**
    * Sends a message to those who listen now; to nobody if nobody does. We need not listen
    * ourselves.
    *

@@ -49,11 +49,18 @@ public final class SealedBroadcaster implements Broadcaster {
 
   @Override
   public Subscription subscribe(Topic topic, Listener listener) {
+    return open.subscribe(blind(topic), unsealing(topic, listener));
+  }
+
+  @Override
+  public Subscription subscribeToHints(Topic topic, Listener listener) {
+    return open.subscribeToHints(blind(topic), unsealing(topic, listener));
+  }
+
+  private Listener unsealing(Topic topic, Listener listener) {
     SealingKey key = key(topic);
-    return open.subscribe(
-        blind(topic),
-        (from, bytes) ->
-            unseal(key, from, bytes).ifPresent(message -> listener.message(from, message)));
+    return (from, bytes) ->
+        unseal(key, from, bytes).ifPresent(message -> listener.message(from, message));
   }
 
   /**

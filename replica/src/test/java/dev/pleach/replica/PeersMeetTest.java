@@ -122,6 +122,24 @@ class PeersMeetTest {
   }
 
   @Test
+  void nodeWithManyConnections_doesNotDialThoseWhoHaveLeft() {
+    Peer node = new Peer(0, TOPIC);
+    List<Peer> phones = List.of(new Peer(1, TOPIC), new Peer(2, TOPIC), new Peer(3, TOPIC));
+    phones.forEach(phone -> phone.connect(node));
+    for (int i = 4; i < 70; i++) {
+      new Peer(i, new Topic("another " + i)).connect(node);
+    }
+    lane.pass(Duration.ofSeconds(10));
+
+    phones.forEach(phone -> phone.transport.close());
+    lane.pass(Duration.ofMinutes(1));
+
+    assertThat(lane.await(node.pool.status()).peers())
+        .hasSize(3)
+        .allSatisfy(phone -> assertThat(phone.failures()).isZero());
+  }
+
+  @Test
   void oneUnderAnotherTopic_isNotFound() {
     Peer alice = new Peer(1, TOPIC);
     Peer bob = new Peer(2, TOPIC);

@@ -10,14 +10,17 @@ import java.util.Optional;
 
 /**
  * What a peer says of itself under a topic: DAG-CBOR list of the version (1) and a list of texts,
- * the addresses at which it can be dialled. Further items are for later versions. Without addresses
- * it cannot be dialled, or leaves.
+ * the addresses at which it can be dialled. A third item, 1, says that it asks for no answer;
+ * further ones are for later versions. Without addresses it cannot be dialled, or leaves.
+ *
+ * @param isAsking whether those to whom it is new are to say who they are
  */
-record Announcement(List<PeerAddress> addresses) {
+record Announcement(List<PeerAddress> addresses, boolean isAsking) {
   static final int ADDRESSES_MAX = 8;
   static final int BYTES_MAX = 16_384;
 
   private static final int VERSION = 1;
+  private static final int NOT_ASKING = 1;
   private static final int NESTING_MAX = 8;
 
   Announcement {
@@ -28,9 +31,13 @@ record Announcement(List<PeerAddress> addresses) {
     return CborWriter.write(
         256,
         writer -> {
-          writer.startList(2).int64(VERSION).startList(addresses.size());
+          writer.startList(isAsking ? 2 : 3).int64(VERSION).startList(addresses.size());
           addresses.forEach(address -> writer.text(address.text()));
-          writer.endList().endList();
+          writer.endList();
+          if (!isAsking) {
+            writer.int64(NOT_ASKING);
+          }
+          writer.endList();
         });
   }
 
@@ -48,7 +55,8 @@ record Announcement(List<PeerAddress> addresses) {
       addresses.add(new PeerAddress(reader.text("address", PeerAddress.CHARS_MAX)));
     }
     reader.skipToEndOfList();
+    boolean isAsking = reader.atEnd() || reader.int64("answer", 0, Long.MAX_VALUE) != NOT_ASKING;
     reader.skipToEndOfList();
-    return new Announcement(addresses);
+    return new Announcement(addresses, isAsking);
   }
 }

@@ -35,6 +35,8 @@ public final class Announcements implements PeerDiscovery {
   private static final Duration EAGER = Duration.ofSeconds(5);
 
   private static final Duration EAGER_BEAT = Duration.ofSeconds(2);
+
+  /** Between two announcements; once more for each {@link #ANSWERS} members beyond so many. */
   private static final Duration APART_MIN = Duration.ofSeconds(1);
 
   /** So many answer a newcomer, if there are more. */
@@ -99,6 +101,7 @@ public final class Announcements implements PeerDiscovery {
     private long nextNanos;
     private long saidNanos;
     private long eagerUntilNanos;
+    private boolean isAsking;
     private boolean closed;
 
     Presence(Topic topic, Listener listener) {
@@ -109,7 +112,7 @@ public final class Announcements implements PeerDiscovery {
 
     void begin() {
       saidNanos = ports.ticker().nanos() - APART_MIN.toNanos();
-      subscription = secretly.subscribe(PEERS, this::message);
+      subscription = secretly.subscribeToHints(PEERS, this::message);
       hasten();
     }
 
@@ -138,7 +141,7 @@ public final class Announcements implements PeerDiscovery {
         }
         seen = new Seen();
         members.put(from, seen);
-        if (chance() * members.size() < ANSWERS) {
+        if (said.isAsking() && chance() * members.size() < ANSWERS) {
           sayWithin(Duration.ofMillis((long) (1_000 * chance())));
         }
       }
@@ -155,13 +158,15 @@ public final class Announcements implements PeerDiscovery {
     }
 
     void hasten() {
+      isAsking = true;
       eagerUntilNanos = ports.ticker().nanos() + EAGER.toNanos();
       sayWithin(Duration.ofMillis(200 + (long) (200 * chance())));
     }
 
     private void sayWithin(Duration wait) {
       long now = ports.ticker().nanos();
-      long at = Math.max(now + wait.toNanos(), saidNanos + APART_MIN.toNanos());
+      long apartNanos = APART_MIN.toNanos() * Math.max(1, members.size() / ANSWERS);
+      long at = Math.max(now + wait.toNanos(), saidNanos + apartNanos);
       if (next == null || at - nextNanos < 0) {
         if (next != null) {
           next.cancel();
@@ -178,12 +183,14 @@ public final class Announcements implements PeerDiscovery {
       }
       List<PeerAddress> own =
           ports.transports().stream().flatMap(one -> one.listenAddresses().stream()).toList();
-      secretly.publish(PEERS, new Announcement(own).encode());
+      secretly.publish(PEERS, new Announcement(own, isAsking).encode());
       saidNanos = ports.ticker().nanos();
       dropSilent();
-      boolean isEager = saidNanos - eagerUntilNanos < 0;
+      isAsking = saidNanos - eagerUntilNanos < 0;
       sayWithin(
-          isEager ? EAGER_BEAT : Duration.ofMillis((long) (beatMillis() * (0.8 + 0.4 * chance()))));
+          isAsking
+              ? EAGER_BEAT
+              : Duration.ofMillis((long) (beatMillis() * (0.8 + 0.4 * chance()))));
     }
 
     private long beatMillis() {
@@ -217,7 +224,7 @@ public final class Announcements implements PeerDiscovery {
       if (subscription != null) {
         subscription.close();
       }
-      secretly.publish(PEERS, new Announcement(List.of()).encode());
+      secretly.publish(PEERS, new Announcement(List.of(), false).encode());
     }
   }
 

@@ -89,7 +89,7 @@ public final class Pool {
       if (findsAll) {
         unreachable.put(way, "not there yet");
       }
-      gatherings.add(ways.get(way).join(topic, new Ear(round, way, !findsAll)));
+      gatherings.add(ways.get(way).join(topic, new PoolEar(this, round, way, !findsAll)));
     }
     options.fixed().forEach(address -> fixed.add(new Fixed(address)));
     fixed.forEach(Fixed::dial);
@@ -134,58 +134,27 @@ public final class Pool {
     }
   }
 
-  /** Brings what one gathering says onto the lane. */
-  private final class Ear implements PeerDiscovery.Listener {
-    private final int heardRound;
-    private final int way;
-    private final boolean isHint;
+  /** Runs on the lane what was heard in a round, unless that is over by then. For any thread. */
+  void heardIn(int then, Runnable task) {
+    ports
+        .scheduler()
+        .run(
+            () -> {
+              if (then == round && !cancelled) {
+                task.run();
+              }
+            });
+  }
 
-    Ear(int heardRound, int way, boolean isHint) {
-      this.heardRound = heardRound;
-      this.way = way;
-      this.isHint = isHint;
-    }
-
-    private void run(Runnable task) {
-      ports
-          .scheduler()
-          .run(
-              () -> {
-                if (heardRound == round && !cancelled) {
-                  task.run();
-                }
-              });
-    }
-
-    @Override
-    public void found(PeerId peer, PeerAddress address) {
-      found(peer, List.of(address));
-    }
-
-    @Override
-    public void found(PeerId peer, List<PeerAddress> addresses) {
-      run(() -> Pool.this.found(way, isHint, peer, addresses));
-    }
-
-    @Override
-    public void lost(PeerId peer) {
-      run(() -> Pool.this.lost(way, peer));
-    }
-
-    @Override
-    public void reachable(boolean isReachable, String reason) {
-      run(
-          () -> {
-            if (isReachable) {
-              unreachable.remove(way);
-            } else if (isHint || !reason.equals(unreachable.put(way, reason))) {
-              listeners.fail(Optional.empty(), reason);
-            }
-          });
+  void reachable(int way, boolean isHint, boolean isReachable, String reason) {
+    if (isReachable) {
+      unreachable.remove(way);
+    } else if (isHint || !reason.equals(unreachable.put(way, reason))) {
+      listeners.fail(Optional.empty(), reason);
     }
   }
 
-  private void found(int way, boolean isHint, PeerId peer, List<PeerAddress> addresses) {
+  void found(int way, boolean isHint, PeerId peer, List<PeerAddress> addresses) {
     links.seen(peer);
     boolean isFull = !members.containsKey(peer) && members.size() >= options.membersMax();
     if (peer.equals(self) || isFull || !filter.accepts(peer)) {
@@ -201,7 +170,7 @@ public final class Pool {
     arrange();
   }
 
-  private void lost(int way, PeerId peer) {
+  void lost(int way, PeerId peer) {
     Member member = members.get(peer);
     if (member != null && member.foundBy.remove(way) != null && member.foundBy.isEmpty()) {
       member.redial.stop();
@@ -279,10 +248,13 @@ public final class Pool {
     }
   }
 
-  /** The link to a peer has done something; its state may be another, if anybody wants to know. */
+  boolean isWatched() {
+    return !listeners.isEmpty() || !awaitSync.isEmpty();
+  }
+
+  /** The link to a peer has done something; its state may be another. */
   void moved(PeerId peer) {
-    boolean isWatched = !listeners.isEmpty() || !awaitSync.isEmpty();
-    Member member = isWatched ? members.get(peer) : null;
+    Member member = members.get(peer);
     if (member != null && member.connected) {
       member.tell();
       checkSync();
@@ -332,6 +304,7 @@ public final class Pool {
       return CompletableFuture.failedFuture(new PoolCancelledException(topic));
     }
     CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
+    links.watched(this);
     checkSync();
     return result;
   }
@@ -360,6 +333,7 @@ public final class Pool {
       member.told = now;
       PoolListeners.tell(listener, it -> it.changed(now));
     }
+    links.watched(this);
     return !cancelled && listeners.add(listener);
   }
 
@@ -482,7 +456,7 @@ public final class Pool {
 
     /** Gives the other side time to dial us, if it is its turn. */
     void awaitOther() {
-      if (isByHint && !connected && !isOverdue) {
+      if (isByHint && !connected && !isOverdue && !isParted) {
         int then = round;
         ports
             .scheduler()
@@ -561,6 +535,7 @@ public final class Pool {
       connected = false;
       isDialledHere = false;
       lastError = reason;
+      isParted |= isBackground && links.isCrowded(); // most are phones, which come by themselves
       listeners.fail(Optional.of(peer), reason);
       awaitOther();
       if (wanted && !isParted && !foundBy.isEmpty() && !dialling) {

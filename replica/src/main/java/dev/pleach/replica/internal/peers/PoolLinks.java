@@ -11,6 +11,9 @@ interface PoolLinks {
   /** Returns the link to a peer, if there is one. */
   Optional<PeerLink> link(PeerId peer);
 
+  /** Returns true if there are so many links that nobody need be sought unasked. */
+  boolean isCrowded();
+
   /** Returns whom there is a link to. */
   List<PeerId> linked();
 
@@ -27,6 +30,9 @@ interface PoolLinks {
   void abandonedDialEnded(PeerId peer);
 
   void forget(Pool pool);
+
+  /** Somebody listens to a pool or waits for it: it is to be told what links do. */
+  void watched(Pool pool);
 
   /** A dial has found a peer at an address. */
   void answered(PeerId peer, PeerAddress address);

@@ -14,15 +14,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The pools of a replica. For the engine's lane alone. */
 public final class Pools implements PoolLinks {
   /** Writes in this time are looked after together. */
   private static final Duration WRITES_TOGETHER = Duration.ofMillis(100);
+
+  /** Links beyond which this is a node that others come to, and mostly cannot be dialled by. */
+  private static final int FEW_MAX = 64;
 
   private final ReplicaPorts ports;
   private final Map<PeerId, PeerLink> links;
@@ -34,6 +39,10 @@ public final class Pools implements PoolLinks {
   private final List<Pool> background = new ArrayList<>();
 
   private final Map<Transport, Announcements> announcements = new LinkedHashMap<>();
+
+  /** Those that somebody may listen to or wait for: the others need not know what links do. */
+  private final Set<Pool> watched = new LinkedHashSet<>();
+
   private boolean hasBeenAsked;
   private boolean isWritten;
 
@@ -111,7 +120,7 @@ public final class Pools implements PoolLinks {
   private void hasten() {
     isWritten = false;
     replicators.hasten();
-    all().forEach(Pool::hasten);
+    (isCrowded() ? List.copyOf(pools) : all()).forEach(Pool::hasten);
     acquaintances.ifPresent(Acquaintances::hasten);
   }
 
@@ -119,7 +128,9 @@ public final class Pools implements PoolLinks {
     acquaintances.ifPresent(Acquaintances::begun);
     singleDials.check(peer);
     all().forEach(pool -> pool.connected(peer));
-    announcements.values().forEach(Announcements::linked);
+    if (!isCrowded() || link(peer).filter(PeerLink::isDialler).isPresent()) {
+      announcements.values().forEach(Announcements::linked); // else the peer asks under its topics
+    }
   }
 
   /** Nobody dials this peer unasked until there is a connection again. */
@@ -137,8 +148,9 @@ public final class Pools implements PoolLinks {
   }
 
   void moved(PeerId peer) {
-    if (!pools.isEmpty() || !background.isEmpty()) {
-      all().forEach(pool -> pool.moved(peer));
+    if (!watched.isEmpty()) {
+      watched.removeIf(pool -> !pool.isWatched());
+      List.copyOf(watched).forEach(pool -> pool.moved(peer));
     }
   }
 
@@ -226,6 +238,16 @@ public final class Pools implements PoolLinks {
   }
 
   @Override
+  public boolean isCrowded() {
+    return links.size() > FEW_MAX;
+  }
+
+  @Override
+  public void watched(Pool pool) {
+    watched.add(pool);
+  }
+
+  @Override
   public List<PeerId> linked() {
     return List.copyOf(links.keySet());
   }
@@ -260,6 +282,7 @@ public final class Pools implements PoolLinks {
   public void forget(Pool pool) {
     pools.remove(pool);
     background.remove(pool);
+    watched.remove(pool);
     settle();
   }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,17 +90,26 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
 
   @Override
   public Subscription subscribe(Topic topic, Listener listener) {
+    return listen(topic, listener, router::subscribe);
+  }
+
+  @Override
+  public Subscription subscribeToHints(Topic topic, Listener listener) {
+    return listen(topic, listener, router::subscribeToHints);
+  }
+
+  private Subscription listen(Topic topic, Listener listener, Consumer<String> subscribe) {
     Listening own = new Listening(listener, listenerThreads);
-    lane.run(() -> add(topic.text(), own));
+    lane.run(() -> add(topic.text(), own, subscribe));
     return () -> {
       own.close();
       lane.run(() -> remove(topic.text(), own));
     };
   }
 
-  private void add(String topic, Listening own) {
+  private void add(String topic, Listening own, Consumer<String> subscribe) {
     listening.computeIfAbsent(topic, name -> new LinkedHashSet<>()).add(own);
-    router.subscribe(topic);
+    subscribe.accept(topic);
   }
 
   private void remove(String topic, Listening own) {

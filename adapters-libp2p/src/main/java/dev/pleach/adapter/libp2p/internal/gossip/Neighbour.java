@@ -30,7 +30,14 @@ final class Neighbour {
   /** Heartbeats for which it is not. */
   static final int IGNORED_BEATS = 60;
 
+  /** Hints of each of its topics that a neighbour gets in a row from a host with many. */
+  static final int HINTS_AT_ONCE_MAX = 16;
+
+  /** Heartbeats until it gets one more. */
+  static final int HINT_BEATS = 20;
+
   private final PeerId id;
+  private final boolean isDialled;
   private final Set<String> topics = new LinkedHashSet<>();
   private final Map<String, Long> backoffs = new HashMap<>();
   private boolean usesShortIds;
@@ -38,11 +45,18 @@ final class Neighbour {
   private int checks;
   private int asked;
   private long answerBytes;
+  private int hintDebtBeats;
   private int forged;
   private long ignoredUntilBeat;
 
-  Neighbour(PeerId id) {
+  Neighbour(PeerId id, boolean isDialled) {
     this.id = id;
+    this.isDialled = isDialled;
+  }
+
+  /** Whether we dialled it. */
+  boolean isDialled() {
+    return isDialled;
   }
 
   PeerId id() {
@@ -101,6 +115,7 @@ final class Neighbour {
     checks = 0;
     asked = 0;
     answerBytes = 0;
+    hintDebtBeats = Math.max(0, hintDebtBeats - topics.size());
     backoffs.values().removeIf(until -> until <= beat);
   }
 
@@ -115,6 +130,12 @@ final class Neighbour {
   boolean mayAnswer(int bytes) {
     answerBytes += bytes;
     return answerBytes <= ANSWER_BYTES_MAX;
+  }
+
+  boolean mayGetHint() {
+    boolean may = hintDebtBeats + HINT_BEATS <= HINTS_AT_ONCE_MAX * HINT_BEATS * topics.size();
+    hintDebtBeats += may ? HINT_BEATS : 0;
+    return may;
   }
 
   void sentGenuine() {

@@ -44,7 +44,7 @@ final class Peering {
   Peering(Link link, Owner owner) {
     this.link = link;
     this.owner = owner;
-    this.neighbour = new Neighbour(link.remote());
+    this.neighbour = new Neighbour(link.remote(), link.isDialer());
   }
 
   Link link() {

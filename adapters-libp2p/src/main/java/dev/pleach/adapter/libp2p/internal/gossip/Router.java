@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * GossipSub without I/O: what neighbours say and heartbeats go in; what we say to them, and
@@ -24,6 +26,10 @@ import java.util.function.Predicate;
  * passed on to the topic's <em>mesh</em>: neighbours that have been told, by a graft, that we want
  * its messages, or have told us. The others, and those to whom too much was to be sent, are offered
  * its id with the next heartbeats, and ask for it if they have missed it.
+ *
+ * <p>A host with many neighbours is the only one of most, and may have a topic of <em>hints</em>
+ * for each few of them. It names such a topic only to those who listen there, and each gets a
+ * bounded share of its messages: else the work would grow with the square of their number.
  *
  * @see <a href="https://github.com/libp2p/specs/blob/master/pubsub/gossipsub">GossipSub 1.0,
  *     1.1</a>
@@ -54,6 +60,9 @@ final class Router {
 
   /** Longest backoff that we take from a neighbour. */
   static final int BACKOFF_SECONDS_MAX = 3_600;
+
+  /** Neighbours up to which topics of hints are like others. */
+  static final int FEW_MAX = 64;
 
   /** Topics that are told in one RPC. */
   private static final int TOPICS_TOLD = 256;
@@ -88,6 +97,12 @@ final class Router {
   /** Those of them under which we listen ourselves. */
   private final Set<String> own = new LinkedHashSet<>();
 
+  /** Those of ours that are for hints. */
+  private final Set<String> hints = new HashSet<>();
+
+  /** Who is told of these unasked. Of two neighbours that who dialled always tells the other. */
+  private final Set<Neighbour> toldOfHints = new LinkedHashSet<>();
+
   private final MessageMemory memory = new MessageMemory();
   private long seqno;
   private long beat;
@@ -113,7 +128,14 @@ final class Router {
 
   void join(Neighbour neighbour) {
     neighbours.add(neighbour);
-    List<Rpc.Subscribed> all = own.stream().map(topic -> new Rpc.Subscribed(true, topic)).toList();
+    if (neighbour.isDialled() || neighbours.size() <= FEW_MAX) {
+      toldOfHints.add(neighbour);
+    }
+    List<Rpc.Subscribed> all =
+        own.stream()
+            .filter(topic -> isToldUnasked(topic, neighbour))
+            .map(topic -> new Rpc.Subscribed(true, topic))
+            .toList();
     for (int from = 0; from < all.size(); from += TOPICS_TOLD) {
       Rpc.Builder say = new Rpc.Builder();
       say.subscriptions.addAll(all.subList(from, Math.min(from + TOPICS_TOLD, all.size())));
@@ -121,8 +143,27 @@ final class Router {
     }
   }
 
+  private boolean isToldUnasked(String topic, Neighbour neighbour) {
+    return own.contains(topic) && (toldOfHints.contains(neighbour) || !hints.contains(topic));
+  }
+
+  /** Who is told when we begin or cease to listen under a topic of ours. */
+  private Collection<Neighbour> audience(String topic) {
+    if (!hints.contains(topic)) {
+      return neighbours;
+    }
+    Set<Neighbour> told = new LinkedHashSet<>(toldOfHints);
+    told.addAll(listeners(topic));
+    return told;
+  }
+
+  private boolean isRationed(String topic) {
+    return neighbours.size() > FEW_MAX && hints.contains(topic);
+  }
+
   void leave(Neighbour neighbour) {
     neighbours.remove(neighbour);
+    toldOfHints.remove(neighbour);
     List.copyOf(neighbour.topics()).forEach(topic -> unlisten(neighbour, topic));
     meshes.values().forEach(mesh -> mesh.remove(neighbour));
   }
@@ -148,14 +189,22 @@ final class Router {
 
   void subscribe(String topic) {
     if (own.add(topic)) {
-      enter(topic, neighbours);
+      enter(topic, audience(topic));
     }
+  }
+
+  void subscribeToHints(String topic) {
+    if (!own.contains(topic)) {
+      hints.add(topic);
+    }
+    subscribe(topic);
   }
 
   void unsubscribe(String topic) {
     if (own.remove(topic) && !carries(topic)) {
-      exit(topic, neighbours);
+      exit(topic, audience(topic));
     }
+    hints.remove(topic);
   }
 
   /** Whether we, as a relay, pass on messages of a topic that is not our own. */
@@ -194,7 +243,11 @@ final class Router {
     SignedMessage message = SignedMessage.sign(identity, seqno++, topic, data);
     byte[] encoded = message.encode();
     memory.add(message.id(), topic, encoded);
-    send(listeners(topic), encoded);
+    spread(topic, listeners(topic).stream(), encoded);
+  }
+
+  private void spread(String topic, Stream<Neighbour> to, byte[] message) {
+    send((isRationed(topic) ? to.filter(Neighbour::mayGetHint) : to).toList(), message);
   }
 
   private void send(Collection<Neighbour> to, byte[] message) {
@@ -234,6 +287,7 @@ final class Router {
 
   private void onSubscribed(Neighbour from, Rpc.Subscribed said, Rpc.Builder answer) {
     String topic = said.topic();
+    boolean isNews = !from.topics().contains(topic); // else two who answer would never end
     if (!said.listens()) {
       unlisten(from, topic);
     } else if (from.add(topic)) {
@@ -242,7 +296,7 @@ final class Router {
       if (mesh == null && carries(topic)) {
         enter(topic, listeners(topic));
       } else if (mesh != null) {
-        if (!own.contains(topic)) {
+        if (isNews && !isToldUnasked(topic, from)) {
           answer.subscriptions.add(new Rpc.Subscribed(true, topic)); // others need not know of it
         }
         // Not at the next heartbeat only: what is passed on until then would come late.
@@ -283,7 +337,7 @@ final class Router {
     memory.add(message.id(), message.topic(), encoded);
     output.deliver(message.id().author(), message.topic(), message.data());
     Predicate<Neighbour> hasIt = n -> n.equals(from) || n.id().equals(message.id().author());
-    send(mesh(message.topic()).stream().filter(hasIt.negate()).toList(), encoded);
+    spread(message.topic(), mesh(message.topic()).stream().filter(hasIt.negate()), encoded);
   }
 
   /** The neighbours in the mesh of a topic, for tests as well. */
@@ -377,7 +431,7 @@ final class Router {
 
   private void offer(String topic, List<MessageId> ids) {
     Set<Neighbour> mesh = meshes.get(topic);
-    if (mesh == null) {
+    if (mesh == null || isRationed(topic)) {
       return;
     }
     Rpc.Builder say = new Rpc.Builder();

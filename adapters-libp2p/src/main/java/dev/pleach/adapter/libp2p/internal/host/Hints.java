@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * Judges addresses that strangers tell us: whoever talks with somebody outside must not be led to
@@ -40,21 +40,31 @@ final class Hints {
         }
       };
 
+  /** The peers that are connected, by their distance. */
+  private final AtomicIntegerArray peers = new AtomicIntegerArray(Distance.values().length);
+
   Hints(Names names, Executor lookUps) {
     this.names = names;
     this.lookUps = lookUps;
   }
 
+  /** A peer is connected from now on. */
+  void linked(InetSocketAddress peer) {
+    peers.incrementAndGet(distance(peer.getAddress()).ordinal());
+  }
+
+  void unlinked(InetSocketAddress peer) {
+    peers.decrementAndGet(distance(peer.getAddress()).ordinal());
+  }
+
   /**
    * Returns whether an address may be followed. A name is looked up first, so the answer is no
    * until it is asked again.
-   *
-   * @param peers the sockets of those we are connected with
    */
-  boolean mayFollow(TcpTarget target, Collection<InetSocketAddress> peers) {
+  boolean mayFollow(TcpTarget target) {
     Distance farthest =
-        peers.stream()
-            .map(peer -> distance(peer.getAddress()))
+        Arrays.stream(Distance.values())
+            .filter(distance -> peers.get(distance.ordinal()) > 0)
             .reduce(Distance.MACHINE, (one, other) -> one.compareTo(other) > 0 ? one : other);
     return distance(target).compareTo(farthest) >= 0;
   }

@@ -20,7 +20,6 @@ import dev.pleach.port.TransportListener;
 import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.Lane;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -181,13 +180,8 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                 .map(PeerId::new)
                 .flatMap(host::link)
                 .isPresent();
-    List<InetSocketAddress> peers = byLink.keySet().stream().map(Link::socketAddress).toList();
     return isAtOurRelay
-        || first
-            .tcpTarget()
-            .filter(target -> hints.mayFollow(target, peers))
-            .filter(this::isAsFarAsWeAre)
-            .isPresent();
+        || first.tcpTarget().filter(hints::mayFollow).filter(this::isAsFarAsWeAre).isPresent();
   }
 
   /** Behind a proxy all peers seem to be on this machine: the announced address tells better. */
@@ -389,7 +383,9 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   private SyncConnection openSync(Link link) {
     SyncConnection connection = new SyncConnection(link, this, options);
-    byLink.put(link, connection);
+    if (byLink.put(link, connection) == null) {
+      hints.linked(link.socketAddress());
+    }
     if (link.isDialer()) {
       boolean asked =
           link.open(List.of(SyncStream.ID), false, stream -> new SyncStream(stream, connection));
@@ -454,7 +450,9 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   @Override
   public void ending(SyncConnection connection) {
     host.retire(connection.link());
-    byLink.remove(connection.link(), connection);
+    if (byLink.remove(connection.link(), connection)) {
+      hints.unlinked(connection.link().socketAddress());
+    }
     byPeer.remove(connection.remote(), connection);
   }
 

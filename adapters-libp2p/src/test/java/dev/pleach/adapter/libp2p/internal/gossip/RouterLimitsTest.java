@@ -20,9 +20,9 @@ class RouterLimitsTest implements Router.Output {
 
   private final List<Rpc> said = new ArrayList<>();
   private final List<Rpc> saidToOther = new ArrayList<>();
-  private final Neighbour neighbour = new Neighbour(new PeerId(Village.key(1).publicKey()));
-  private final Neighbour other = new Neighbour(new PeerId(Village.key(2).publicKey()));
-  private final Neighbour third = new Neighbour(new PeerId(Village.key(3).publicKey()));
+  private final Neighbour neighbour = new Neighbour(new PeerId(Village.key(1).publicKey()), true);
+  private final Neighbour other = new Neighbour(new PeerId(Village.key(2).publicKey()), true);
+  private final Neighbour third = new Neighbour(new PeerId(Village.key(3).publicKey()), true);
   private final Router router = new Router(Village.key(0), 1, CARRIED_MAX, new Random(1), this);
   private int delivered;
   private int nextSeqno;

@@ -106,8 +106,8 @@ final class Village {
     Villager first = all.get(a);
     Villager second = all.get(b);
     if (first != second && !first.faces.containsKey(second)) {
-      meet(first, second);
-      meet(second, first);
+      meet(first, second, true);
+      meet(second, first, false);
       first.router.join(first.faces.get(second));
       second.router.join(second.faces.get(first));
       run();
@@ -115,8 +115,8 @@ final class Village {
     return this;
   }
 
-  private static void meet(Villager one, Villager other) {
-    Neighbour face = new Neighbour(other.id());
+  private static void meet(Villager one, Villager other, boolean isDialled) {
+    Neighbour face = new Neighbour(other.id(), isDialled);
     one.faces.put(other, face);
     one.known.put(face, other);
   }

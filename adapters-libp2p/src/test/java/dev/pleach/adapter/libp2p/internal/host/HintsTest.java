@@ -40,7 +40,10 @@ class HintsTest {
       TcpTarget target = Multiaddr.parse(host + "/tcp/4001").tcpTarget().orElseThrow();
       List<InetSocketAddress> sockets =
           Arrays.stream(peers).map(peer -> new InetSocketAddress(peer, 1)).toList();
-      return hints.mayFollow(target, sockets);
+      sockets.forEach(hints::linked);
+      boolean may = hints.mayFollow(target);
+      sockets.forEach(hints::unlinked);
+      return may;
     } catch (WireFault e) {
       throw new AssertionError(e);
     }
