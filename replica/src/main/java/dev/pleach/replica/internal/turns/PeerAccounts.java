@@ -45,6 +45,11 @@ final class PeerAccounts {
     }
   }
 
+  /** Returns how many peers are connected. */
+  int connected() {
+    return connected;
+  }
+
   int size() {
     return byPeer.size();
   }

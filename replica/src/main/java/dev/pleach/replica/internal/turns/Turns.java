@@ -4,10 +4,11 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Among peers it is the turn of the one that has had the least of the lane's time (start-time
  * fair queueing: Goyal, Vin, Cheng 1996). Peers in debt ({@link PeerAccount}) together get a small
  * part of it while there are others, even where these have nothing waiting for a moment: between
- * two frames of an honest peer one that costs a lot would hold it up each time.
+ * two frames of an honest peer one that costs a lot would hold it up each time. In a crowd they get
+ * what the others leave: there one pause of the machine puts an honest peer in debt, and many of
+ * them would share that small part.
  *
  * <p>For the engine's lane alone, except for inboxes as listeners.
  */
@@ -31,6 +34,12 @@ public final class Turns {
    * Pause without other peers after which those in debt have the lane to themselves, nanoseconds.
    */
   static final long OTHERS_AWAITED = 10_000_000L;
+
+  /** Peers without debt beyond which there is no such pause, and none is awaited. */
+  static final int FEW_MAX = 64;
+
+  /** Of those who wait so many are compared for a turn, the others after them. */
+  static final int COMPARED_MAX = 32;
 
   /** The longest that one turn counts, nanoseconds: a machine may sleep in the midst of one. */
   static final long TURN_MAX = 1_000_000_000L;
@@ -48,10 +57,14 @@ public final class Turns {
   private final Ticker ticker;
   private final PeerAccounts accounts = new PeerAccounts();
 
-  /** Guards what inboxes hold and the two that follow. */
+  /** Guards what inboxes hold and the three that follow. */
   private final Object lock = new Object();
 
-  private final List<Inbox> ready = new ArrayList<>();
+  private final Set<Inbox> ready = new LinkedHashSet<>();
+
+  /** Ready too, and found to be of peers in debt. */
+  private final Set<Inbox> owing = new LinkedHashSet<>();
+
   private boolean isAsked;
 
   private boolean isWakeDue;
@@ -63,7 +76,6 @@ public final class Turns {
   private @Nullable PeerAccount lastSeen;
 
   private long restUntil;
-  private int debtors;
 
   public Turns(Scheduler scheduler, Ticker ticker) {
     this.scheduler = scheduler;
@@ -83,12 +95,13 @@ public final class Turns {
 
   void isReadyNoMore(Inbox inbox) {
     ready.remove(inbox);
+    owing.remove(inbox);
   }
 
   /** Asks the lane for a turn, unless that has been done; by any thread. */
   void ask() {
     synchronized (lock) {
-      if (isAsked || ready.isEmpty()) {
+      if (isAsked || (ready.isEmpty() && owing.isEmpty())) {
         return;
       }
       isAsked = true;
@@ -137,22 +150,10 @@ public final class Turns {
 
   /** Under the lock. */
   private Optional<Turn> choose(long now) {
-    @Nullable Inbox first = null;
-    @Nullable Inbox debtor = null;
-    int before = debtors;
-    debtors = 0;
-    for (Inbox inbox : ready) {
-      PeerAccount account = inbox.arrived(had);
-      account.forget(now, before);
-      debtors += account.isInDebt() ? 1 : 0;
-      if (account.isInDebt() && !inbox.isEnding()) {
-        account.catchUp(had); // the time that it rests is not kept for it either
-        account.catchUpInDebt(hadInDebt);
-        debtor = earlier(debtor, inbox, PeerAccount::takenInDebt);
-      } else {
-        first = earlier(first, inbox, PeerAccount::taken);
-      }
-    }
+    int debtors = owing.size();
+    lookAtOwing(now, debtors);
+    Inbox first = firstOfReady(now, debtors);
+    Inbox debtor = firstOfOwing();
     if (debtor != null && ((first == null && isAlone(debtor, now)) || now >= restUntil)) {
       return Optional.of(take(debtor, true));
     }
@@ -165,9 +166,57 @@ public final class Turns {
     return Optional.empty();
   }
 
-  /** True if no other peer was seen of late. */
+  /** Lets those go who owe nothing any more. */
+  private void lookAtOwing(long now, int debtors) {
+    for (int i = Math.min(debtors, COMPARED_MAX); i > 0; i--) {
+      Inbox inbox = owing.iterator().next();
+      boolean stays = isOwing(inbox, now, debtors);
+      owing.remove(inbox);
+      (stays ? owing : ready).add(inbox);
+    }
+  }
+
+  private @Nullable Inbox firstOfReady(long now, int debtors) {
+    @Nullable Inbox first = null;
+    int compared = 0;
+    for (Iterator<Inbox> all = ready.iterator(); all.hasNext() && compared < COMPARED_MAX; ) {
+      Inbox inbox = all.next();
+      if (isOwing(inbox, now, debtors)) {
+        all.remove();
+        owing.add(inbox);
+      } else {
+        first = earlier(first, inbox, PeerAccount::taken);
+        compared++;
+      }
+    }
+    return first;
+  }
+
+  private @Nullable Inbox firstOfOwing() {
+    @Nullable Inbox first = null;
+    Iterator<Inbox> all = owing.iterator();
+    for (int i = 0; i < COMPARED_MAX && all.hasNext(); i++) {
+      Inbox inbox = all.next();
+      inbox.account().catchUpInDebt(hadInDebt);
+      first = earlier(first, inbox, PeerAccount::takenInDebt);
+    }
+    return first;
+  }
+
+  private boolean isOwing(Inbox inbox, long now, int debtors) {
+    PeerAccount account = inbox.arrived(had);
+    account.forget(now, debtors);
+    if (account.isInDebt() || owing.contains(inbox)) {
+      account.catchUp(had); // the time that it rests is not kept for it either
+    }
+    return account.isInDebt() && !inbox.isEnding();
+  }
+
+  /** True if no other peer was seen of late, or so many are there that one always was. */
   private boolean isAlone(Inbox debtor, long now) {
-    return lastSeen == debtor.account() || now - othersSeen >= OTHERS_AWAITED;
+    return lastSeen == debtor.account()
+        || now - othersSeen >= OTHERS_AWAITED
+        || accounts.connected() - owing.size() > FEW_MAX;
   }
 
   private static Inbox earlier(
@@ -180,7 +229,9 @@ public final class Turns {
   private Turn take(Inbox inbox, boolean isOfDebtor) {
     Inbox.Event event = inbox.take();
     if (inbox.isEmpty()) {
-      ready.remove(inbox);
+      isReadyNoMore(inbox);
+    } else if (ready.size() > COMPARED_MAX && ready.remove(inbox)) {
+      ready.add(inbox); // behind those who were not compared
     }
     return new Turn(inbox, event, isOfDebtor);
   }
@@ -254,7 +305,7 @@ public final class Turns {
     synchronized (lock) {
       Optional<Inbox.Event> next = inbox.takeFrame();
       if (next.isPresent() && inbox.isEmpty()) {
-        ready.remove(inbox);
+        isReadyNoMore(inbox);
       }
       return next;
     }

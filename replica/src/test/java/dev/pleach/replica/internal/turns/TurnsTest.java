@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Whose turn it is, on a lane turned by hand. */
@@ -190,6 +191,49 @@ class TurnsTest {
     honest("b", 1).sends(3);
     lane.turn();
     assertThat(log).startsWith("a", "b", "a", "b", "a", "b").hasSize(9);
+  }
+
+  @Test
+  void moreWhoWaitThanAreCompared_allHaveATurn_beforeAnyHasAThird() {
+    List<Peer> many =
+        IntStream.range(0, 5 * Turns.COMPARED_MAX)
+            .mapToObj(i -> honest("a" + i, 1).sends(4))
+            .toList();
+
+    lane.turnSome(2 * many.size());
+
+    assertThat(many).allSatisfy(peer -> assertThat(peer.frames).isBetween(1, 2));
+  }
+
+  @Test
+  void manyInDebt_keepNobodyWaitingBehindThem() {
+    List<Peer> bad =
+        IntStream.range(0, 3 * Turns.COMPARED_MAX)
+            .mapToObj(i -> flooder("bad" + i, 100).sends(1))
+            .toList();
+    lane.turn();
+    bad.forEach(peer -> peer.sends(10));
+    Peer good = honest("good", 1).sends(10);
+
+    lane.turnSome(12);
+
+    assertThat(good.frames).isEqualTo(10);
+  }
+
+  /** In a crowd there is never a pause without others. */
+  @Test
+  void peerInDebt_inACrowd_hasTheTimeThatOthersLeave() {
+    List<Peer> crowd =
+        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 1)).toList();
+    Peer unlucky = flooder("unlucky", 50).sends(1);
+    lane.turn();
+    assertThat(unlucky.account.isInDebt()).isTrue();
+
+    unlucky.sends(5);
+    crowd.get(0).sends(5);
+    lane.turn();
+
+    assertThat(unlucky.frames).isEqualTo(6);
   }
 
   @Test
