@@ -34,8 +34,11 @@ final class LivePushes {
   /** Most blocks of a document that wait for its exchange. */
   static final int HELD_MAX = 1_024;
 
-  /** Documents that the peer is remembered to know. */
-  private static final int KNOWN_MAX = 65_536;
+  /**
+   * Documents that the peer is remembered to know: the latest, for each of thousands of peers. A
+   * push of another costs an intro more.
+   */
+  private static final int KNOWN_MAX = 256;
 
   private final SessionContext context;
   private final Map<DocumentId, List<Cid>> held = new HashMap<>();

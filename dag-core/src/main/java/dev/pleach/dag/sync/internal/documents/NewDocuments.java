@@ -12,7 +12,6 @@ import dev.pleach.dag.sync.internal.pack.PackBuilder;
 import dev.pleach.dag.sync.internal.pack.SendPlan;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
-import dev.pleach.dag.sync.internal.session.Repeats;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayDeque;
@@ -29,20 +28,12 @@ import java.util.function.Consumer;
  * shown it gets the newer blocks in a pack; where they are too many, an exchange is opened.
  */
 final class NewDocuments implements BulkSource {
-  /** Pushes of the same document before they are spaced out. */
-  private static final int PUSHES_FREE = 8;
-
-  /** Pushes that are remembered. */
-  private static final int PUSHED_MAX = 16_384;
 
   /** Documents of one truncated name that are pushed; so many can only be made on purpose. */
   private static final int CLASHING_MAX = 16;
 
   /** A further document of a truncated name. */
   private record Clashing(PushQueue.Entry entry, DocumentId document) {}
-
-  /** A document pushed whole: a peer that asks for it on and on cannot take it in. */
-  private record Pushed(DocumentId document, long state8) {}
 
   private final SessionContext context;
   private final LivePushes pushes;
@@ -51,7 +42,6 @@ final class NewDocuments implements BulkSource {
   private final Consumer<DocumentId> open;
   private final PushQueue queue = new PushQueue();
   private final Deque<Clashing> clashing = new ArrayDeque<>();
-  private final Repeats<Pushed> pushed = new Repeats<>(PUSHES_FREE, PUSHED_MAX);
 
   /**
    * @param hasRoom true while a further exchange may be opened
@@ -144,15 +134,13 @@ final class NewDocuments implements BulkSource {
           .scope()
           .view()
           .flatMap(scope -> scope.document(document))
-          .filter(view -> entry.kind().key().isPresent() || mayPushWhole(view, now))
+          .filter(
+              view ->
+                  entry.kind().key().isPresent() || entry.kind().scope().mayPushWhole(view, now))
           .flatMap(view -> push(entry, view));
     } catch (UnreadableDocumentException e) {
       return Optional.empty(); // it is not here, as far as the peer is concerned
     }
-  }
-
-  private boolean mayPushWhole(DocumentView view, long now) {
-    return pushed.mayDo(new Pushed(view.id(), view.heads().stateDigest().prefix64()), now);
   }
 
   private Optional<Message> push(PushQueue.Entry entry, DocumentView view) {

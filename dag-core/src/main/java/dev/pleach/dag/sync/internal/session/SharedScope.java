@@ -5,6 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Flow;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ReplicaView;
@@ -33,6 +34,14 @@ public final class SharedScope {
   private static final long LIVE_NANOS = ExchangeTimers.SECOND / 2;
   private static final long SETTLING_NANOS = ExchangeTimers.SECOND / 10;
   private static final int DEFERRALS_MAX = 4;
+
+  /** Pushes of the same document before they are spaced out. */
+  private static final int PUSHES_FREE = 8;
+
+  /** Pushes that are remembered. */
+  private static final int PUSHED_MAX = 16_384;
+
+  private record Pushed(DocumentId document, long state8) {}
 
   private final ReplicaView replica;
   private final ScopeId id;
@@ -67,6 +76,9 @@ public final class SharedScope {
 
   /** When the scope is compared again, if that was put off. */
   private long compareAt = Long.MAX_VALUE;
+
+  /** Documents that were pushed whole since the scope was last found equal, if any were. */
+  private Optional<Repeats<Pushed>> pushed = Optional.empty();
 
   private long lastLive = Long.MIN_VALUE;
   private int deferrals;
@@ -433,7 +445,17 @@ public final class SharedScope {
     noListBefore = Math.min(noListBefore, now + listDelay);
   }
 
+  /**
+   * Counts a push, if it may be made: a peer that asks for a document on and on cannot take it in.
+   */
+  public boolean mayPushWhole(DocumentView view, long now) {
+    Repeats<Pushed> before = pushed.orElseGet(() -> new Repeats<>(PUSHES_FREE, PUSHED_MAX));
+    pushed = Optional.of(before);
+    return before.mayDo(new Pushed(view.id(), view.heads().stateDigest().prefix64()), now);
+  }
+
   public void foundEqual() {
+    pushed = Optional.empty();
     listDelay = 0;
     sayDelay = 0;
     deferrals = 0;
