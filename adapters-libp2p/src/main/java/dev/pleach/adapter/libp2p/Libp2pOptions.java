@@ -59,7 +59,10 @@ public record Libp2pOptions(
      */
     @Deprecated
     SET_UP_CONNECTIONS_PER_IP_MAX(16),
-    /** Connections with proven peers; inbound ones beyond it are refused. */
+    /**
+     * Connections with proven peers; inbound ones beyond it are refused. On Linux this limit and
+     * that of set-ups are lower if the process may not open as many files.
+     */
     CONNECTIONS_MAX(16_384),
     /** For connecting to one address. */
     DIAL_ADDRESS_MILLIS_MAX(5_000),

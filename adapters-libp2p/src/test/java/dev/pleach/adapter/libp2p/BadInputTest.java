@@ -133,14 +133,26 @@ class BadInputTest {
       strangers.add(stranger(host));
       assertEnds(strangers.get(0));
       assertThat(Node.await(host.faultQueue))
-          .startsWith("closed the connection with a stranger at /127.0.0.1:")
-          .endsWith("more than 4 connections being set up");
+          .contains("4 are being set up", "raise SET_UP_CONNECTIONS_MAX");
       assertThat(host.host.connectionsBeingSetUp()).isEqualTo(4);
       carol.dial(host);
     } finally {
       for (Socket stranger : strangers) {
         stranger.close();
       }
+    }
+  }
+
+  @Test
+  void peerBeyondTheLimit_isTurnedAway_andTheLogNamesTheRemedy() throws Exception {
+    try (Node host = Node.started(3, Libp2pOptions.defaults().withLimit(Limit.CONNECTIONS_MAX, 1));
+        Node carol = Node.started(4);
+        Node dave = Node.started(5)) {
+      carol.dial(host);
+
+      assertThatThrownBy(() -> dave.dial(host)).hasMessageContaining("cannot dial");
+      assertThat(Node.await(host.faultQueue)).contains("1 are open", "raise CONNECTIONS_MAX");
+      assertThat(host.host.link(carol.id())).isPresent();
     }
   }
 

@@ -55,12 +55,13 @@ class LimitsTest {
     LinkTable<String> table = new LinkTable<>(peer(0), 2, 10);
     table.admit(peer(1), "one", true, false, 0);
     table.admit(peer(2), "two", true, false, 0);
-    assertThatThrownBy(() -> table.admit(peer(3), "three", true, false, 0))
-        .hasMessage("more than 2 connections");
+    assertThat(table.admit(peer(3), "three", false, false, 0).stays()).isFalse();
+    assertThat(table.admit(peer(4), "ours", true, false, 0).stays()).isTrue();
+    table.remove(peer(4), "ours");
     table.remove(peer(1), "another");
     assertThat(table.get(peer(1))).contains("one");
     table.remove(peer(1), "one");
-    table.admit(peer(3), "three", true, false, 0);
+    table.admit(peer(3), "three", false, false, 0);
     assertThat(table.get(peer(3))).contains("three");
   }
 

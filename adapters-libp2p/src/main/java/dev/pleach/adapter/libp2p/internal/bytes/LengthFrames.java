@@ -12,7 +12,9 @@ public final class LengthFrames {
   private static final int PREFIX_BYTES = 2;
   private static final int FIRST_CAPACITY = 512;
 
-  private byte[] held = new byte[0];
+  private static final byte[] NOTHING = {};
+
+  private byte[] held = NOTHING;
   private int heldBytes;
 
   /**
@@ -27,6 +29,9 @@ public final class LengthFrames {
       if (in.remaining() >= PREFIX_BYTES + size) {
         ByteBuffer body = in.position(in.position() + PREFIX_BYTES).slice().limit(size);
         in.position(in.position() + size);
+        if (size < FIRST_CAPACITY) {
+          held = NOTHING; // or each of many quiet connections would keep the room of its longest
+        }
         return Optional.of(body);
       }
     }

@@ -1,6 +1,5 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
-import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.port.PeerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,16 +41,16 @@ public final class LinkTable<L> {
    *
    * @param stays whether it stays
    * @param other the other connection to that peer: the one that goes if this stays, and the one
-   *     that stays if this goes
+   *     that stays if this goes; none if this goes because the table is full
    */
   public record Verdict<L>(boolean stays, Optional<L> other) {}
 
   /** Decides about a new connection and keeps it if it stays. */
   public synchronized Verdict<L> admit(
-      PeerId peer, L link, boolean weDialled, boolean relayed, long nowMillis) throws WireFault {
+      PeerId peer, L link, boolean weDialled, boolean relayed, long nowMillis) {
     Entry<L> old = links.get(peer);
-    if (old == null && links.size() >= max) {
-      throw WireFault.tooMany("connections", max);
+    if (old == null && !weDialled && links.size() >= max) {
+      return new Verdict<>(false, Optional.empty());
     }
     boolean isLost =
         old != null && !weDialled && nowMillis - old.sinceMillis > simultaneousMillisMax;

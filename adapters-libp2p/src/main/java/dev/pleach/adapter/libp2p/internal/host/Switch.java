@@ -83,6 +83,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private final Ticker ticker;
   private final FaultLog faultLog;
   private final Sockets sockets;
+  private final Capacity capacity;
   private final PendingLinks<Link> pending;
   private final LinkTable<Link> table;
   private final List<Function<Link, Optional<StreamProtocol>>> protocols =
@@ -154,10 +155,10 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     this.ticker = ticker;
     this.faultLog = new FaultLog(ticker, faults);
     this.sockets = sockets;
-    this.pending = new PendingLinks<>(options.limit(Limit.SET_UP_CONNECTIONS_MAX));
+    this.capacity = new Capacity(options, sockets.socketsMax(), ticker, faults);
+    this.pending = new PendingLinks<>(capacity.beingSetUp().max());
     this.table =
-        new LinkTable<>(
-            self, options.limit(Limit.CONNECTIONS_MAX), options.limit(Limit.DIAL_MILLIS_MAX));
+        new LinkTable<>(self, capacity.proven().max(), options.limit(Limit.DIAL_MILLIS_MAX));
     this.relays = new RelayClient(this, Switch::unixSeconds);
     Quota dials = new Quota(options.limit(Limit.DIRECT_DIALS_PER_MINUTE_MAX), ticker);
     this.networks = new NetworkWatch(this, options.limit(Limit.DIAL_MILLIS_MAX));
@@ -336,8 +337,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   private void crowdOut(Link oldest) {
-    int max = options.limit(Limit.SET_UP_CONNECTIONS_MAX);
-    oldest.execute(() -> oldest.lost(WireFault.tooMany("connections being set up", max)));
+    WireFault why = capacity.beingSetUp().turnAway();
+    oldest.execute(() -> oldest.lost(why));
   }
 
   /** Somebody may want to know what is wrong. */
@@ -426,7 +427,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         table.admit(link.remote(), link, link.isDialer(), link.isRelayed(), nowMillis());
     Optional<Link> other = verdict.other();
     if (!verdict.stays()) {
-      settleDial(link, other.orElseThrow());
+      settleDial(link, other.orElseThrow(capacity.proven()::turnAway));
       throw new WireFault(WireFault.Kind.CLOSED, "another connection to this peer stays");
     }
     other.ifPresent(old -> old.close("a newer connection to this peer stays"));
@@ -462,7 +463,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       }
       listener.unlinked(link, fault.text());
     }
-    if (fault.kind() != WireFault.Kind.CLOSED) {
+    boolean hasVanished =
+        link.isSecured() && fault.kind() == WireFault.Kind.TIMEOUT; // as phones do
+    if (fault.kind() != WireFault.Kind.CLOSED && !hasVanished) {
       faultLog.say("closed the connection with " + link.name() + ": " + fault);
     }
     CompletableFuture<Link> dialled = dials.remove(link);

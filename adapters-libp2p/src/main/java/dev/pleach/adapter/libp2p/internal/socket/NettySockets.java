@@ -126,6 +126,11 @@ public final class NettySockets implements Sockets {
     return List.copyOf(all);
   }
 
+  @Override
+  public int socketsMax() {
+    return OpenFiles.socketsMax();
+  }
+
   private InetSocketAddress bind(Multiaddr address, Function<Carrier, Link> accepted) {
     TcpTarget target =
         address

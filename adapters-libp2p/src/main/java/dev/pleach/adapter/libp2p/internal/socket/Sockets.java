@@ -25,6 +25,11 @@ public interface Sockets {
     return true;
   }
 
+  /** How many may be open at a time. */
+  default int socketsMax() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Whether the addresses of this machine may change, so that they are to be watched. */
   default boolean changesNetworks() {
     return true;

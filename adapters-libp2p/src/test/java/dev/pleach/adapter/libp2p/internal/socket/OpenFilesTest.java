@@ -1,0 +1,20 @@
+package dev.pleach.adapter.libp2p.internal.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OpenFilesTest {
+  @ParameterizedTest
+  @CsvSource({"1024, 768", "65536, 61440", "unlimited, 2147483647", "1073741816, 2147483647"})
+  void sockets_leaveFilesForTheStore(String soft, int sockets) {
+    String limits =
+        "Max processes             63000                63000                processes\n"
+            + "Max open files            "
+            + soft
+            + "                 524288               files\n";
+
+    assertThat(OpenFiles.socketsMax(limits)).isEqualTo(sockets);
+  }
+}
