@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
 import dev.pleach.port.Store;
+import dev.pleach.replica.CloudDrive.Folder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -25,7 +26,7 @@ class CloudDriveProperties {
   private static final List<String> DOCUMENTS = List.of("a", "b");
 
   private CloudDrive drive = new CloudDrive();
-  private final List<CloudDrive.Folder> folders = new ArrayList<>();
+  private final List<Folder> folders = new ArrayList<>();
   private final List<Device> devices = new ArrayList<>();
   private final Map<String, String> written = new TreeMap<>();
 
@@ -35,7 +36,7 @@ class CloudDriveProperties {
     devices.clear();
     written.clear();
     for (int i = 0; i < 3; i++) {
-      CloudDrive.Folder folder = drive.new Folder();
+      Folder folder = drive.new Folder();
       folders.add(folder);
       devices.add(new Device(folder::open, random));
     }
@@ -124,7 +125,7 @@ class CloudDriveProperties {
   }
 
   private void assertNewcomerHasAll(Random random) {
-    CloudDrive.Folder folder = drive.new Folder();
+    Folder folder = drive.new Folder();
     folders.add(folder);
     devices.add(new Device(folder::open, random));
     meet(random);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.port.Store;
+import dev.pleach.replica.CloudDrive.Folder;
 import dev.pleach.replica.internal.remote.StorageFiles;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -31,7 +32,7 @@ class ErasedInStorageProperties {
   private static final int STEPS = 15;
 
   private CloudDrive drive = new CloudDrive();
-  private final List<CloudDrive.Folder> folders = new ArrayList<>();
+  private final List<Folder> folders = new ArrayList<>();
   private final List<Device> devices = new ArrayList<>();
   private final Map<String, Integer> fields = new TreeMap<>();
 
@@ -44,7 +45,7 @@ class ErasedInStorageProperties {
   }
 
   private Device add(Random random) {
-    CloudDrive.Folder folder = drive.new Folder();
+    Folder folder = drive.new Folder();
     folders.add(folder);
     devices.add(new Device(folder::open, random));
     return devices.get(devices.size() - 1);

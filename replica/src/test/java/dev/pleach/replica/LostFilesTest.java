@@ -4,6 +4,7 @@ import static dev.pleach.replica.Device.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.DocumentName;
+import dev.pleach.replica.CloudDrive.Folder;
 import dev.pleach.replica.internal.remote.StorageFiles;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ class LostFilesTest {
 
   private final Random random = new Random(1);
   private final CloudDrive drive = new CloudDrive();
-  private final CloudDrive.Folder folder = drive.new Folder();
+  private final Folder folder = drive.new Folder();
   private final SortedMap<String, byte[]> files = folder.byName();
   private final Device gone = new Device(folder::open, random);
   private final Device stays = new Device(folder::open, random);
@@ -94,8 +95,8 @@ class LostFilesTest {
 
   @Test
   void twoMendTheirLogsApart_neitherLeavesToTheOtherWhatBothHad() {
-    CloudDrive.Folder other = drive.new Folder();
-    Map<Device, CloudDrive.Folder> two = new LinkedHashMap<>();
+    Folder other = drive.new Folder();
+    Map<Device, Folder> two = new LinkedHashMap<>();
     two.put(stays, folder);
     two.put(new Device(other::open, random), other);
     write(gone, "list", "milk");
@@ -121,7 +122,7 @@ class LostFilesTest {
     assertThat(fieldsOfANewcomer("list")).isEqualTo(1);
   }
 
-  private void meet(CloudDrive.Folder other) {
+  private void meet(Folder other) {
     List.of(folder, other, folder).forEach(one -> one.sync(random, 1));
   }
 

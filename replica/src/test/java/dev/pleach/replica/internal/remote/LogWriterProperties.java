@@ -86,7 +86,7 @@ class LogWriterProperties {
               Set.of(),
               Set.of());
       LogReading log =
-          new LogReading("name", "version", record, Digest.sha256(new byte[0]), memory);
+          new LogReading("name", false, "version", record, Digest.sha256(new byte[0]), memory);
       LogPage at = page;
       while (log.add(at)) {
         if (random.nextInt(100) < lost) {
