@@ -1,9 +1,11 @@
 package dev.pleach.node;
 
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Secrets;
 import java.nio.file.Path;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Option;
 
 /** The same for commands that write: they can also encrypt a data directory that is not yet. */
@@ -29,15 +31,15 @@ final class EncryptOptions extends PasswordOptions {
               .orElseThrow(
                   () -> new Failures.BadInputException("--encrypt needs a password: " + SOURCES));
       DataDirectory encrypted = directory.withPassword(password);
-      System.err.println(
-          "pleach: '"
-              + directory.path()
-              + "' is encrypted from now on: without the password it is lost");
+      Log.say(
+          Level.WARN,
+          "'" + directory.path() + "' is encrypted from now on: without the password it is lost");
       return encrypted;
     }
     if (Secrets.isInEnvironment("PLEACH_PASSWORD")) {
-      System.err.println(
-          "pleach: PLEACH_PASSWORD is set, but '"
+      Log.say(
+          Level.WARN,
+          "PLEACH_PASSWORD is set, but '"
               + directory.path()
               + "' is not encrypted: --encrypt does it");
     }

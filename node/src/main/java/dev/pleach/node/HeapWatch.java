@@ -1,5 +1,6 @@
 package dev.pleach.node;
 
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.Failures;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -28,23 +29,32 @@ final class HeapWatch {
   private static final long QUIET_USES = 5;
 
   /** Made beforehand, when there is memory. */
-  private static final byte[] LAST_WORDS = lastWords(Runtime.getRuntime().maxMemory() / MIB);
+  private static final String LAST_WORDS = lastWords(Runtime.getRuntime().maxMemory() / MIB);
+
+  private static final byte[] LAST_LINE = bytes("pleach: " + LAST_WORDS + "\n");
+
+  /** Without the time, which could not be written without memory. */
+  private static final byte[] LAST_EVENT =
+      bytes("{\"level\":\"ERROR\",\"logger\":\"pleach\",\"message\":\"" + LAST_WORDS + "\"}\n");
 
   private static final FileOutputStream MESSAGES = new FileOutputStream(FileDescriptor.err);
 
   private HeapWatch() {}
 
-  private static byte[] lastWords(long heapMib) {
+  private static String lastWords(long heapMib) {
     String more = "-Xmx" + 2 * heapMib + "m";
-    String line =
-        ("pleach: out of memory: %s MiB are not enough. Start it again with more:"
-                + " PLEACH_OPTS=%s pleach ..., or java %s -jar ...; what was acknowledged is safe\n")
-            .formatted(heapMib, more, more);
+    return ("out of memory: %s MiB are not enough. Start it again with more:"
+            + " PLEACH_OPTS=%s pleach ..., or java %s -jar ...; what was acknowledged is safe")
+        .formatted(heapMib, more, more);
+  }
+
+  private static byte[] bytes(String line) {
     return line.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Begins to watch, for as long as the process lives. */
   static void start() {
+    boolean unused = Log.isJson(); // loads its classes while there is memory
     Thread.setDefaultUncaughtExceptionHandler(HeapWatch::uncaught);
     Thread thread = new Thread(HeapWatch::watch, "pleach-heap-watch");
     thread.setDaemon(true);
@@ -55,8 +65,7 @@ final class HeapWatch {
     if (failure instanceof OutOfMemoryError) {
       end();
     }
-    System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-    failure.printStackTrace();
+    Log.uncaught(thread, failure);
   }
 
   private static void watch() {
@@ -97,7 +106,7 @@ final class HeapWatch {
   /** Ends the process without a chance to tidy up, for which there may be no memory. */
   static synchronized void end() {
     try {
-      MESSAGES.write(LAST_WORDS);
+      MESSAGES.write(Log.isJson() ? LAST_EVENT : LAST_LINE);
     } catch (IOException e) {
       // Nobody listens any more.
     }

@@ -5,9 +5,11 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Watch;
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.MemberWords;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.event.Level;
 
 /** Says on standard error how this device gets on with joining a closed database. */
 final class JoinProgress {
@@ -39,7 +41,7 @@ final class JoinProgress {
             .orElseGet(() -> isJoining ? said : MemberWords.waiting(!all.isEmpty(), trouble));
     if (!news.equals(said)) {
       said = news;
-      System.err.println("pleach: " + news);
+      Log.say(Level.INFO, news);
     }
   }
 

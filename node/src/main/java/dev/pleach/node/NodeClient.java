@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.http.AdminClient;
 import dev.pleach.node.internal.text.Failures;
-import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.NodeUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +28,10 @@ final class NodeClient {
       names = "--http",
       scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT",
-      converter = HostPort.Converter.class,
-      description = "Required: address of the node, which its first line names as 'http'.")
-  private @Nullable HostPort http;
+      converter = NodeUrl.OrHostPort.class,
+      description =
+          "Required: address of the node, which its first line names as 'http'; or its URL behind a proxy, such as https://node.example.org/admin.")
+  private @Nullable NodeUrl http;
 
   @Option(
       names = "--token",

@@ -3,6 +3,7 @@ package dev.pleach.node;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.event.Level;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -135,15 +137,16 @@ final class PeerOptions {
       throw new Failures.BadInputException("--relay needs a --listen where others can reach it");
     }
     if (!signals.isEmpty() && topics.isEmpty() && peers.isEmpty()) {
-      System.err.println("pleach: --signal finds no peers without a --topic");
+      Log.say(Level.WARN, "--signal finds no peers without a --topic");
     }
     if (!origins.isEmpty() && listen.stream().noneMatch(PeerOptions::isWebSocket)) {
-      System.err.println("pleach: --origin lets in no pages without a --listen with /ws or /wss");
+      Log.say(Level.WARN, "--origin lets in no pages without a --listen with /ws or /wss");
     }
     for (PeerAddress address : announced) {
       if (listen.stream().noneMatch(own -> isWebSocket(own) == isWebSocket(address.text()))) {
-        System.err.println(
-            "pleach: --announce "
+        Log.say(
+            Level.WARN,
+            "--announce "
                 + address
                 + " leads nowhere without a --listen "
                 + (isWebSocket(address.text()) ? "with /ws" : "for plain TCP"));

@@ -1,5 +1,6 @@
 package dev.pleach.node;
 
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
@@ -15,7 +16,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.event.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -55,6 +58,8 @@ final class SettingsFile {
     if (arguments.length == 0 || !Set.of("start", "join").contains(arguments[0])) {
       return arguments;
     }
+    Log.begin();
+    LogOptions.apply(List.of(arguments));
     ParseResult given;
     try {
       given = parser.apply(arguments).parseArgs(arguments).subcommand();
@@ -82,19 +87,19 @@ final class SettingsFile {
 
   private List<String> read() {
     List<String> all = text().lines().map(String::strip).toList();
-    for (int i = 0; i < all.size(); i++) {
-      if (!all.get(i).isEmpty() && !all.get(i).startsWith("#")) {
-        take(i + 1, all.get(i));
-      }
-    }
+    Predicate<String> isOfTheLog = line -> line.matches("(--)?log-.*");
+    take(all, isOfTheLog); // first, so that a bad line is told in the chosen format
+    LogOptions.apply(arguments);
+    take(all, isOfTheLog.negate());
     // Addresses and stores are refused by whoever opens them, who knows no lines.
     String taken =
         lines.entrySet().stream()
             .filter(key -> !given.hasMatchedOption("--" + key.getKey()))
+            .sorted(Map.Entry.comparingByValue())
             .map(key -> key.getKey() + " (line " + key.getValue() + ")")
             .collect(Collectors.joining(", "));
     if (!taken.isEmpty()) {
-      System.err.println("pleach: '" + file + "' sets " + taken);
+      Log.say(Level.INFO, "'" + file + "' sets " + taken);
     }
     return arguments;
   }
@@ -110,6 +115,14 @@ final class SettingsFile {
     } catch (IOException e) {
       throw new Failures.BadInputException(
           "no settings can be read from '" + file + "': see to its name and permissions");
+    }
+  }
+
+  private void take(List<String> all, Predicate<String> isWanted) {
+    for (int i = 0; i < all.size(); i++) {
+      if (!all.get(i).isEmpty() && !all.get(i).startsWith("#") && isWanted.test(all.get(i))) {
+        take(i + 1, all.get(i));
+      }
     }
   }
 

@@ -3,10 +3,13 @@ package dev.pleach.node;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.PleachOptions;
+import dev.pleach.node.internal.log.Log;
+import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
@@ -21,6 +24,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +64,13 @@ class StartCommand implements Callable<Integer> {
   @Mixin private PeerOptions network = new PeerOptions();
   @Mixin private StoreOptions keeping = new StoreOptions();
   @Mixin private HttpOptions http = new HttpOptions();
+  @Mixin private MetricsOptions metrics = new MetricsOptions();
+
+  @Mixin
+  @SuppressWarnings("UnusedVariable") // SettingsFile has applied them
+  private LogOptions log = new LogOptions();
+
+  private final Counters counters = new Counters();
 
   private boolean hasGreeted;
 
@@ -71,6 +83,7 @@ class StartCommand implements Callable<Integer> {
   final int run(Optional<Invite> invite) throws InterruptedException {
     invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::meetAsInvited);
     network.check();
+    http.check();
     DataDirectory directory = encryption.open(folder());
     List<Topic> gatherings = network.topics();
     CompletableFuture<Ending> asked = new CompletableFuture<>();
@@ -79,14 +92,15 @@ class StartCommand implements Callable<Integer> {
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> endOnSignal(asked, closed, isSound), "pleach-shutdown"));
     try {
+      metrics.open(counters);
       Ending ending = serve(directory, gatherings, invite, asked);
       while (ending.isForRoom()) {
-        System.err.println(
-            "pleach: the disk has room again, so the node restarts and accepts changes");
+        Log.say(Level.INFO, "the disk has room again, so the node restarts and accepts changes");
         ending = serve(directory, gatherings, Optional.empty(), asked);
       }
       isSound.set(true);
     } finally {
+      metrics.close();
       closed.countDown();
     }
     return 0;
@@ -113,7 +127,7 @@ class StartCommand implements Callable<Integer> {
     CompletableFuture<Ending> ending = new CompletableFuture<>();
     var unused = asked.thenAccept(ending::complete);
     try (NodeRuntime node =
-        NodeRuntime.open(directory, parts(), network.peers(), gatherings, this::choose)) {
+        NodeRuntime.open(directory, parts(), network.peers(), gatherings, this::choose, counters)) {
       node.replica()
           .failure()
           .thenAccept(
@@ -128,10 +142,12 @@ class StartCommand implements Callable<Integer> {
       keeping.storages().forEach(node::via);
       Ending why;
       try (AutoCloseable face = http.open(node)) {
+        metrics.watch(node);
         greet(node);
         why = ending.get();
+        metrics.leave(!why.isForRoom());
         if (!why.isForRoom()) {
-          System.err.println("pleach: ending");
+          Log.say(Level.INFO, "ending");
         }
       } catch (InterruptedException | RuntimeException e) {
         throw e;
@@ -168,8 +184,8 @@ class StartCommand implements Callable<Integer> {
     boolean isBySignal = closed.getCount() > 0;
     asked.complete(Ending.ASKED);
     if (!isClosedInTime(closed)) {
-      System.err.println(
-          "pleach: the node does not stop in time and is ended; what was acknowledged is safe");
+      Log.say(
+          Level.WARN, "the node does not stop in time and is ended; what was acknowledged is safe");
     }
     if (isBySignal && isSound.get()) {
       Runtime.getRuntime().halt(0);
@@ -201,8 +217,9 @@ class StartCommand implements Callable<Integer> {
   private void join(NodeRuntime node, Invite invite) {
     Database database =
         NamedDatabases.join(node.pleach(), databaseName(), invite, () -> node.join(invite, kept()));
-    System.err.println(
-        (database.isClosed() ? "pleach: looking" : "pleach: joined, and looking")
+    Log.say(
+        Level.INFO,
+        (database.isClosed() ? "looking" : "joined, and looking")
             + " for the others; the data is in '"
             + folder()
             + "', and 'pleach start' continues with it");
@@ -210,8 +227,9 @@ class StartCommand implements Callable<Integer> {
         && invite.signals().isEmpty()
         && network.peers().isEmpty()
         && keeping.storages().isEmpty()) {
-      System.err.println(
-          "pleach: the invite names no peer: name a peer with --peer, a storage with --via,"
+      Log.say(
+          Level.WARN,
+          "the invite names no peer: name a peer with --peer, a storage with --via,"
               + " or let somebody dial this node");
     }
     if (database.isClosed()) {
@@ -223,8 +241,9 @@ class StartCommand implements Callable<Integer> {
             .awaitInSync()
             .thenRun(
                 () ->
-                    System.err.println(
-                        "pleach: up to date; collections: "
+                    Log.say(
+                        Level.INFO,
+                        "up to date; collections: "
                             + String.join(", ", database.collectionsHere())));
   }
 
@@ -233,10 +252,22 @@ class StartCommand implements Callable<Integer> {
       return;
     }
     hasGreeted = true;
+    List<String> addresses =
+        node.replica().listenAddresses().stream().map(PeerAddress::text).toList();
+    // Not a constant: SLF4J chooses its provider at the first logger, and options come before that.
+    LoggerFactory.getLogger(StartCommand.class)
+        .info(
+            "the node is up: version {}, peer {}, data in '{}'{}{}{}",
+            Version.text(),
+            node.replica().peerId(),
+            node.folder(),
+            addresses.isEmpty() ? "" : ", peers dial " + String.join(" ", addresses),
+            http.address().map(at -> ", HTTP at " + at).orElse(""),
+            metrics.address().map(at -> ", metrics at " + at).orElse(""));
     Json.print(
         Json.object(
             "peerId", node.replica().peerId().toString(),
-            "listen", node.replica().listenAddresses().stream().map(PeerAddress::text).toList(),
+            "listen", addresses,
             "http", http.address().map(HostPort::toString)));
   }
 }

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
@@ -49,6 +51,27 @@ class BadInputTest {
     String relay = "/ip4/127.0.0.1/tcp/4001/p2p-circuit";
     String data = folder.resolve("none").toString();
     assertFails(Run.of("start", "--data", data, "--listen", relay), 2, relay, "the relay's id");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--announce node.example:443 | wss://node.example:443",
+        "--announce wss://node.example | needs a --listen",
+        "--http-url node.example | such as https://",
+        "--http-url https://node.example | needs an --http",
+        "--http-url https://node.example --http 127.0.0.1:0 | give --http-token",
+        "--metrics 9464 | HOST:PORT",
+        "--log-format xml | JSON",
+        "--log-level loud | DEBUG"
+      })
+  void badOptionOfAnOperator_isRefusedBeforeAnythingIsMade(String options, String remedy) {
+    Path data = folder.resolve("none");
+    List<String> all = new ArrayList<>(List.of("start", "--data", data.toString()));
+    all.addAll(List.of(options.split(" ")));
+    assertFails(Run.of(all.toArray(String[]::new)), 2, remedy);
+    assertThat(data).doesNotExist();
   }
 
   @Test

@@ -39,7 +39,8 @@ class NodeFaultsTest {
   }
 
   private NodeProcess start() {
-    NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), List.of("--no-p2p"));
+    List<String> options = List.of("--no-p2p", "--metrics", "127.0.0.1:0");
+    NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), options);
     if (node.client().call("status", Json.node()).path("scopes").asInt() == 0) {
       node.client().call("database/create", Json.node());
       node.client().call("collection/create", Json.node("collection", "things"));
@@ -185,9 +186,13 @@ class NodeFaultsTest {
               })
           .isInstanceOf(Failures.FailedException.class);
       assertThat(status(node).path("writesRefused").asText()).contains("File too large");
+      Watched watched = Watched.in(folder.resolve("node.log"));
+      assertThat(watched.get("/health")).startsWith("503 writes_refused: ");
       List<String> before = found(node);
       limitFiles(node, "unlimited:");
       awaitInsert(node);
+      watched.await("/health", "200 ok");
+      assertThat(watched.get("/metrics")).containsPattern("\npleach_write_errors_total [1-9]");
       assertThat(found(node)).containsAll(before).contains("afterwards");
       assertThat(status(node).has("writesRefused")).isFalse();
     }

@@ -54,7 +54,7 @@ class PostgresAwayTest {
     return NodeProcess.start(
         folder.resolve("data"),
         folder.resolve("node.log"),
-        List.of("--no-p2p", "--store", "postgres,url=" + url));
+        List.of("--no-p2p", "--metrics", "127.0.0.1:0", "--store", "postgres,url=" + url));
   }
 
   private static void insert(NodeProcess node, String id) {
@@ -92,8 +92,12 @@ class PostgresAwayTest {
       server.close();
       CompletableFuture<Void> waiting = insertLater(node, "meanwhile");
       assertThat(status(node).path("writesRefused").asText()).contains("out of reach since");
+      Watched watched = Watched.in(folder.resolve("node.log"));
+      watched.await("/health", "503 store_away: ");
+      assertThat(watched.get("/metrics")).contains("{reason=\"store_away\"} 1");
       server = startServer();
       waiting.join();
+      watched.await("/health", "200 ok");
       assertThat(found(node)).containsExactlyInAnyOrder("before", "meanwhile");
       assertThat(status(node).has("writesRefused")).isFalse();
 

@@ -1,5 +1,6 @@
 package dev.pleach.node.signal;
 
+import dev.pleach.node.internal.text.PrometheusText;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -23,31 +24,14 @@ final class Metrics {
 
   /** Returns the text form of Prometheus. */
   String text() {
-    StringBuilder text = new StringBuilder();
-    gauge(text, "connections", connections);
-    gauge(text, "rooms", rooms);
-    counter(text, "arrivals", arrived);
-    counter(text, "joins", joins);
-    counter(text, "messages", messages);
-    counter(text, "signals", signals);
-    text.append("# TYPE pleach_signal_refused_total counter\n");
-    refusals.forEach(
-        (code, count) ->
-            text.append("pleach_signal_refused_total{reason=\"")
-                .append(code)
-                .append("\"} ")
-                .append(count)
-                .append('\n'));
-    return text.toString();
-  }
-
-  private static void gauge(StringBuilder text, String name, long value) {
-    text.append("# TYPE pleach_signal_").append(name).append(" gauge\n");
-    text.append("pleach_signal_").append(name).append(' ').append(value).append('\n');
-  }
-
-  private static void counter(StringBuilder text, String name, long value) {
-    text.append("# TYPE pleach_signal_").append(name).append("_total counter\n");
-    text.append("pleach_signal_").append(name).append("_total ").append(value).append('\n');
+    PrometheusText page = new PrometheusText();
+    page.gauge("pleach_signal_connections", "Connected clients.", connections);
+    page.gauge("pleach_signal_rooms", "Rooms that somebody is in.", rooms);
+    page.counter("pleach_signal_arrivals_total", "Clients that have come.", arrived);
+    page.counter("pleach_signal_joins_total", "Joins of rooms.", joins);
+    page.counter("pleach_signal_messages_total", "Messages of clients.", messages);
+    page.counter("pleach_signal_signals_total", "Signals passed on.", signals);
+    page.counter("pleach_signal_refused_total", "What was refused.", "reason", refusals);
+    return page.toString();
   }
 }

@@ -16,10 +16,10 @@ import java.util.Base64;
  * @param files certificate and key
  * @param certificate the certificate
  */
-record SelfSigned(SignalOptions.TlsFiles files, X509Certificate certificate) {
-  private static final String PASSWORD = "pleach-test";
+public record SelfSigned(SignalOptions.TlsFiles files, X509Certificate certificate) {
+  public static final String PASSWORD = "pleach-test";
 
-  static SelfSigned make(Path folder) throws Exception {
+  public static SelfSigned make(Path folder) throws Exception {
     Path store = folder.resolve("store.p12");
     Process keytool =
         new ProcessBuilder(

@@ -7,6 +7,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.StateRoot;
 import dev.pleach.docdb.Database;
 import dev.pleach.files.DocumentFiles;
+import dev.pleach.node.internal.monitor.ProcessStatus;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -132,10 +133,12 @@ public final class AdminApi {
   private ObjectNode status(JsonNode arguments) {
     Optional<String> trouble = node.storeTrouble();
     if (trouble.isPresent()) {
-      return info().put("storeAway", true).put("writesRefused", trouble.get());
+      ObjectNode json = info().put("storeAway", true).put("writesRefused", trouble.get());
+      return json.setAll(ProcessStatus.of(node));
     }
     ObjectNode json = arguments.path("roots").asBoolean(true) ? roots() : Json.node();
     json.setAll(standing());
+    json.setAll(ProcessStatus.of(node));
     return json;
   }
 

@@ -7,6 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.NodeUrl;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -22,12 +23,14 @@ import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Talks to a running node over its HTTP face ({@link AdminServer}), by the older of the JDK's two
@@ -40,11 +43,17 @@ public final class AdminClient {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
+  private static final int BAD_GATEWAY = 502;
+  private static final int GATEWAY_TIMEOUT = 504;
 
-  private final HostPort address;
+  private final NodeUrl address;
   private final Optional<String> token;
 
   public AdminClient(HostPort address, Optional<String> token) {
+    this(NodeUrl.of(address), token);
+  }
+
+  public AdminClient(NodeUrl address, Optional<String> token) {
     this.address = address;
     this.token = token;
     if (token.filter(text -> !TextDecoder.isAscii(text)).isPresent()) {
@@ -116,7 +125,7 @@ public final class AdminClient {
 
   private Failures.FailedException lost() {
     return new Failures.FailedException(
-        "the node at http://" + address + " has ended, or the connection to it is lost");
+        "the node at " + address + " has ended, or the connection to it is lost");
   }
 
   private InputStream send(String path, ObjectNode arguments) {
@@ -138,19 +147,27 @@ public final class AdminClient {
       }
       return new WholeAnswer(call);
     } catch (ConnectException | NoRouteToHostException e) {
+      throw new Failures.FailedException("no node answers at " + address + "; is it running?");
+    } catch (UnknownHostException e) {
+      throw new Failures.FailedException("the host of " + address + " is unknown");
+    } catch (SSLHandshakeException e) {
       throw new Failures.FailedException(
-          "no node answers at http://" + address + "; is it running?");
+          "no secure connection to "
+              + address
+              + " ("
+              + e.getMessage()
+              + "); a certificate of your own is trusted with"
+              + " PLEACH_OPTS=-Djavax.net.ssl.trustStore=FILE");
     } catch (SocketException e) {
       throw lost();
     } catch (IOException e) {
-      throw new UncheckedIOException(
-          "talking to http://" + address + " failed: " + e.getMessage(), e);
+      throw new UncheckedIOException("talking to " + address + " failed: " + e.getMessage(), e);
     }
   }
 
   /** A body that is streamed is never sent twice, as others are where the first answer is lost. */
   private HttpURLConnection open(String path, String contentType, long length) throws IOException {
-    URI place = URI.create("http://" + address + AdminServer.PREFIX + path);
+    URI place = URI.create(address + AdminServer.PREFIX + path);
     HttpURLConnection call = (HttpURLConnection) place.toURL().openConnection();
     call.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
     call.setInstanceFollowRedirects(false);
@@ -179,7 +196,12 @@ public final class AdminClient {
     String message =
         status == UNAUTHORIZED
             ? AdminServer.WRONG_TOKEN
-            : "http://" + address + " answers with HTTP status " + status + ": is it a node?";
+            : address
+                + " answers with HTTP status "
+                + status
+                + (status == BAD_GATEWAY || status == GATEWAY_TIMEOUT
+                    ? ": is the node behind that proxy running?"
+                    : ": is it a node?");
     InputStream answer = call.getErrorStream();
     if (answer != null) { // there is none after a token that is refused
       try (BufferedReader lines = lines(answer)) {

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pleach.node.internal.runtime.Counters;
+import dev.pleach.node.internal.runtime.Counters.Count;
+import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
@@ -11,22 +14,18 @@ import dev.pleach.node.internal.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It is for programs, not for web pages: requests with an {@code Origin}, with a {@code Host}
  * that is not ours (DNS rebinding), or without {@code Content-Type: application/json} (which a page
- * cannot send across origins unasked) are refused. Bound to anything but loopback it wants a token.
+ * cannot send across origins unasked) are refused. Bound to anything but loopback, or behind a
+ * proxy, it wants a token ({@link Gate}).
  *
  * <p>A few paths take bytes instead of JSON, of any length ({@link Taker}), or answer with them
  * ({@link Lines#bytes}).
@@ -77,13 +77,8 @@ public final class AdminServer implements AutoCloseable {
       "no token or a wrong one: give the node's --http-token by --token or PLEACH_HTTP_TOKEN";
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-  private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "[::1]");
-
   private static final Pattern CHARSET =
       Pattern.compile("; *charset *= *\"?([^\"; ]+)", Pattern.CASE_INSENSITIVE);
-
-  /** Numbers to the end: {@code 127.somebody.example} is a name of somebody else's. */
-  private static final Pattern LOOPBACK_NUMBERS = Pattern.compile("127(\\.\\d{1,3}){3}");
 
   static {
     // Read once by the JDK's server. Without it every answer waits 40 ms for the client's
@@ -99,7 +94,8 @@ public final class AdminServer implements AutoCloseable {
   private final Map<String, Taker> takers;
   private final HostPort bound;
   private final boolean isLoopback;
-  private final Optional<String> token;
+  private final Gate gate;
+  private final Counters counters;
 
   /** Answers one kind of request. */
   @FunctionalInterface
@@ -156,13 +152,15 @@ public final class AdminServer implements AutoCloseable {
       HostPort bound,
       Map<String, Handler> handlers,
       Map<String, Taker> takers,
-      Optional<String> token) {
+      Gate gate,
+      Counters counters) {
     this.server = server;
     this.bound = bound;
     this.handlers = Map.copyOf(handlers);
     this.takers = Map.copyOf(takers);
     this.isLoopback = server.getAddress().getAddress().isLoopbackAddress();
-    this.token = token;
+    this.gate = gate;
+    this.counters = counters;
   }
 
   /**
@@ -170,8 +168,9 @@ public final class AdminServer implements AutoCloseable {
    *
    * @throws Failures.FailedException if the address cannot be had, or needs a token
    */
-  public static AdminServer start(HostPort address, AdminApi node, Optional<String> token) {
-    return start(address, node.handlers(), node.takers(), token);
+  public static AdminServer start(HostPort address, NodeRuntime node, Gate gate) {
+    AdminApi api = new AdminApi(node);
+    return start(address, api.handlers(), api.takers(), gate, node.counters());
   }
 
   /**
@@ -183,30 +182,25 @@ public final class AdminServer implements AutoCloseable {
       HostPort address,
       Map<String, Handler> handlers,
       Map<String, Taker> takers,
-      Optional<String> token) {
-    InetSocketAddress socket = address.resolve();
-    if (token.filter(String::isEmpty).isPresent()) {
-      throw new Failures.BadInputException("--http-token is empty: nobody could show it");
-    }
-    if (token.filter(TextDecoder::isDamaged).isPresent()) {
-      throw new Failures.BadInputException(
-          "--http-token has letters that Java cannot read in this locale: make it of ASCII");
-    }
-    if (!socket.getAddress().isLoopbackAddress() && token.isEmpty()) {
-      throw new Failures.BadInputException(
-          "--http " + address + " is not loopback: give --http-token, or use 127.0.0.1");
-    }
+      Gate gate,
+      Counters counters) {
+    gate.requireFor(address);
+    HttpServer server = bind("--http", address);
+    HostPort bound = new HostPort(address.host(), server.getAddress().getPort());
+    AdminServer admin = new AdminServer(server, bound, handlers, takers, gate, counters);
+    server.createContext("/", admin::answer);
+    server.setExecutor(admin.workers);
+    server.start();
+    return admin;
+  }
+
+  /** Makes each server of a node, so that the JDK has our settings before its first. */
+  static HttpServer bind(String option, HostPort address) {
     try {
-      HttpServer server = HttpServer.create(socket, 64);
-      HostPort bound = new HostPort(address.host(), server.getAddress().getPort());
-      AdminServer admin = new AdminServer(server, bound, handlers, takers, token);
-      server.createContext("/", admin::answer);
-      server.setExecutor(admin.workers);
-      server.start();
-      return admin;
+      return HttpServer.create(address.resolve(), 64);
     } catch (IOException e) {
       throw new Failures.FailedException(
-          "cannot listen on --http " + address + ": " + e.getMessage());
+          "cannot listen on " + option + " " + address + ": " + e.getMessage());
     }
   }
 
@@ -238,10 +232,24 @@ public final class AdminServer implements AutoCloseable {
       }
       return;
     }
+    long began = System.nanoTime();
     try {
       answerBegun(exchange);
     } finally {
+      if (exchange.getRequestMethod().equals("POST")) {
+        count(exchange.getResponseCode(), began);
+      }
       requests.end();
+    }
+  }
+
+  private void count(int status, long beganNanos) {
+    counters.add(Count.CALLS, 1);
+    if (status >= 400) {
+      counters.add(status < 500 ? Count.CALLS_REFUSED : Count.CALL_ERRORS, 1);
+    }
+    if (!requests.isEndless()) {
+      counters.calls().add(System.nanoTime() - beganNanos);
     }
   }
 
@@ -272,8 +280,11 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private Optional<Refusal> refusal(HttpExchange exchange) {
-    if (isLoopback && !isOurHost(exchange.getRequestHeaders().getFirst("Host"))) {
-      return Optional.of(new Refusal(403, "the Host header does not name this node"));
+    if (isLoopback && !gate.isOurHost(exchange.getRequestHeaders())) {
+      return Optional.of(
+          new Refusal(
+              403,
+              "the Host header does not name this node; behind a proxy, start it with --http-url and --http-token"));
     }
     if (isForThePage(exchange)) {
       return Optional.empty();
@@ -281,8 +292,16 @@ public final class AdminServer implements AutoCloseable {
     if (!exchange.getRequestMethod().equals("POST")) {
       return Optional.of(new Refusal(405, "POST is needed; see 'pleach client --help'"));
     }
+    if (gate.isPublishedWithoutToken(exchange)) {
+      return Optional.of(
+          new Refusal(
+              403, "calls through a proxy, or by HTTP/1.0, need a node that has an --http-token"));
+    }
     if (exchange.getRequestHeaders().containsKey("Origin") && !isOfOurPage(exchange)) {
-      return Optional.of(new Refusal(403, "requests of web pages are refused"));
+      return Optional.of(
+          new Refusal(
+              403,
+              "requests of web pages are refused; for its own page behind a proxy the node needs --http-url"));
     }
     Optional<String> wrongType =
         find(takers, exchange).isPresent()
@@ -292,7 +311,9 @@ public final class AdminServer implements AutoCloseable {
     if (wrongType.isPresent()) {
       return Optional.of(new Refusal(415, wrongType.get()));
     }
-    return isAllowed(exchange) ? Optional.empty() : Optional.of(new Refusal(401, WRONG_TOKEN));
+    return gate.hasToken(exchange.getRequestHeaders())
+        ? Optional.empty()
+        : Optional.of(new Refusal(401, WRONG_TOKEN));
   }
 
   private static boolean isJson(HttpExchange exchange) {
@@ -307,29 +328,9 @@ public final class AdminServer implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Pages of other servers on this machine have another port, and so another origin. */
-  private static boolean isOfOurPage(HttpExchange exchange) {
-    String origin = exchange.getRequestHeaders().getFirst("Origin");
-    String host = exchange.getRequestHeaders().getFirst("Host");
+  private boolean isOfOurPage(HttpExchange exchange) {
     return exchange.getRequestURI().getPath().startsWith(PREFIX + PAGE)
-        && (origin.equals("http://" + host) || origin.equals("https://" + host));
-  }
-
-  private boolean isAllowed(HttpExchange exchange) {
-    String given = exchange.getRequestHeaders().getFirst("Authorization");
-    return token
-        .map(
-            expected ->
-                given != null && MessageDigest.isEqual(bytes("Bearer " + expected), bytes(given)))
-        .orElse(true);
-  }
-
-  private static boolean isOurHost(@Nullable String header) {
-    if (header == null) {
-      return false;
-    }
-    String name = header.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
-    return LOOPBACK_NAMES.contains(name) || LOOPBACK_NUMBERS.matcher(name).matches();
+        && gate.isOurOrigin(exchange.getRequestHeaders());
   }
 
   private void dispatch(HttpExchange exchange) throws IOException {
@@ -478,6 +479,7 @@ public final class AdminServer implements AutoCloseable {
 
     @Override
     public void goOn() {
+      exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would hold it back
       requests.goOn();
     }
 
@@ -503,6 +505,7 @@ public final class AdminServer implements AutoCloseable {
       if (!isInput) {
         LOG.warn("{}: {}", exchange.getRequestURI(), message);
         LOG.debug("the failure", cause);
+        counters.add(Count.CALL_ERRORS, begun ? 1 : 0); // else the status tells
       }
       if (isBytes) {
         throw new IOException(message); // closes the connection, so that nobody takes it for whole

@@ -37,6 +37,11 @@ final class OpenRequests {
     }
   }
 
+  /** Returns true if the answer of this thread is one that goes on. */
+  synchronized boolean isEndless() {
+    return endless.contains(Thread.currentThread());
+  }
+
   /** The request of this thread is answered. */
   synchronized void end() {
     endless.remove(Thread.currentThread());

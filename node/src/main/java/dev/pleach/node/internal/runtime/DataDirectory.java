@@ -7,6 +7,7 @@ import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.adapter.sqlite.SqliteStore;
 import dev.pleach.dag.SigningKey;
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.TextDecoder;
 import dev.pleach.port.KeyStore;
@@ -23,6 +24,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.slf4j.event.Level;
 
 /**
  * A node's data directory: {@code store/} with everything replicated, {@code keys/} with what makes
@@ -50,8 +52,9 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     File misplaced = new File(questionMarks(whole.toString()));
     boolean isElsewhere = !TextDecoder.isAscii(whole.toString()) && !Files.exists(whole);
     if ((isLost || isElsewhere) && misplaced.exists()) {
-      System.err.println(
-          ("pleach: the data is in '%s', where an earlier release put it because no locale was set:"
+      Log.say(
+          Level.WARN,
+          ("the data is in '%s', where an earlier release put it because no locale was set:"
                   + " move it to where you want it while no node runs")
               .formatted(misplaced));
       return new DataDirectory(misplaced.toPath(), Optional.empty());

@@ -37,6 +37,8 @@ public final class NodeRuntime implements AutoCloseable {
   /** Most of a reason that is logged. */
   private static final int REASON_CHARS_MAX = 500;
 
+  private final Path folder;
+  private final Counters counters;
   private final WatchedStore store;
   private final PleachOptions options;
   private final Pleach pleach;
@@ -45,11 +47,15 @@ public final class NodeRuntime implements AutoCloseable {
   private final List<StorageSync> storages = new CopyOnWriteArrayList<>();
 
   private NodeRuntime(
+      Path folder,
+      Counters counters,
       WatchedStore store,
       PleachOptions options,
       Pleach pleach,
       List<ReplicationPool> pools,
       List<String> signals) {
+    this.folder = folder;
+    this.counters = counters;
     this.store = store;
     this.options = options;
     this.pleach = pleach;
@@ -87,12 +93,24 @@ public final class NodeRuntime implements AutoCloseable {
       List<PeerAddress> peers,
       List<Topic> topics,
       UnaryOperator<PleachOptions.Builder> choices) {
+    return open(directory, parts, peers, topics, choices, new Counters());
+  }
+
+  /** As above, and goes on counting where an earlier node of this process has ended. */
+  public static NodeRuntime open(
+      DataDirectory directory,
+      NodeParts parts,
+      List<PeerAddress> peers,
+      List<Topic> topics,
+      UnaryOperator<PleachOptions.Builder> choices,
+      Counters counters) {
     parts.checkAddresses();
     directory.requireOwn();
     WatchedStore store = new WatchedStore(parts.openStore(directory), directory.path());
     try {
       KeyStore keys = directory.keys();
-      PleachOptions.Builder options = choices.apply(PleachOptions.builder(store, keys));
+      PleachOptions.Builder options =
+          choices.apply(PleachOptions.builder(new CountedStore(store, counters), keys));
       if (parts.isInDirectory()) {
         options.roomForAttachments(directory::hasRoomToSpare);
       }
@@ -102,13 +120,20 @@ public final class NodeRuntime implements AutoCloseable {
             "--topic needs a transport that finds peers: libp2p without --no-pubsub, or WebRTC, which"
                 + " --signal URL adds");
       }
-      transports.forEach(options::transport);
+      transports.forEach(one -> options.transport(new CountedTransport(one, counters)));
       PleachOptions chosen = options.build();
       Pleach pleach = Pleach.open(chosen);
       try {
+        var unused = pleach.replica().watchProblems(Runnable::run, counters::add);
         peers.forEach(peer -> stayConnected(pleach.replica(), peer));
         return new NodeRuntime(
-            store, chosen, pleach, gather(pleach.replica(), topics), parts.signals());
+            directory.path(),
+            counters,
+            store,
+            chosen,
+            pleach,
+            gather(pleach.replica(), topics),
+            parts.signals());
       } catch (RuntimeException e) {
         pleach.close();
         throw e;
@@ -266,6 +291,15 @@ public final class NodeRuntime implements AutoCloseable {
    */
   public CompletionStage<Void> roomAgain() {
     return store.roomAgain();
+  }
+
+  /** Returns the data directory. */
+  public Path folder() {
+    return folder;
+  }
+
+  public Counters counters() {
+    return counters;
   }
 
   public Pleach pleach() {

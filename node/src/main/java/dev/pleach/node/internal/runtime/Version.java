@@ -9,7 +9,7 @@ public final class Version implements IVersionProvider {
     return new String[] {"pleach " + text()};
   }
 
-  static String text() {
+  public static String text() {
     String version = Version.class.getPackage().getImplementationVersion();
     return version == null ? "(from sources)" : version;
   }

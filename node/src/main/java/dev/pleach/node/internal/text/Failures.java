@@ -6,6 +6,7 @@ import dev.pleach.docdb.NotAMemberException;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.UnknownDatabaseException;
 import dev.pleach.files.InvalidFileException;
+import dev.pleach.node.internal.log.Log;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.WrongPasswordException;
@@ -17,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine;
 
 /** Turns what went wrong into one clear line and the right exit code. */
@@ -68,7 +70,7 @@ public final class Failures {
   }
 
   public static int badInput(RuntimeException e) {
-    System.err.println("pleach: " + oneLine(String.valueOf(e.getMessage())));
+    Log.say(Level.ERROR, oneLine(String.valueOf(e.getMessage())));
     return BAD_USAGE;
   }
 
@@ -86,7 +88,7 @@ public final class Failures {
             || cause instanceof UncheckedIOException
             || cause instanceof FileSystemException;
     String message = message(cause);
-    System.err.println("pleach: " + oneLine(isKnown ? message : cause.toString()));
+    Log.say(Level.ERROR, oneLine(isKnown ? message : cause.toString()));
     if (!isKnown) {
       LOG.debug("unexpected failure", cause);
     }

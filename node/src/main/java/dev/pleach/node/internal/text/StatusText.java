@@ -49,6 +49,7 @@ public final class StatusText {
   public static List<String> of(JsonNode status, Instant now, ZoneId zone) {
     StatusText text = new StatusText(status, now, zone);
     text.node();
+    text.process();
     text.room();
     text.closedDatabases();
     text.peers();
@@ -75,6 +76,14 @@ public final class StatusText {
     if (status.path("scopes").asLong() == 0 && !isAway()) {
       remedy(
           "create a database with 'client database create', or join one with 'client database join'");
+    }
+  }
+
+  private void process() {
+    List<String> words = ProcessWords.of(status);
+    if (!words.isEmpty()) {
+      title("Process");
+      lines.addAll(words);
     }
   }
 
@@ -389,7 +398,7 @@ public final class StatusText {
     return count(number.asLong(), what);
   }
 
-  private static String count(long number, String what) {
+  static String count(long number, String what) {
     return String.format(Locale.ROOT, "%,d %s%s", number, what, number == 1 ? "" : "s");
   }
 

@@ -27,7 +27,7 @@ class Refused extends Error {
 
 async function ask(path, body = {}) {
   const shown = token;
-  const answer = await fetch('/v1/page/' + path, {
+  const answer = await fetch('v1/page/' + path, {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', ...(shown && { Authorization: 'Bearer ' + shown }) },
     body: JSON.stringify(body),

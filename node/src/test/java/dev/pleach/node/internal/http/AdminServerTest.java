@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.internal.text.NodeUrl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,11 +30,16 @@ class AdminServerTest {
   private static final String TYPE = "Content-Type: application/json\r\n";
   private static final String HOST = "Host: 127.0.0.1\r\n";
 
+  private static final Gate OPEN = new Gate(Optional.empty(), List.of());
   private static final Duration FOR_EVER = Duration.ofDays(1);
 
   private AdminServer server = start(Optional.empty());
 
   private static AdminServer start(Optional<String> token) {
+    return start(new Gate(token, List.of()), new Counters());
+  }
+
+  private static AdminServer start(Gate gate, Counters counters) {
     return AdminServer.start(
         HostPort.parse("127.0.0.1:0"),
         Map.of(
@@ -56,7 +63,8 @@ class AdminServerTest {
             "bytes",
             (type, body, out) ->
                 out.send(Json.node("type", type, "length", body.readAllBytes().length))),
-        token);
+        gate,
+        counters);
   }
 
   @AfterEach
@@ -195,6 +203,49 @@ class AdminServerTest {
   }
 
   @Test
+  void behindAProxy_itsNameAndItsPageAreLetIn_andNoOthers() throws IOException {
+    server.close();
+    List<NodeUrl> urls = List.of(NodeUrl.parse("https://Node.example:8443/admin/"));
+    server = start(new Gate(Optional.of("secret"), urls), new Counters());
+    String host = "Host: node.example\r\n";
+    String call = TYPE + "X-Forwarded-For: 203.0.113.7\r\nAuthorization: Bearer secret\r\n";
+    String ours = "Origin: https://node.example:8443\r\n";
+    assertStatus(get("/", host), 200);
+    assertStatus(post("echo", host + call, "{}"), 200);
+    assertStatus(post("page/echo", host + call + ours, "{}"), 200);
+    assertStatus(post("page/echo", HOST + call + ours, "{}"), 200);
+    assertStatus(post("echo", host + TYPE, "{}"), 401);
+    assertStatus(post("echo", host + call + ours, "{}"), 403);
+    assertStatus(post("page/echo", host + call + "Origin: https://evil.example\r\n", "{}"), 403);
+    assertStatus(post("echo", "Host: node.example.evil.example\r\n" + call, "{}"), 403);
+  }
+
+  @Test
+  void withoutAToken_whatAProxyPassesOn_isRefused() throws IOException {
+    for (String sign : List.of("Forwarded", "x-forwarded-for", "X-Real-IP", "Via")) {
+      assertThat(post("echo", HOST + TYPE + sign + ": x\r\n", "{}"))
+          .contains(" 403 ", "--http-token");
+    }
+    assertStatus(
+        send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 403);
+    assertStatus(send("GET / HTTP/1.0\r\n" + HOST + "\r\n"), 200); // a balancer's check
+  }
+
+  @Test
+  void calls_areCountedByHowTheyEnd() throws IOException {
+    server.close();
+    Counters counters = new Counters();
+    server = start(OPEN, counters);
+    for (String path : List.of("echo", "nothing", "broken", "twice")) {
+      post(path, HOST + TYPE, "{}");
+    }
+    server.close(); // waits for the end of the last
+    assertThat(counters.get(Counters.Count.CALLS)).isEqualTo(4);
+    assertThat(counters.get(Counters.Count.CALLS_REFUSED)).isEqualTo(1);
+    assertThat(counters.get(Counters.Count.CALL_ERRORS)).isEqualTo(2);
+  }
+
+  @Test
   void l13_rebinding_isRefused() throws IOException {
     assertStatus(post("echo", "Host: evil.example\r\n" + TYPE, "{}"), 403);
     assertStatus(post("echo", "Host: 127.0.0.1.evil.example\r\n" + TYPE, "{}"), 403);
@@ -302,7 +353,7 @@ class AdminServerTest {
     server.close();
     server =
         AdminServer.start(
-            HostPort.parse("127.0.0.1:0"), Map.of("slow", handler), Map.of(), Optional.empty());
+            HostPort.parse("127.0.0.1:0"), Map.of("slow", handler), Map.of(), OPEN, new Counters());
   }
 
   /** Asks on a connection that the client would keep. */
@@ -363,7 +414,7 @@ class AdminServerTest {
   @Test
   void addressInUse_isNamed() {
     assertThatThrownBy(
-            () -> AdminServer.start(server.address(), Map.of(), Map.of(), Optional.empty()))
+            () -> AdminServer.start(server.address(), Map.of(), Map.of(), OPEN, new Counters()))
         .isInstanceOf(Failures.FailedException.class)
         .hasMessageContaining(server.address().toString());
   }

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLinks implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
+  private static final int PEERS_TOLD_MAX = 16;
 
   private final ReplicaPorts ports;
   private final TimedLane lane;
@@ -352,11 +353,20 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     if (older != null) {
       older.close("replaced by a newer connection");
     }
-    LOG.info("connected to {}", link.peer());
+    tell("connected to {}", link.peer());
     link.afterStep(() -> moved(link.peer()));
     pools.connected(link.peer());
     link.start();
     replicators.connected(link.peer());
+  }
+
+  /** On a node with many peers, lines of single connections would drown all others. */
+  private void tell(String format, Object... arguments) {
+    if (links.size() <= PEERS_TOLD_MAX) {
+      LOG.info(format, arguments);
+    } else {
+      LOG.debug(format, arguments);
+    }
   }
 
   private void moved(PeerId peer) {
@@ -367,7 +377,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private void ended(PeerLink link, String reason) {
     link.ended();
     if (links.get(link.peer()) == link) {
-      LOG.info("connection to {} ended: {}", link.peer(), reason);
+      tell("connection to {} ended: {}", link.peer(), reason);
       remove(link, reason);
     }
   }

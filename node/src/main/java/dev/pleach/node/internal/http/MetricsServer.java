@@ -1,0 +1,88 @@
+package dev.pleach.node.internal.http;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.pleach.node.internal.monitor.Monitor;
+import dev.pleach.node.internal.text.HostPort;
+import dev.pleach.node.internal.text.PrometheusText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Answers {@code GET /health} and {@code GET /metrics} to everybody, with threads of its own: calls
+ * that wait for the engine hold up neither.
+ */
+public final class MetricsServer implements AutoCloseable {
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  /** Requests answered at one time; further ones are refused. */
+  private static final int REQUESTS_MAX = 32;
+
+  private static final Duration REQUEST_MAX = Duration.ofSeconds(10);
+
+  private final HttpServer server;
+  private final Workers workers = new Workers(REQUESTS_MAX, REQUEST_MAX);
+  private final Monitor monitor;
+  private final HostPort bound;
+
+  private MetricsServer(HostPort address, Monitor monitor) {
+    this.server = AdminServer.bind("--metrics", address);
+    this.monitor = monitor;
+    this.bound = new HostPort(address.host(), server.getAddress().getPort());
+  }
+
+  /**
+   * Begins to answer.
+   *
+   * @throws dev.pleach.node.internal.text.Failures.FailedException if the address cannot be had
+   */
+  public static MetricsServer start(HostPort address, Monitor monitor) {
+    MetricsServer metrics = new MetricsServer(address, monitor);
+    metrics.server.createContext("/", metrics::answer);
+    metrics.server.setExecutor(metrics.workers);
+    metrics.server.start();
+    return metrics;
+  }
+
+  public HostPort address() {
+    return bound;
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String path = exchange.getRequestURI().getPath();
+      if (!exchange.getRequestMethod().matches("GET|HEAD")) {
+        exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+        send(exchange, 405, TEXT, "GET is needed; 'pleach client' calls the address of --http\n");
+      } else if ("/health".equals(path)) {
+        Optional<String> complaint = monitor.complaint();
+        send(exchange, complaint.isEmpty() ? 200 : 503, TEXT, complaint.orElse("ok\n"));
+      } else if ("/metrics".equals(path)) {
+        send(exchange, 200, PrometheusText.MEDIA_TYPE, monitor.metrics());
+      } else {
+        send(exchange, 404, TEXT, "there are /health and /metrics\n");
+      }
+    }
+  }
+
+  private static void send(HttpExchange exchange, int status, String type, String text)
+      throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", type);
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(status, -1);
+    } else {
+      byte[] body = text.getBytes(StandardCharsets.UTF_8);
+      exchange.sendResponseHeaders(status, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    workers.shutdownNow();
+  }
+}

@@ -1,0 +1,99 @@
+package dev.pleach.node.internal.log;
+
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
+import org.slf4j.event.Level;
+import org.slf4j.helpers.LegacyAbstractLogger;
+import org.slf4j.helpers.MessageFormatter;
+
+/** A logger that writes to the {@link Log}, and heeds the levels set for slf4j-simple. */
+final class EventLogger extends LegacyAbstractLogger {
+  private static final long serialVersionUID = 1;
+  private static final int UNKNOWN = -1;
+
+  /** Found at the first use: a logger may be made before the settings are read. */
+  private volatile int least = UNKNOWN;
+
+  EventLogger(String name) {
+    this.name = name;
+  }
+
+  private boolean isEnabled(Level level) {
+    int known = least;
+    if (known == UNKNOWN) {
+      known = rank(levelName());
+      least = known;
+    }
+    return level.toInt() >= known;
+  }
+
+  private String levelName() {
+    for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
+      String own = System.getProperty(LogProvider.SIMPLE + "log." + name.substring(0, end));
+      if (own != null) {
+        return own;
+      }
+    }
+    // The details of libraries would drown ours, and may hold what was sent.
+    return Log.chosenLevel()
+        .map(level -> name.startsWith("dev.pleach.") ? level : atLeastInfo(level))
+        .map(Level::name)
+        .orElseGet(() -> System.getProperty(LogProvider.SIMPLE + "defaultLogLevel", "info"));
+  }
+
+  private static Level atLeastInfo(Level level) {
+    return level.toInt() < Level.INFO.toInt() ? Level.INFO : level;
+  }
+
+  private static int rank(String level) {
+    String upper = level.toUpperCase(Locale.ROOT);
+    return switch (upper) {
+      case "TRACE", "DEBUG", "WARN", "ERROR" -> Level.valueOf(upper).toInt();
+      case "OFF" -> Integer.MAX_VALUE;
+      default -> Level.INFO.toInt();
+    };
+  }
+
+  @Override
+  public boolean isTraceEnabled() {
+    return isEnabled(Level.TRACE);
+  }
+
+  @Override
+  public boolean isDebugEnabled() {
+    return isEnabled(Level.DEBUG);
+  }
+
+  @Override
+  public boolean isInfoEnabled() {
+    return isEnabled(Level.INFO);
+  }
+
+  @Override
+  public boolean isWarnEnabled() {
+    return isEnabled(Level.WARN);
+  }
+
+  @Override
+  public boolean isErrorEnabled() {
+    return isEnabled(Level.ERROR);
+  }
+
+  @Override
+  protected String getFullyQualifiedCallerName() {
+    return EventLogger.class.getName();
+  }
+
+  @Override
+  protected void handleNormalizedLoggingCall(
+      Level level,
+      @Nullable Marker marker,
+      @Nullable String pattern,
+      Object @Nullable [] arguments,
+      @Nullable Throwable failure) {
+    String message = String.valueOf(MessageFormatter.basicArrayFormat(pattern, arguments));
+    Log.write(level, name, message, Optional.ofNullable(failure));
+  }
+}

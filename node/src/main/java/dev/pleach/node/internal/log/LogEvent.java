@@ -1,0 +1,75 @@
+package dev.pleach.node.internal.log;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import org.slf4j.event.Level;
+
+/** One event of the log. Either form is one line, whatever a stranger has put into the message. */
+record LogEvent(
+    OffsetDateTime time, Level level, String logger, String message, Optional<Throwable> failure) {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
+
+  String line() {
+    String source = logger.substring(logger.lastIndexOf('.') + 1);
+    String text = message + failure.map(thrown -> ": " + trace(thrown)).orElse("");
+    return TIME.format(time) + " " + level + " " + source + " - " + escaped(text);
+  }
+
+  String json() {
+    return "{"
+        + field("time", TIME.format(time))
+        + ","
+        + field("level", level.name())
+        + ","
+        + field("logger", logger)
+        + ","
+        + field("message", message)
+        + failure.map(thrown -> "," + field("exception", trace(thrown))).orElse("")
+        + "}";
+  }
+
+  private static String field(String name, String value) {
+    String quoted = new String(JsonStringEncoder.getInstance().quoteAsString(value));
+    return "\"" + name + "\":\"" + escaped(quoted) + "\"";
+  }
+
+  private static String trace(Throwable thrown) {
+    StringWriter text = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(text));
+    return text.toString().strip();
+  }
+
+  /** Writes what would end the line or steer a terminal as JSON does. */
+  static String escaped(String text) {
+    StringBuilder plain = new StringBuilder();
+    text.codePoints()
+        .forEach(
+            letter -> {
+              if (letter == '\n' || letter == '\t') {
+                plain.append(letter == '\n' ? "\\n" : "\\t");
+              } else if (isUnseen(letter)) {
+                for (char half : Character.toChars(letter)) {
+                  plain.append(String.format(Locale.ROOT, "\\u%04x", (int) half));
+                }
+              } else {
+                plain.appendCodePoint(letter);
+              }
+            });
+    return plain.toString();
+  }
+
+  private static boolean isUnseen(int letter) {
+    int type = Character.getType(letter);
+    return type == Character.CONTROL
+        || type == Character.FORMAT
+        || type == Character.LINE_SEPARATOR
+        || type == Character.PARAGRAPH_SEPARATOR
+        || type == Character.SURROGATE;
+  }
+}

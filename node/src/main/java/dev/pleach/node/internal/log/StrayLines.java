@@ -1,0 +1,48 @@
+package dev.pleach.node.internal.log;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.slf4j.event.Level;
+
+/** Standard error while the log is JSON: each line that a library prints becomes a warning. */
+final class StrayLines extends PrintStream {
+  /** A longer line is cut into several events. */
+  private static final int LINE_BYTES_MAX = 65_536;
+
+  private final PrintStream target;
+
+  StrayLines(PrintStream target) {
+    super(new Lines(), false, StandardCharsets.UTF_8);
+    this.target = target;
+  }
+
+  void event(LogEvent event) {
+    target.println(event.json());
+  }
+
+  private static final class Lines extends OutputStream {
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+      for (int i = from; i < from + length; i++) {
+        write(bytes[i]);
+      }
+    }
+
+    @Override
+    public void write(int letter) {
+      line.write(letter);
+      if (letter == '\n' || line.size() >= LINE_BYTES_MAX) {
+        String text = line.toString(StandardCharsets.UTF_8).stripTrailing();
+        line.reset();
+        if (!text.isEmpty()) {
+          Log.write(Level.WARN, "stderr", text, Optional.empty());
+        }
+      }
+    }
+  }
+}

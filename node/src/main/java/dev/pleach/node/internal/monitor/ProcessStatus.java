@@ -1,0 +1,41 @@
+package dev.pleach.node.internal.monitor;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.node.internal.runtime.Counters;
+import dev.pleach.node.internal.runtime.Counters.Count;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.Version;
+import dev.pleach.node.internal.text.Json;
+
+/** The part of a node's status that is known without its engine and its store. */
+public final class ProcessStatus {
+  private ProcessStatus() {}
+
+  public static ObjectNode of(NodeRuntime node) {
+    Counters counters = node.counters();
+    ObjectNode json =
+        Json.node("version", Version.text(), "uptimeSeconds", counters.uptime().toSeconds());
+    json.set(
+        "memory",
+        Json.node(
+            "heap", Resources.heapBytes(),
+            "heapMax", Resources.heapBytesMax(),
+            "resident", Resources.residentBytes()));
+    Resources.disk(node.folder())
+        .ifPresent(disk -> json.set("disk", Json.node("free", disk.free(), "total", disk.total())));
+    json.set(
+        "counters",
+        Json.node(
+            "writes", counters.get(Count.WRITES),
+            "commits", counters.get(Count.COMMITS),
+            "writeErrors", counters.get(Count.WRITE_ERRORS),
+            "calls", counters.get(Count.CALLS),
+            "callsRefused", counters.get(Count.CALLS_REFUSED),
+            "callErrors", counters.get(Count.CALL_ERRORS),
+            "connections", counters.get(Count.CONNECTIONS),
+            "bytesIn", counters.get(Count.BYTES_IN),
+            "bytesOut", counters.get(Count.BYTES_OUT),
+            "problems", counters.problems()));
+    return json;
+  }
+}

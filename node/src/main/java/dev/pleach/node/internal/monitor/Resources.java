@@ -1,0 +1,87 @@
+package dev.pleach.node.internal.monitor;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What this process takes of the machine; empty where the system does not tell. */
+final class Resources {
+  private static final Path SELF = Path.of("/proc/self");
+  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d{1,15}) kB");
+  private static final Pattern FILES_MAX = Pattern.compile("Max open files\\s+(\\d{1,18})");
+
+  private Resources() {}
+
+  /** The room of a disk, in bytes. */
+  record Disk(long free, long total) {}
+
+  static long heapBytes() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+  }
+
+  static long heapBytesMax() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
+  /** Returns what was left in each part of the heap when its garbage was last collected. */
+  static long heapBytesKept() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .map(MemoryPoolMXBean::getCollectionUsage)
+        .filter(Objects::nonNull)
+        .mapToLong(MemoryUsage::getUsed)
+        .sum();
+  }
+
+  static Optional<Long> residentBytes() {
+    return number("status", RESIDENT).map(kibibytes -> kibibytes * 1_024);
+  }
+
+  static Optional<Long> openFilesMax() {
+    return number("limits", FILES_MAX);
+  }
+
+  static Optional<Long> openFiles() {
+    try (Stream<Path> files = Files.list(SELF.resolve("fd"))) {
+      return Optional.of(files.count());
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.empty();
+    }
+  }
+
+  static Optional<Double> processorSeconds() {
+    return ProcessHandle.current().info().totalCpuDuration().map(time -> time.toMillis() / 1e3);
+  }
+
+  /** May wait for a disk that hangs. */
+  static Optional<Disk> disk(Path folder) {
+    try {
+      FileStore disk = Files.getFileStore(folder);
+      return Optional.of(new Disk(disk.getUsableSpace(), disk.getTotalSpace()));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Long> number(String file, Pattern line) {
+    try {
+      Matcher found =
+          line.matcher(Files.readString(SELF.resolve(file), StandardCharsets.ISO_8859_1));
+      return found.find() ? Optional.of(Long.valueOf(found.group(1))) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Health and metrics of a running node. */
+@NullMarked
+package dev.pleach.node.internal.monitor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,29 @@
+package dev.pleach.node.internal.runtime;
+
+import dev.pleach.node.internal.text.PrometheusText;
+
+/** A histogram of how long something took. For many threads. */
+public final class Durations {
+  private static final double[] SECONDS = {
+    0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
+  };
+
+  private final long[] counts = new long[SECONDS.length + 1];
+  private double sum;
+
+  /** Counts one that took so many nanoseconds. */
+  public synchronized void add(long nanos) {
+    double seconds = nanos / 1e9;
+    int bucket = 0;
+    while (bucket < SECONDS.length && seconds > SECONDS[bucket]) {
+      bucket++;
+    }
+    counts[bucket]++;
+    sum += seconds;
+  }
+
+  /** Adds itself to a page, under a name that ends with {@code _seconds}. */
+  public synchronized void addTo(PrometheusText page, String name, String help) {
+    page.histogram(name, help, SECONDS, counts, sum);
+  }
+}

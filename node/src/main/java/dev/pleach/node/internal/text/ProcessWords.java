@@ -1,0 +1,77 @@
+package dev.pleach.node.internal.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Version, memory, disk and counters of a status in words. */
+final class ProcessWords {
+  private static final long MINUTE = 60;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long DAY = 24 * HOUR;
+
+  private ProcessWords() {}
+
+  /** Returns no lines for an earlier node, which tells none of this. */
+  static List<String> of(JsonNode status) {
+    if (!status.has("uptimeSeconds")) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "  version "
+            + StatusText.plain(status.path("version"))
+            + ", up for "
+            + duration(status.path("uptimeSeconds").asLong()));
+    JsonNode memory = status.path("memory");
+    lines.add(
+        "  memory: "
+            + (memory.hasNonNull("resident") ? size(memory, "resident") + "; " : "")
+            + "the heap has "
+            + size(memory, "heap")
+            + " of at most "
+            + size(memory, "heapMax"));
+    JsonNode disk = status.path("disk");
+    if (!disk.isMissingNode()) {
+      lines.add("  disk: " + size(disk, "free") + " of " + size(disk, "total") + " free");
+    }
+    lines.add("  since the start: " + counted(status.path("counters")));
+    return lines;
+  }
+
+  private static String counted(JsonNode counters) {
+    StringJoiner words = new StringJoiner(", ");
+    words.add(StatusText.count(counters.path("writes").asLong(), "write"));
+    long errors = counters.path("writeErrors").asLong();
+    long failed = counters.path("callErrors").asLong();
+    words.add(errors == 0 ? "no write errors" : StatusText.count(errors, "write error"));
+    if (failed > 0) {
+      words.add(StatusText.count(failed, "failed call"));
+    }
+    long problems = 0;
+    for (JsonNode count : counters.path("problems")) {
+      problems += count.asLong();
+    }
+    if (problems > 0) {
+      words.add(StatusText.count(problems, "problem") + " in the background");
+    }
+    return words.toString();
+  }
+
+  private static String duration(long seconds) {
+    if (seconds >= 2 * DAY) {
+      return StatusText.count(seconds / DAY, "day");
+    }
+    if (seconds >= 2 * HOUR) {
+      return StatusText.count(seconds / HOUR, "hour");
+    }
+    return seconds >= 2 * MINUTE
+        ? StatusText.count(seconds / MINUTE, "minute")
+        : StatusText.count(seconds, "second");
+  }
+
+  private static String size(JsonNode sizes, String name) {
+    return Sizes.text(sizes.path(name).asLong());
+  }
+}

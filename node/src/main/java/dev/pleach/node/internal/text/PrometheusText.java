@@ -1,0 +1,83 @@
+package dev.pleach.node.internal.text;
+
+import java.math.BigDecimal;
+import java.util.Map;
+
+/**
+ * Writes metrics in the text format of Prometheus, version 0.0.4. For one thread.
+ *
+ * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">the format</a>
+ */
+public final class PrometheusText {
+  public static final String MEDIA_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+  private final StringBuilder text = new StringBuilder();
+
+  /** Adds a value that may go up and down. */
+  public void gauge(String name, String help, Number value) {
+    head(name, "gauge", help);
+    sample(name, value);
+  }
+
+  /** Adds one for each value of a label. */
+  public void gauge(String name, String help, String label, Map<String, ? extends Number> values) {
+    head(name, "gauge", help);
+    values.forEach((which, value) -> sample(name + label(label, which), value));
+  }
+
+  /** Adds a value that only grows; its name ends with {@code _total}. */
+  public void counter(String name, String help, Number value) {
+    head(name, "counter", help);
+    sample(name, value);
+  }
+
+  /** Adds one for each value of a label. */
+  public void counter(
+      String name, String help, String label, Map<String, ? extends Number> values) {
+    head(name, "counter", help);
+    values.forEach((which, value) -> sample(name + label(label, which), value));
+  }
+
+  /**
+   * Adds a histogram.
+   *
+   * @param bounds the greatest value of each bucket, rising
+   * @param counts of each bucket alone, and a last one of the values beyond all bounds
+   */
+  public void histogram(String name, String help, double[] bounds, long[] counts, double sum) {
+    head(name, "histogram", help);
+    long count = 0;
+    for (int i = 0; i < counts.length; i++) {
+      count += counts[i];
+      sample(name + "_bucket" + label("le", i < bounds.length ? plain(bounds[i]) : "+Inf"), count);
+    }
+    sample(name + "_sum", sum);
+    sample(name + "_count", count);
+  }
+
+  private void head(String name, String type, String help) {
+    text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
+    text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+  }
+
+  private void sample(String series, Number value) {
+    text.append(series).append(' ').append(plain(value)).append('\n');
+  }
+
+  private static String label(String name, String value) {
+    return "{" + name + "=\"" + escaped(value).replace("\"", "\\\"") + "\"}";
+  }
+
+  private static String escaped(String words) {
+    return words.replace("\\", "\\\\").replace("\n", "\\n");
+  }
+
+  private static String plain(Number value) {
+    return new BigDecimal(value.toString()).stripTrailingZeros().toPlainString();
+  }
+
+  @Override
+  public String toString() {
+    return text.toString();
+  }
+}

@@ -1,0 +1,220 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.process.Pause;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.node.signal.SelfSigned;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The settings and the configuration of nginx in OPERATING.md, with ports and files of our own. */
+@Tag("long")
+@Tag("once")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BehindNginxTest {
+  private static final String TOKEN = "YOUR-TOKEN";
+
+  @TempDir private Path folder;
+  private final String nginx = Watched.program("nginx", "nginx");
+  private final String curl = Watched.program("curl", "curl");
+  private final int tlsPort = freePort();
+  private final int barePort = freePort();
+  private final int peerPort = freePort();
+  private final String site = "https://127.0.0.1:" + tlsPort;
+  private final List<AutoCloseable> running = new ArrayList<>();
+
+  private static int freePort() {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return free.getLocalPort();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @AfterEach
+  void end() throws Exception {
+    for (AutoCloseable one : running) {
+      one.close();
+    }
+  }
+
+  private static List<String> blocks(String language) throws IOException {
+    return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+        .matcher(Files.readString(Watched.document("OPERATING.md")))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  private NodeProcess start(String name, List<String> javaOptions, String... options) {
+    NodeProcess node =
+        NodeProcess.start(
+            javaOptions, folder.resolve(name), folder.resolve(name + ".log"), List.of(options));
+    running.add(node);
+    return node;
+  }
+
+  /** Besides the page's server there is one as somebody in a hurry would write it. */
+  private void startNginx(NodeProcess node) throws Exception {
+    SelfSigned certificate = SelfSigned.make(folder);
+    String server =
+        blocks("nginx")
+            .get(0)
+            .replace("listen 443", "listen 127.0.0.1:" + tlsPort)
+            .replace("listen [::]:443 ssl;", "")
+            .replaceFirst("/etc/\\S+fullchain.pem", certificate.files().certificate().toString())
+            .replaceFirst("/etc/\\S+privkey.pem", certificate.files().key().toString())
+            .replace(":4002;", ":" + peerPort + ";")
+            .replace("127.0.0.1:8001/", node.http() + "/");
+    String all =
+        """
+        daemon off; master_process off; pid nginx.pid; error_log stderr;
+        %s
+        http {
+          access_log off; client_body_temp_path body; proxy_temp_path proxy;
+          fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+          %s
+          server { listen 127.0.0.1:%d; location / { proxy_pass http://%s; } }
+        }
+        """
+            .formatted(blocks("nginx").get(1), server, barePort, node.http());
+    Path file = Files.writeString(folder.resolve("nginx.conf"), all);
+    Path log = folder.resolve("nginx.log");
+    Process process =
+        new ProcessBuilder(nginx, "-p", folder.toString(), "-c", file.toString(), "-e", "stderr")
+            .redirectError(log.toFile())
+            .start();
+    running.add(() -> process.destroyForcibly().waitFor());
+    while (!isListening()) {
+      assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+      Pause.millis(20);
+    }
+  }
+
+  private boolean isListening() throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), tlsPort)) {
+      return socket.isConnected();
+    } catch (ConnectException e) {
+      return false;
+    }
+  }
+
+  private List<String> trust() {
+    return List.of(
+        "-XX:TieredStopAtLevel=1",
+        "-Djavax.net.ssl.trustStore=" + folder.resolve("store.p12"),
+        "-Djavax.net.ssl.trustStorePassword=" + SelfSigned.PASSWORD);
+  }
+
+  private String client(String... words) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(trust());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("client", "--http", site + "/admin", "--token", TOKEN));
+    command.addAll(List.of(words));
+    return Watched.run(new ProcessBuilder(command));
+  }
+
+  private String curl(String... words) throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of(curl, "-sSL", "--noproxy", "*", "-w", " %{http_code}"));
+    command.addAll(List.of("--cacert", folder.resolve("certificate.pem").toString()));
+    command.addAll(List.of(words));
+    return Watched.run(new ProcessBuilder(command));
+  }
+
+  private String askAsPage(String token) throws Exception {
+    return curl(
+        site + "/admin/v1/page/status",
+        "-d{}",
+        "-HContent-Type: application/json",
+        "-HOrigin: " + site,
+        "-HAuthorization: Bearer " + token);
+  }
+
+  @Test
+  void peersClientAndPage_comeThrough() throws Exception {
+    String settings =
+        blocks("properties")
+            .get(0)
+            .replace("/4002/", "/" + peerPort + "/")
+            .replace(":9464", ":0")
+            .replace("node.example.org", "127.0.0.1:" + tlsPort);
+    Path file = Files.writeString(folder.resolve("node.conf"), settings);
+    NodeProcess node =
+        start("node", List.of("-XX:TieredStopAtLevel=1"), "--config", file.toString());
+    startNginx(node);
+    Run untrusting = Run.of("client", "--http", site + "/admin", "status");
+    assertThat(untrusting.ownLines()).singleElement().asString().contains(site, "trustStore");
+
+    client("database", "create");
+    client("collection", "create", "todos");
+    client("doc", "insert", "todos", "{\"_id\": \"hedge\"}");
+    byte[] photo = new byte[3 << 20]; // more than nginx takes unless it is told to
+    new Random(1).nextBytes(photo);
+    client(
+        "doc",
+        "attach",
+        "todos",
+        "hedge",
+        "photo",
+        Files.write(folder.resolve("a.jpg"), photo).toString());
+    String link = client("database", "share").replaceAll("(?s).*\"link\":\"([^\"]+)\".*", "$1");
+
+    NodeProcess device = start("device", trust());
+    assertThat(Run.of("client", "--http", device.http(), "database", "join", link).exitCode())
+        .isZero();
+    Path seen = folder.resolve("seen.jpg");
+    String[] save = {
+      "client",
+      "--http",
+      device.http(),
+      "doc",
+      "save",
+      "todos",
+      "hedge",
+      "photo",
+      "-o",
+      seen.toString()
+    };
+    while (Run.of(save).exitCode() != 0) {
+      Pause.millis(200);
+    }
+    assertThat(seen).hasBinaryContent(photo);
+    assertThat(Watched.in(folder.resolve("node.log")).await("/metrics", "\npleach_peers 1\n"))
+        .containsPattern("\npleach_sent_bytes_total \\d{7}")
+        .containsPattern("\npleach_received_bytes_total [1-9]");
+
+    assertThat(curl(site + "/admin")).contains("src=\"node.js\"").endsWith(" 200");
+    assertThat(curl(site + "/admin/node.js")).contains("fetch('v1/page/'").endsWith(" 200");
+    assertThat(askAsPage(TOKEN)).contains(device.peerId()).endsWith(" 200");
+    assertThat(askAsPage("wrong")).endsWith(" 401");
+  }
+
+  @Test
+  void nodeWithoutAToken_isNotPublishedByAccident() throws Exception {
+    NodeProcess node = start("node", List.of("-XX:TieredStopAtLevel=1"), "--no-p2p");
+    startNginx(node);
+    assertThat(askAsPage("")).contains("--http-token").endsWith(" 403");
+    Run bare = Run.of("client", "--http", "127.0.0.1:" + barePort, "status");
+    assertThat(bare.ownLines()).singleElement().asString().contains("--http-token");
+    assertThat(node.client().call("status", Json.node()).has("peerId")).isTrue();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pleach.node.internal.process.Pause;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A node as its operator sees it: at the address of {@code --metrics}, which its log names. */
+record Watched(String address) {
+  static Watched in(Path log) throws IOException {
+    return new Watched(
+        Pattern.compile("the node is up: .*metrics at ([0-9.:]+)")
+            .matcher(Files.readString(log))
+            .results()
+            .reduce((earlier, later) -> later)
+            .orElseThrow()
+            .group(1));
+  }
+
+  /** Returns the status, a space, and the body. */
+  String get(String path) throws IOException {
+    HttpURLConnection call =
+        (HttpURLConnection) URI.create("http://" + address + path).toURL().openConnection();
+    int status = call.getResponseCode();
+    try (InputStream in = status == 200 ? call.getInputStream() : call.getErrorStream()) {
+      return status + " " + new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Waits until an answer has this text, and returns it. */
+  String await(String path, String text) throws IOException {
+    long from = System.nanoTime();
+    String answer = get(path);
+    while (!answer.contains(text)) {
+      assertThat(System.nanoTime() - from)
+          .as("%s in %s", text, answer)
+          .isLessThan(TimeUnit.MINUTES.toNanos(1));
+      Pause.millis(50);
+      answer = get(path);
+    }
+    return answer;
+  }
+
+  /** Returns a file of the documents; tests run in the module or above it. */
+  static Path document(String name) {
+    Path here = Path.of("docs", name);
+    return Files.exists(here) ? here : Path.of("..").resolve(here);
+  }
+
+  /** Returns a program of the operator's, or skips the test. */
+  static String program(String name, String debianPackage) {
+    String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
+    Optional<File> found =
+        Stream.of(folders.split(File.pathSeparator))
+            .map(folder -> new File(folder, name))
+            .filter(File::canExecute)
+            .findFirst();
+    assumeTrue(found.isPresent(), "skipped: no " + name + " (Debian: " + debianPackage + ")");
+    return found.orElseThrow().toString();
+  }
+
+  /** Runs a program that has to succeed, and returns what it printed. */
+  static String run(ProcessBuilder program) throws IOException, InterruptedException {
+    Process process = program.redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(said).isZero();
+    return said;
+  }
+}

@@ -1,0 +1,59 @@
+package dev.pleach.node.internal.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pleach.node.internal.text.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.util.Optional;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.CharRange;
+import net.jqwik.api.constraints.Chars;
+import net.jqwik.api.constraints.StringLength;
+import org.slf4j.event.Level;
+
+class LogEventTest {
+  private static final OffsetDateTime NOON = OffsetDateTime.parse("2026-01-31T12:00:00+01:00");
+
+  @Property(tries = 200)
+  void whateverAStrangerSays_isOneLine_andJsonGivesItBack(
+      @ForAll
+          @StringLength(max = 40)
+          @CharRange(from = 0, to = 0xff)
+          @Chars({0x2028, 0x2029, 0x202e, 0xd83d, 0xde00})
+          String words) {
+    Optional<Throwable> failure = Optional.of(new IllegalStateException(words));
+    LogEvent event = new LogEvent(NOON, Level.WARN, "a.B", words, failure);
+    assertThat(event.line() + event.json()).doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+    JsonNode read = Json.parse("the event", event.json());
+    assertThat(read.path("message").asText()).isEqualTo(words);
+    assertThat(read.path("exception").asText()).contains("IllegalStateException", "\tat ");
+  }
+
+  @Example
+  void line_hasTimeLevelAndSource() {
+    assertThat(new LogEvent(NOON, Level.INFO, "a.B", "C:\\Jörg\nx", Optional.empty()).line())
+        .isEqualTo("2026-01-31T12:00:00.000+01:00 INFO B - C:\\Jörg\\nx");
+  }
+
+  @Example
+  void whatALibraryPrints_becomesEvents() {
+    PrintStream before = System.err;
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    System.setErr(new StrayLines(new PrintStream(written, true, StandardCharsets.UTF_8)));
+    try {
+      System.err.print("Jörg ");
+      System.err.println("\"one\"\ntwo");
+    } finally {
+      System.setErr(before);
+    }
+    assertThat(written.toString(StandardCharsets.UTF_8).lines())
+        .map(line -> Json.parse("the event", line).path("message").asText())
+        .containsSubsequence("Jörg \"one\"", "two");
+  }
+}

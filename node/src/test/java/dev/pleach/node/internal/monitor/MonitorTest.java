@@ -1,0 +1,64 @@
+package dev.pleach.node.internal.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.node.internal.runtime.Counters;
+import dev.pleach.node.internal.runtime.DataDirectory;
+import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.port.Scheduler;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class MonitorTest {
+  @TempDir private Path folder;
+  private final AtomicLong nanos = new AtomicLong();
+  private final Scheduler lane = Scheduler.onOwnThread("engine", Throwable::printStackTrace);
+
+  private NodeRuntime open() {
+    NodeParts parts = new NodeParts(NodeParts.Choice.parse("", "memory"), List.of(), List.of());
+    return NodeRuntime.open(
+        DataDirectory.of(folder), parts, List.of(), List.of(), options -> options.scheduler(lane));
+  }
+
+  @Test
+  void health_followsTheLifeOfTheNode() {
+    try (Monitor monitor = new Monitor(new Counters(), nanos::get);
+        NodeRuntime node = open()) {
+      assertThat(monitor.complaint().orElseThrow()).startsWith("starting: ");
+      monitor.watch(node);
+      assertThat(monitor.complaint()).isEmpty();
+      monitor.leave(true);
+      assertThat(monitor.complaint().orElseThrow()).startsWith("stopping: ");
+      assertThat(monitor.metrics()).contains("pleach_unhealthy{reason=\"stopping\"} 1\n");
+    }
+  }
+
+  @Test
+  void engineThatHangs_isTold_andHoldsUpNoAnswer() {
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    try (Monitor monitor = new Monitor(new Counters(), nanos::get);
+        NodeRuntime node = open()) {
+      lane.run(release::join);
+      monitor.watch(node);
+      monitor.beat();
+      nanos.set(Pulse.SILENCE_MAX.toNanos() - 1);
+      assertThat(monitor.complaint()).isEmpty();
+      nanos.incrementAndGet();
+      assertThat(monitor.complaint().orElseThrow()).startsWith("engine_silent: ");
+      assertThat(monitor.metrics())
+          .contains("pleach_unhealthy{reason=\"engine_silent\"} 1\n", "pleach_heap_used_bytes")
+          .doesNotContain("pleach_peers");
+      release.complete(null);
+      node.replica().status().toCompletableFuture().join();
+      assertThat(monitor.complaint()).isEmpty();
+      assertThat(monitor.metrics()).contains("pleach_engine_wait_seconds_sum 10\n");
+    }
+  }
+}

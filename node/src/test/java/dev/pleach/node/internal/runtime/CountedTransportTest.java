@@ -1,0 +1,22 @@
+package dev.pleach.node.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CountedTransportTest {
+  /** The compiler does not tell when a port gets a method with a body. */
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        CountedTransport.class,
+        CountedTransport.Arrivals.class,
+        CountedTransport.Sent.class,
+        CountedTransport.Received.class
+      })
+  void everyMethodOfThePort_isPassedOn(Class<?> wrapper) {
+    assertThat(wrapper.getMethods()).filteredOn(Method::isDefault).isEmpty();
+  }
+}
