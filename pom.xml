@@ -85,6 +85,12 @@
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <teavm.version>0.16.0</teavm.version>
 
+    <!-- Libraries that pack what is installed -->
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <jib.version>0.28.1</jib.version>
+    <httpcore.version>4.4.15</httpcore.version>
+    <jdeb.version>1.15</jdeb.version>
+
     <!-- Libraries of the tests and benchmarks -->
     <junit.version>6.1.3</junit.version>
     <!-- Stays below 1.10, see the banned dependencies of the enforcer. -->
@@ -984,6 +990,7 @@
                 <excludeArtifact>pleach-verification</excludeArtifact>
                 <excludeArtifact>pleach-benchmarks</excludeArtifact>
                 <excludeArtifact>pleach-examples</excludeArtifact>
+                <excludeArtifact>pleach-dist</excludeArtifact>
               </excludeArtifacts>
             </configuration>
           </plugin>
@@ -1132,6 +1139,17 @@
       </properties>
     </profile>
 
+    <profile>
+      <!-- What operators install, in dist/target, and only the tests that start it; beside a profile below, the tests of that one too. -->
+      <id>dist</id>
+      <modules>
+        <module>dist</module>
+      </modules>
+      <properties>
+        <pleach.test.groups>dist</pleach.test.groups>
+        <invoker.skip>true</invoker.skip>
+      </properties>
+    </profile>
     <profile>
       <!-- Only what is tagged "interop": other people's programs (Node with js-libp2p, Chromium). Installs them first. -->
       <id>interop</id>

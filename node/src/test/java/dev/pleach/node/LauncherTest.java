@@ -25,7 +25,10 @@ class LauncherTest {
 
   @BeforeEach
   void seemBuilt() throws IOException {
-    Files.copy(Path.of(System.getProperty("pleach.root"), "pleach"), tree.resolve("pleach"));
+    for (String script : List.of("pleach", "dist/src/launcher/jvm.sh")) {
+      Files.createDirectories(tree.resolve(script).getParent());
+      Files.copy(Path.of(System.getProperty("pleach.root"), script), tree.resolve(script));
+    }
     file("pom.xml", 1);
     file("node/target/pleach-built", 2);
     file("node/target/pleach-node.jar", 3);

@@ -53,8 +53,8 @@ public final class Repository {
   public static List<Path> javaSources() {
     List<Path> sources = new ArrayList<>();
     for (Path module : modules()) {
-      for (String folder : List.of("src/main/java", "src/test/java")) {
-        Path base = module.resolve(folder);
+      for (String folder : List.of("main", "test", "packer", "it")) {
+        Path base = module.resolve("src/" + folder + "/java");
         if (Files.isDirectory(base)) {
           sources.addAll(javaBelow(base));
         }

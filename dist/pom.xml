@@ -1,0 +1,219 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.pleach</groupId>
+    <artifactId>pleach-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>pleach-dist</artifactId>
+  <name>Pleach to install</name>
+  <description>Packs the node with a Java runtime: archives, a container image and a Debian package.</description>
+
+  <properties>
+    <!-- for this repository alone -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- also beside a profile that chooses other tests -->
+    <pleach.test.groups>dist</pleach.test.groups>
+    <!-- Folders of JDKs for other systems, with commas between them. -->
+    <pleach.jdks/>
+  </properties>
+
+  <dependencies>
+    <!-- is built before; its jars are read as files -->
+    <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-node</artifactId>
+      <type>pom</type>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>${commons-compress.version}</version>
+    </dependency>
+    <!-- without most of what talks to registries -->
+    <dependency>
+      <groupId>com.google.cloud.tools</groupId>
+      <artifactId>jib-core</artifactId>
+      <version>${jib.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.commons</groupId>
+          <artifactId>commons-compress</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.auth</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.opencensus</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>commons-logging</groupId>
+          <artifactId>commons-logging</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>commons-codec</groupId>
+          <artifactId>commons-codec</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.httpcomponents</groupId>
+          <artifactId>httpcore</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.code.findbugs</groupId>
+          <artifactId>jsr305</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>j2objc-annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- one version, where Jib's libraries name two -->
+    <dependency>
+      <groupId>org.apache.httpcomponents</groupId>
+      <artifactId>httpcore</artifactId>
+      <version>${httpcore.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- without what it needs as a plugin of Maven -->
+    <dependency>
+      <groupId>org.vafer</groupId>
+      <artifactId>jdeb</artifactId>
+      <version>${jdeb.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.maven</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.codehaus.plexus</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.sonatype.plexus</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <!-- Not below src/main: nothing here is part of the program, which ./pleach builds anew when that changes. -->
+    <sourceDirectory>src/packer/java</sourceDirectory>
+    <testSourceDirectory>src/it/java</testSourceDirectory>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A jar of the packer would only stand among the files to install. -->
+            <id>default-jar</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The node has only that of the system which builds it. -->
+            <id>webrtc</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/webrtc</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>dev.onvoid.webrtc</groupId>
+                  <artifactId>webrtc-java</artifactId>
+                  <version>${webrtc.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>dev.onvoid.webrtc</groupId>
+                  <artifactId>webrtc-java</artifactId>
+                  <version>${webrtc.version}</version>
+                  <classifier>linux-aarch64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>dev.onvoid.webrtc</groupId>
+                  <artifactId>webrtc-java</artifactId>
+                  <version>${webrtc.version}</version>
+                  <classifier>macos-x86_64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>dev.onvoid.webrtc</groupId>
+                  <artifactId>webrtc-java</artifactId>
+                  <version>${webrtc.version}</version>
+                  <classifier>macos-aarch64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>dev.onvoid.webrtc</groupId>
+                  <artifactId>webrtc-java</artifactId>
+                  <version>${webrtc.version}</version>
+                  <classifier>windows-x86_64</classifier>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Before the tests, which start what it makes. -->
+            <id>pack</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <!-- -Dexec.skip is for the engine of web pages -->
+              <skip>false</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-Dpleach.jdks=${pleach.jdks}</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>dev.pleach.dist.Packer</argument>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,71 @@
+package dev.pleach.dist;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
+
+/** What the packer has made, and the programs of this machine that tests unpack it with. */
+final class Built {
+  static final Path TARGET = Path.of(System.getProperty("pleach.root"), "dist/target");
+
+  private Built() {}
+
+  static List<Path> all(String glob) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(TARGET, glob)) {
+      files.forEach(found::add);
+    }
+    return found;
+  }
+
+  /** The one file of that name; the test is skipped if it was not made. */
+  static Path one(String glob) throws IOException {
+    List<Path> found = all(glob);
+    skipUnless(!found.isEmpty(), "the build made no " + glob);
+    return found.get(0);
+  }
+
+  static Platform here() {
+    skipUnless(Platform.here().isPresent(), "nothing is packed for this system");
+    return Platform.here().orElseThrow();
+  }
+
+  static Optional<Path> program(String name) {
+    return Stream.of((System.getenv("PATH") + ":/usr/sbin:/sbin").split(":", -1))
+        .map(folder -> Path.of(folder, name))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  /** Skips the test otherwise, with one line that says why. */
+  static void skipUnless(boolean isPossible, String why) {
+    if (!isPossible) {
+      System.out.println("not started: " + why);
+      throw new TestAbortedException(why);
+    }
+  }
+
+  /** Runs a program that must succeed, and returns all that it printed. */
+  static String run(Object... command) throws IOException {
+    return run(new ProcessBuilder(Stream.of(command).map(String::valueOf).toList()));
+  }
+
+  static String run(ProcessBuilder command) throws IOException {
+    Process process = command.redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.onExit().join().exitValue())
+        .as("%s: %s", command.command(), printed)
+        .isZero();
+    return printed;
+  }
+}

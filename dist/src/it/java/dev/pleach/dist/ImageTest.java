@@ -1,0 +1,104 @@
+package dev.pleach.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pleach.crdt.internal.container.Node;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The image, run as a container engine does: its files alone, its user, as process 1. */
+@Tag("dist")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ImageTest {
+  /** Mounts end with the namespace that they are made in. */
+  private static final String ENTER =
+      """
+      root=$1 user=$2 chroot=$3 mount=$4
+      shift 4
+      "$mount" --bind "$root" "$root" &&
+        "$mount" -t proc proc "$root/proc" &&
+        "$mount" --bind /dev/null "$root/dev/null" &&
+        "$mount" --bind /dev/urandom "$root/dev/urandom" &&
+        "$mount" --bind /dev/urandom "$root/dev/random" &&
+        exec "$chroot" --userspec="$user" "$root" "$@"
+      """;
+
+  @TempDir private Path folder;
+
+  @Test
+  void aContainer_runsANode_notAsRoot_withItsDataInTheVolume() throws IOException {
+    Path image = Built.one("pleach-*-image.tar");
+    Path root = Files.createDirectories(folder.resolve("root/proc")).getParent();
+    for (String device : List.of("null", "random", "urandom")) {
+      Files.createFile(Files.createDirectories(root.resolve("dev")).resolve(device));
+    }
+    Built.skipUnless(canEnter(root), "the image needs root, unshare and chroot");
+    JsonNode config = unpack(image, root);
+    String user = config.required("User").asText();
+    Node.Launcher pleach =
+        arguments -> {
+          ProcessBuilder builder = entering(root, user, Built.program("chroot").orElseThrow());
+          builder.command().addAll(texts(config.required("Entrypoint")));
+          builder.command().addAll(arguments);
+          builder.environment().clear();
+          for (String variable : texts(config.required("Env"))) {
+            String[] halves = variable.split("=", 2);
+            builder.environment().put(halves[0], halves[1]);
+          }
+          return builder;
+        };
+
+    try (Node node = new Node(pleach, texts(config.required("Cmd")), folder.resolve("log"))) {
+      node.writesAndReads();
+      node.endsWellOnSigtermTo(node.handle().children().findFirst().orElseThrow());
+    }
+
+    Path volume = root.resolve(config.required("Volumes").fieldNames().next().substring(1));
+    try (Stream<Path> files = Files.list(volume)) {
+      Path written = files.findAny().orElseThrow();
+      assertThat(Files.getAttribute(written, "unix:uid")).isEqualTo(10001);
+    }
+  }
+
+  private JsonNode unpack(Path image, Path root) throws IOException {
+    Built.run("tar", "-xf", image, "-C", folder);
+    ObjectMapper json = new ObjectMapper();
+    JsonNode manifest = json.readTree(folder.resolve("manifest.json").toFile()).required(0);
+    for (String layer : texts(manifest.required("Layers"))) {
+      Built.run("tar", "--numeric-owner", "-xpf", folder.resolve(layer), "-C", root);
+    }
+    Path config = folder.resolve(manifest.required("Config").asText());
+    return json.readTree(config.toFile()).required("config");
+  }
+
+  private static boolean canEnter(Path root) throws IOException {
+    return Stream.of("unshare", "mount", "chroot").allMatch(name -> Built.program(name).isPresent())
+        && Files.getAttribute(root, "unix:uid").equals(0)
+        && entering(root, "0:0", Path.of("true")).start().onExit().join().exitValue() == 0;
+  }
+
+  private static ProcessBuilder entering(Path root, String user, Path chroot) {
+    String unshare = Built.program("unshare").orElseThrow().toString();
+    String mount = Built.program("mount").orElseThrow().toString();
+    ProcessBuilder builder = new ProcessBuilder(unshare, "--mount", "--pid", "--fork");
+    builder.command().addAll(List.of("/bin/sh", "-c", ENTER, "enter"));
+    builder.command().addAll(List.of(root.toString(), user, chroot.toString(), mount));
+    return builder;
+  }
+
+  private static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(each -> texts.add(each.asText()));
+    return texts;
+  }
+}

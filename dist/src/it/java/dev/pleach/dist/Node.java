@@ -1,0 +1,91 @@
+package dev.pleach.dist;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A running node of something that was packed. */
+final class Node implements AutoCloseable {
+  /** How the pleach command is run there. */
+  interface Launcher {
+    ProcessBuilder with(List<String> arguments) throws IOException;
+  }
+
+  private final Launcher launcher;
+  private final Process process;
+  private final String http;
+
+  /** Starts it on loopback, whatever its settings say. */
+  Node(Launcher launcher, List<String> start, Path log) throws IOException {
+    this.launcher = launcher;
+    List<String> arguments = new ArrayList<>(start);
+    arguments.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--http", "127.0.0.1:0"));
+    process = launcher.with(arguments).redirectError(log.toFile()).start();
+    String greeting = process.inputReader(UTF_8).readLine();
+    if (greeting == null || !greeting.startsWith("{")) {
+      close();
+      throw new AssertionError("the node said " + greeting + " and " + Files.readString(log));
+    }
+    http = new ObjectMapper().readTree(greeting).required("http").asText();
+  }
+
+  /** A launcher in a folder, on a machine without Java and without a locale. */
+  static Launcher withoutJava(Path launcher, Path scratch) throws IOException {
+    Path tools = Files.createDirectories(scratch.resolve("tools"));
+    for (String name : List.of("readlink", "locale", "find", "rm", "mv", "sync")) {
+      Optional<Path> tool = Built.program(name);
+      if (tool.isPresent()) {
+        String script = "#!/bin/sh\nexec '" + tool.get() + "' \"$@\"\n";
+        assertThat(Files.writeString(tools.resolve(name), script).toFile().setExecutable(true))
+            .isTrue();
+      }
+    }
+    return arguments -> {
+      ProcessBuilder builder = new ProcessBuilder(launcher.toString());
+      builder.command().addAll(arguments);
+      builder.environment().clear();
+      builder.environment().put("PATH", tools.toString());
+      return builder;
+    };
+  }
+
+  String client(String... arguments) throws IOException {
+    List<String> all = new ArrayList<>(List.of("client", "--http", http));
+    all.addAll(List.of(arguments));
+    return Built.run(launcher.with(all));
+  }
+
+  void writesAndReads() throws IOException {
+    client("database", "create");
+    client("collection", "create", "todos");
+    client("doc", "insert", "todos", "{\"_id\": \"hedge\", \"title\": \"water the hedge\"}");
+    hasWhatWasWritten();
+  }
+
+  void hasWhatWasWritten() throws IOException {
+    assertThat(client("doc", "find", "todos")).contains("water the hedge");
+  }
+
+  /** The process that the launcher began as. */
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
+  void endsWellOnSigtermTo(ProcessHandle receiver) {
+    receiver.destroy();
+    assertThat(process.onExit().join().exitValue()).isZero();
+  }
+
+  @Override
+  public void close() {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    process.destroyForcibly().onExit().join();
+  }
+}

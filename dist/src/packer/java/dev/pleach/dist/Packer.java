@@ -1,0 +1,113 @@
+package dev.pleach.dist;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Makes the files to install in {@code dist/target}, and says in a line each what it left out. */
+public final class Packer {
+  private final Sources sources;
+  private final StringBuilder sums = new StringBuilder();
+
+  private Packer(Sources sources) {
+    this.sources = sources;
+  }
+
+  /**
+   * Takes the root of the source tree and the version. The system property {@code pleach.jdks}
+   * names JDKs of other systems, with commas between them.
+   */
+  public static void main(String[] arguments) throws Exception {
+    Sources sources = new Sources(Path.of(arguments[0]).toRealPath(), arguments[1]);
+    Map<Platform, Jdk> jdks = new EnumMap<>(Platform.class);
+    try {
+      Jdk own = Jdk.at(Jdk.OWN);
+      jdks.put(own.platform(), own);
+    } catch (IllegalArgumentException e) {
+      System.out.println("nothing is made of the JDK that builds: " + e.getMessage());
+    }
+    for (String folder : System.getProperty("pleach.jdks", "").split(",", -1)) {
+      if (!folder.isBlank()) {
+        try {
+          Jdk named = Jdk.at(sources.root().resolve(folder.strip()));
+          jdks.put(named.platform(), named);
+        } catch (IllegalArgumentException e) {
+          System.err.println("pleach.jdks: " + e.getMessage());
+          System.exit(2);
+        }
+      }
+    }
+    new Packer(sources).pack(jdks);
+  }
+
+  private void pack(Map<Platform, Jdk> jdks) throws Exception {
+    deleteEarlier();
+    Files.createDirectories(sources.work());
+    boolean hasImage = false;
+    for (Jdk jdk : jdks.values()) {
+      Installation installation = Installation.make(sources, jdk);
+      made(Archive.write(sources, installation));
+      if (jdk.platform().isLinux()) {
+        made(DebianPackage.write(sources, installation));
+        if (Platform.here().equals(Optional.of(jdk.platform())) && ImageBase.canBeTaken()) {
+          made(Image.write(sources, installation));
+          hasImage = true;
+        }
+      }
+    }
+    Files.writeString(sources.target().resolve("SHA256SUMS"), sums);
+    List<String> missing =
+        Stream.of(Platform.values())
+            .filter(platform -> !jdks.containsKey(platform))
+            .map(Platform::label)
+            .toList();
+    if (!missing.isEmpty()) {
+      System.out.printf(
+          "no archive for %s: unpack a JDK %s for each, and add -Dpleach.jdks=FOLDER,FOLDER%n",
+          String.join(", ", missing), Runtime.version().feature());
+    }
+    if (!hasImage) {
+      System.out.println("no container image: build on Debian or Ubuntu, whose libraries it takes");
+    }
+  }
+
+  private void made(Path file) throws IOException, NoSuchAlgorithmException {
+    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+      in.transferTo(OutputStream.nullOutputStream());
+    }
+    sums.append(HexFormat.of().formatHex(digest.digest()) + "  " + file.getFileName() + "\n");
+    System.out.printf(
+        Locale.ROOT, "%s, %.1f MB%n", sources.root().relativize(file), Files.size(file) / 1e6);
+  }
+
+  /**
+   * An archive of an earlier build, for a system that is left out now, would pass for a new one.
+   */
+  private void deleteEarlier() throws IOException {
+    try (DirectoryStream<Path> earlier =
+        Files.newDirectoryStream(sources.target(), "{work,SHA256SUMS,pleach[-_]*}")) {
+      for (Path each : earlier) {
+        try (Stream<Path> files = Files.walk(each)) {
+          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+            Files.delete(file);
+          }
+        }
+      }
+    }
+  }
+}
