@@ -2,6 +2,7 @@ package dev.pleach.port;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 
 /** A store that passes all on to another one, but for what it does itself. */
 public interface ForwardingStore extends Store {
@@ -36,6 +37,11 @@ public interface ForwardingStore extends Store {
   @Override
   default Optional<String> trouble() {
     return inner().trouble();
+  }
+
+  @Override
+  default CompletionStage<String> givenUp() {
+    return inner().givenUp();
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.pleach.port;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Where a replica keeps everything: blocks, heads, index rows and named state, in one place,
@@ -55,6 +57,15 @@ public interface Store extends AutoCloseable {
    */
   default Optional<String> trouble() {
     return Optional.empty();
+  }
+
+  /**
+   * Completes with the reason, on any thread, if the store has left its data to another process
+   * that waits for it. Calls throw from then on: close what uses the store, and open it again to
+   * wait for the next turn. Of most stores it never completes.
+   */
+  default CompletionStage<String> givenUp() {
+    return new CompletableFuture<>();
   }
 
   /**

@@ -200,10 +200,16 @@ final class Connections {
   }
 
   private void pause() {
+    boolean unused = isClosedWithin(PAUSE_MILLIS);
+  }
+
+  /** For the store's own threads. */
+  boolean isClosedWithin(long millis) {
     try {
-      boolean unused = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      return closed.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       LOG.debug("nobody interrupts this thread", e);
+      return isClosed();
     }
   }
 

@@ -13,6 +13,7 @@ import dev.pleach.port.support.StoreTables;
 import java.sql.Connection;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import javax.sql.DataSource;
 
 /**
@@ -43,9 +44,9 @@ public final class JdbcStore implements Store {
   private final Reader reader;
   private final StoreTables<String> tables;
 
-  private JdbcStore(Connections connections, Layout layout) {
+  private JdbcStore(Connections connections, Layout layout, Optional<Standby> standby) {
     this.connections = connections;
-    this.writer = Writer.open(connections, layout);
+    this.writer = Writer.open(connections, layout, standby);
     this.reader = new Reader(connections, layout);
     this.tables = new StoreTables<>(reader, Layout.HEADS, Layout.INDEXES, Layout.STATES);
   }
@@ -76,7 +77,14 @@ public final class JdbcStore implements Store {
   /** Opens a store that waits as long for a server that went away. */
   static JdbcStore open(
       Connections.Attempt<Connection> source, String schema, long patienceSeconds) {
-    return new JdbcStore(new Connections(source, patienceSeconds), new Layout(schema));
+    return new JdbcStore(
+        new Connections(source, patienceSeconds), new Layout(schema), Optional.empty());
+  }
+
+  /** Opens a store once no other holds the schema. */
+  static JdbcStore await(Connections.Attempt<Connection> source, String schema, Standby standby) {
+    Connections connections = new Connections(source, Connections.PATIENCE_SECONDS);
+    return new JdbcStore(connections, new Layout(schema), Optional.of(standby));
   }
 
   @Override
@@ -107,6 +115,15 @@ public final class JdbcStore implements Store {
   @Override
   public Optional<String> trouble() {
     return connections.isClosed() ? Optional.empty() : connections.trouble();
+  }
+
+  /**
+   * Completes only for a store that {@link JdbcStoreProvider} has opened as a standby: when the
+   * connection that holds its lock is lost, or a write fails.
+   */
+  @Override
+  public CompletionStage<String> givenUp() {
+    return writer.givenUp();
   }
 
   /**

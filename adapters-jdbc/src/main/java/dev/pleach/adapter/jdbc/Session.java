@@ -34,12 +34,33 @@ record Session(Connection connection, UUID lastCommit) {
     Connection connection = connections.connect();
     try {
       lock(connection, layout, lockWaitSeconds(connections));
-      prepare(connection, layout);
-      return new Session(connection, lastCommit(connection, layout));
+      return locked(connection, layout);
     } catch (SQLException | RuntimeException | Error e) {
       Connections.discard(connection);
       throw e;
     }
+  }
+
+  /** Returns the session of a connection that has taken the lock. */
+  static Session locked(Connection connection, Layout layout) throws SQLException {
+    setLockWait(connection, 0); // for ever, as for what an administrator does with a table
+    prepare(connection, layout);
+    return new Session(connection, lastCommit(connection, layout));
+  }
+
+  /** Takes the lock if it is free. */
+  static boolean tryLock(Connection connection, Layout layout) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement("SELECT pg_try_advisory_lock(hashtextextended(?, 0))")) {
+      statement.setString(1, lockName(layout));
+      try (ResultSet row = statement.executeQuery()) {
+        return row.next() && row.getBoolean(1);
+      }
+    }
+  }
+
+  private static String lockName(Layout layout) {
+    return "pleach " + layout.name();
   }
 
   private static long lockWaitSeconds(Connections connections) {
@@ -50,10 +71,9 @@ record Session(Connection connection, UUID lastCommit) {
     setLockWait(connection, seconds);
     try (PreparedStatement statement =
         connection.prepareStatement("SELECT pg_advisory_lock(hashtextextended(?, 0))")) {
-      statement.setString(1, "pleach " + layout.name());
+      statement.setString(1, lockName(layout));
       boolean unused = statement.execute();
     }
-    setLockWait(connection, 0); // for ever, as for what an administrator does with a table
   }
 
   private static void setLockWait(Connection connection, long seconds) throws SQLException {

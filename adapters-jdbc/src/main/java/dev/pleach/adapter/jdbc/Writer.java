@@ -16,7 +16,10 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -53,7 +56,13 @@ final class Writer {
 
   private @Nullable StoreException failure;
 
-  private Writer(Connections connections, Layout layout, Session session) {
+  /** Whether standbys wait for the lock: then a session that is lost is not opened again. */
+  private final boolean takesTurns;
+
+  private final CompletableFuture<String> givenUp = new CompletableFuture<>();
+
+  private Writer(Connections connections, Layout layout, Session session, boolean takesTurns) {
+    this.takesTurns = takesTurns;
     this.connections = connections;
     this.layout = layout;
     this.session = session;
@@ -64,11 +73,18 @@ final class Writer {
   /**
    * Takes the lock on the schema.
    *
+   * @param standby if present, it waits for the lock
    * @throws StoreInUseException if another store holds it
    */
-  static Writer open(Connections connections, Layout layout) {
+  static Writer open(Connections connections, Layout layout, Optional<Standby> standby) {
     try {
-      return new Writer(connections, layout, Session.open(connections, layout));
+      if (standby.isEmpty()) {
+        return new Writer(connections, layout, Session.open(connections, layout), false);
+      }
+      Writer writer =
+          new Writer(connections, layout, standby.get().await(connections, layout), true);
+      Standby.keep(writer, connections);
+      return writer;
     } catch (SQLException e) {
       if (Session.IN_USE.equals(e.getSQLState())) {
         throw inUse(layout);
@@ -87,8 +103,8 @@ final class Writer {
     return new StoreInUseException(
         "another node holds the schema "
             + layout.name()
-            + ": give each a schema of its own. If its machine has just died, try again in half a"
-            + " minute");
+            + ": give each a schema of its own, or let this one wait by the setting standby=true. If"
+            + " its machine has just died, try again in half a minute");
   }
 
   private static boolean isForWantOfPassword(SQLException e) {
@@ -99,7 +115,9 @@ final class Writer {
   CommitResult commit(Batch batch) {
     turn.lock();
     try {
-      connections.checkOpen();
+      if (!givenUp.isDone()) {
+        connections.checkOpen();
+      }
       StoreException failed = failure;
       if (failed != null) {
         throw new StoreException(String.valueOf(failed.getMessage()), failed);
@@ -121,6 +139,10 @@ final class Writer {
       try {
         return write(open.connection(), batch, number);
       } catch (SQLException e) {
+        if (takesTurns && lastBegun.equals(number)) {
+          throw new StoreException(
+              refuse(e).getMessage() + ". This change may be there: look first", e);
+        }
         lose(open, e, began);
       } catch (CorruptDataException e) { // in the heads: nothing was written
         throw e;
@@ -149,7 +171,7 @@ final class Writer {
 
   /** Goes on only if it was the way to the server that failed. */
   private void lose(Session lost, SQLException cause, long beganNanos) {
-    if (Connections.isAlive(lost.connection())) {
+    if (takesTurns || Connections.isAlive(lost.connection())) {
       throw refuse(cause);
     }
     Connections.discard(lost.connection());
@@ -226,17 +248,40 @@ final class Writer {
     }
   }
 
+  /** Lets the server hear of the session, and gives up if that has ended. */
+  void beat() {
+    turn.lock();
+    try {
+      Session open = session;
+      if (!connections.isClosed() && open != null && !Connections.isAlive(open.connection())) {
+        StoreException unused = refuse(new SQLException("its connection to PostgreSQL is lost"));
+      }
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  /** See {@link JdbcStore#givenUp}. */
+  CompletionStage<String> givenUp() {
+    return givenUp.minimalCompletionStage();
+  }
+
   private StoreException refuse(Throwable cause) {
-    StoreException reason =
-        new StoreException(
-            ("the store in schema %s is read-only since a write failed (%s): mend the"
-                    + " database, then open the store again")
-                .formatted(layout.name(), cause.getMessage()),
-            cause);
+    String words =
+        takesTurns
+            ? "this node has given up the schema %s (%s), and a standby may have taken over"
+            : "the store in schema %s is read-only since a write failed (%s): mend the"
+                + " database, then open the store again";
+    String message = words.formatted(layout.name(), cause.getMessage());
+    StoreException reason = new StoreException(message, cause);
     failure = reason;
     abort();
     if (!connections.isClosed()) {
-      LOG.error("{}", reason.getMessage());
+      LOG.error("{}", message);
+      if (takesTurns) {
+        connections.close(); // what it read from now on would be another node's
+        givenUp.complete(message);
+      }
     }
     return reason;
   }

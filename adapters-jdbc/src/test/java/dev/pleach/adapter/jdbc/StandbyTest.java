@@ -1,0 +1,167 @@
+package dev.pleach.adapter.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.port.Batch;
+import dev.pleach.port.CommitResult;
+import dev.pleach.port.Settings;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Stores that take turns at one schema. */
+class StandbyTest {
+  private static final Standby STANDBY = new Standby(Standby.SILENCE_SECONDS);
+
+  private final String url = PostgresServer.url();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @AfterEach
+  void endWaits() {
+    threads.shutdownNow();
+  }
+
+  private Settings settings(String schema) {
+    return Settings.NONE.with("url", url).with("schema", schema).with("standby", "true");
+  }
+
+  private static Store open(Settings settings) {
+    return new JdbcStoreProvider().open(settings);
+  }
+
+  private static Batch put(String name) {
+    return Batch.ofStates(List.of(StateRecord.put(name, new byte[] {1})));
+  }
+
+  /** Returns once the server shows it as waiting. */
+  private Future<Store> standby(String schema) throws SQLException {
+    Future<Store> opened = threads.submit(() -> open(settings(schema)));
+    try (Connection connection = DriverManager.getConnection(url);
+        PreparedStatement waits =
+            connection.prepareStatement(
+                "SELECT 1 FROM pg_stat_activity WHERE application_name = ? AND query LIKE '%try%'")) {
+      waits.setString(1, "pleach standby " + schema);
+      while (!opened.isDone() && !hasRow(waits)) {
+        Thread.onSpinWait();
+      }
+    }
+    assertThat(opened).isNotDone();
+    return opened;
+  }
+
+  private static boolean hasRow(PreparedStatement statement) throws SQLException {
+    try (ResultSet rows = statement.executeQuery()) {
+      return rows.next();
+    }
+  }
+
+  @Test
+  void firstCloses_theStandbyGoesOnWithAllThatItWrote() throws Exception {
+    Store first = open(settings("turns"));
+    Future<Store> waiting = standby("turns");
+    first.commit(put("first"));
+    first.close();
+    try (Store second = waiting.get()) {
+      assertThat(second.states().get("first")).isPresent();
+      assertThat(second.commit(put("second"))).isEqualTo(new CommitResult.Committed());
+    }
+    assertThat(first.givenUp().toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  void firstLosesItsConnectionWhileIdle_givesUp_andNeverWritesAgain() throws Exception {
+    CutConnections connections = new CutConnections(url);
+    try (Store first = JdbcStore.await(connections, "ousted", STANDBY)) {
+      Future<Store> waiting = standby("ousted");
+      connections.leave();
+      connections.comeBack();
+      waiting.get().close(); // the lock is free again, and nothing was written meanwhile
+      assertThat(first.givenUp().toCompletableFuture().get()).contains("given up", "ousted");
+      assertThatThrownBy(() -> first.commit(put("late"))).hasMessageContaining("given up");
+      assertThatThrownBy(() -> first.states().get("late")).isInstanceOf(StoreException.class);
+    }
+    try (Store next = open(settings("ousted"))) {
+      assertThat(next.states().get("late")).isEmpty();
+    }
+  }
+
+  @Test
+  void cutWhileCommitting_isNotAcknowledged_andSaysThatItMayBeThere() {
+    CutConnections connections = new CutConnections(url);
+    try (Store first = JdbcStore.await(connections, "doubt", STANDBY)) {
+      connections.cut(CutConnections.Moment.AFTER, () -> {});
+      assertThatThrownBy(() -> first.commit(put("unheard"))).hasMessageContaining("may be there");
+      assertThat(first.givenUp().toCompletableFuture()).isDone();
+    }
+    try (Store next = open(settings("doubt"))) {
+      assertThat(next.states().get("unheard")).isPresent();
+    }
+  }
+
+  /** The idle store is the older one, so it would have lost its lock first. */
+  @Tag("long")
+  @Test
+  void firstFallsSilent_losesTheLock_whileOneThatIsMerelyIdleKeepsIt() throws Exception {
+    Standby brief = new Standby(Standby.SILENCE_SECONDS_MIN);
+    ServerUrl server = new ServerUrl(url, Optional.empty());
+    try (Store idle = JdbcStore.await(server, "idle", brief)) {
+      Session silent = brief.await(new Connections(server, 1), new Layout("mute"));
+      open(settings("mute")).close();
+      assertThat(Connections.isAlive(silent.connection())).isFalse();
+      assertThat(idle.commit(put("still"))).isEqualTo(new CommitResult.Committed());
+    }
+  }
+
+  @Test
+  void serverIsAwayAtFirst_isWaitedFor() {
+    AtomicInteger attempts = new AtomicInteger();
+    Connections.Attempt<Connection> late =
+        () -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new SQLException("the database system is starting up", "57P03");
+          }
+          return DriverManager.getConnection(url);
+        };
+    try (Store store = JdbcStore.await(late, "late", STANDBY)) {
+      assertThat(store.commit(put("name"))).isEqualTo(new CommitResult.Committed());
+    }
+  }
+
+  @Test
+  void interruptedWhileWaiting_throws() throws Exception {
+    try (Store first = open(settings("ended"))) {
+      Future<Store> waiting = standby("ended");
+      threads.shutdownNow();
+      assertThatThrownBy(waiting::get).hasCauseInstanceOf(StoreException.class);
+      assertThat(first.commit(put("name"))).isEqualTo(new CommitResult.Committed());
+    }
+  }
+
+  @Test
+  void badSettings_areRefusedAtOnce() {
+    Settings good = settings("bad");
+    assertThatThrownBy(() -> open(good.with("url", url.replace("user=postgres", "user=nobody"))))
+        .hasMessageContaining("nobody");
+    assertThatThrownBy(() -> open(good.with("silenceSeconds", "3")))
+        .hasMessageContaining("from 4 to 3600, got 3");
+    assertThatThrownBy(() -> open(good.with("silenceSeconds", "3601")))
+        .hasMessageContaining("got 3601");
+    assertThatThrownBy(() -> open(good.with("silenceSeconds", "9").with("standby", "false")))
+        .hasMessageContaining("needs standby=true");
+  }
+}
