@@ -73,6 +73,7 @@ class StartCommand implements Callable<Integer> {
   private final Counters counters = new Counters();
 
   private boolean hasGreeted;
+  private volatile boolean isOpening;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -94,8 +95,8 @@ class StartCommand implements Callable<Integer> {
     try {
       metrics.open(counters);
       Ending ending = serve(directory, gatherings, invite, asked);
-      while (ending.isForRoom()) {
-        Log.say(Level.INFO, "the disk has room again, so the node restarts and accepts changes");
+      while (ending.isToRestart()) {
+        Log.say(Level.INFO, ending.restart().orElseThrow());
         ending = serve(directory, gatherings, Optional.empty(), asked);
       }
       isSound.set(true);
@@ -110,11 +111,22 @@ class StartCommand implements Callable<Integer> {
    * Why a node ends.
    *
    * @param failure what it cannot go on after
-   * @param isForRoom whether it is to be opened anew, since its disk has room again
+   * @param restart why it is to be opened anew, if it is
    */
-  private record Ending(Optional<Throwable> failure, boolean isForRoom) {
-    static final Ending ASKED = new Ending(Optional.empty(), false);
-    static final Ending FOR_ROOM = new Ending(Optional.empty(), true);
+  private record Ending(Optional<Throwable> failure, Optional<String> restart) {
+    static final Ending ASKED = new Ending(Optional.empty(), Optional.empty());
+    static final Ending FOR_ROOM =
+        toRestart("the disk has room again, so the node restarts and accepts changes");
+    static final Ending FOR_TURN =
+        toRestart("the node has given up its store, so it restarts and waits for its turn");
+
+    static Ending toRestart(String why) {
+      return new Ending(Optional.empty(), Optional.of(why));
+    }
+
+    boolean isToRestart() {
+      return restart.isPresent();
+    }
   }
 
   /** Runs a node until it is told to end, or has to. */
@@ -126,8 +138,13 @@ class StartCommand implements Callable<Integer> {
       throws InterruptedException {
     CompletableFuture<Ending> ending = new CompletableFuture<>();
     var unused = asked.thenAccept(ending::complete);
+    isOpening = true;
+    if (asked.isDone()) {
+      return Ending.ASKED;
+    }
     try (NodeRuntime node =
         NodeRuntime.open(directory, parts(), network.peers(), gatherings, this::choose, counters)) {
+      isOpening = false;
       node.replica()
           .failure()
           .thenAccept(
@@ -135,9 +152,10 @@ class StartCommand implements Callable<Integer> {
                 if (error instanceof OutOfMemoryError) {
                   HeapWatch.end();
                 }
-                ending.complete(new Ending(Optional.of(error), false));
+                ending.complete(new Ending(Optional.of(error), Optional.empty()));
               });
       node.roomAgain().thenRun(() -> ending.complete(Ending.FOR_ROOM));
+      node.storeGivenUp().thenRun(() -> ending.complete(Ending.FOR_TURN));
       invite.ifPresent(link -> join(node, link));
       keeping.storages().forEach(node::via);
       Ending why;
@@ -145,8 +163,8 @@ class StartCommand implements Callable<Integer> {
         metrics.watch(node);
         greet(node);
         why = ending.get();
-        metrics.leave(!why.isForRoom());
-        if (!why.isForRoom()) {
+        metrics.leave(!why.isToRestart());
+        if (!why.isToRestart()) {
           Log.say(Level.INFO, "ending");
         }
       } catch (InterruptedException | RuntimeException e) {
@@ -183,6 +201,9 @@ class StartCommand implements Callable<Integer> {
       CompletableFuture<Ending> asked, CountDownLatch closed, AtomicBoolean isSound) {
     boolean isBySignal = closed.getCount() > 0;
     asked.complete(Ending.ASKED);
+    if (isBySignal && isOpening) { // nothing is to be closed yet, and a standby may wait for ever
+      Runtime.getRuntime().halt(0);
+    }
     if (!isClosedInTime(closed)) {
       Log.say(
           Level.WARN, "the node does not stop in time and is ended; what was acknowledged is safe");

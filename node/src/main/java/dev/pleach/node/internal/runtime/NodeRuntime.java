@@ -302,6 +302,11 @@ public final class NodeRuntime implements AutoCloseable {
     return counters;
   }
 
+  /** Completes if a standby may have taken the store over; see {@link Store#givenUp}. */
+  public CompletionStage<String> storeGivenUp() {
+    return store.givenUp();
+  }
+
   public Pleach pleach() {
     return pleach;
   }

@@ -1,0 +1,300 @@
+package dev.pleach.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.WriteResult;
+import dev.pleach.node.internal.process.NodeProcess;
+import dev.pleach.node.internal.process.Pause;
+import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.Provider;
+import dev.pleach.port.Settings;
+import dev.pleach.port.Store;
+import dev.pleach.port.StoreProvider;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shards on one PostgreSQL server, and nodes that take turns at them. */
+@Tag("once")
+@Tag("long")
+class PostgresStandbyTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String WAITS = "waiting as its standby";
+  private static final String THINGS = "things";
+  private static final int WRITES = 20;
+
+  @TempDir private Path folder;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicBoolean isOver = new AtomicBoolean();
+  private EmbeddedPostgres server;
+  private List<ProcessHandle> before = List.of();
+
+  @BeforeEach
+  void startServer() {
+    try {
+      server = EmbeddedPostgres.builder().setServerConfig("fsync", "on").start();
+    } catch (IOException | RuntimeException e) {
+      abort("no PostgreSQL server can be had on this machine: " + e);
+    } finally {
+      before = ProcessHandle.current().children().toList();
+    }
+  }
+
+  /**
+   * A standby has printed no line yet, so it is known only as a process that the test has started.
+   */
+  @AfterEach
+  void endAll() throws IOException {
+    isOver.set(true);
+    List<ProcessHandle> nodes =
+        ProcessHandle.current().children().filter(child -> !before.contains(child)).toList();
+    nodes.forEach(ProcessHandle::destroyForcibly);
+    nodes.forEach(node -> node.onExit().join());
+    threads.shutdownNow();
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  private String url() {
+    return server.getJdbcUrl("postgres", "postgres");
+  }
+
+  private NodeProcess start(String name, String schema, String... more) {
+    List<String> options = new ArrayList<>(List.of(more));
+    options.addAll(List.of("--store", "postgres,url=" + url() + ",standby=true,schema=" + schema));
+    return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), options);
+  }
+
+  private long waitsOf(String name) {
+    Path log = folder.resolve(name + ".log");
+    try {
+      return Files.exists(log)
+          ? Files.readAllLines(log).stream().filter(line -> line.contains(WAITS)).count()
+          : 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void await(String what, BooleanSupplier isSo) {
+    long from = System.nanoTime();
+    while (!isSo.getAsBoolean()) {
+      assertThat(System.nanoTime() - from).as(what).isLessThan(PATIENCE.toNanos());
+      Pause.millis(20);
+    }
+  }
+
+  private static ObjectNode things(String database) {
+    return Json.node("database", database, "collection", THINGS);
+  }
+
+  private static String create(NodeProcess node) {
+    String database = node.client().call("database/create", Json.node()).path("address").asText();
+    node.client().call("collection/create", things(database));
+    return database;
+  }
+
+  private static void insert(NodeProcess node, String database, String id) {
+    node.client().call("doc/insert", things(database).set("document", Json.node("_id", id)));
+  }
+
+  private static Set<String> ids(NodeProcess node, String database) {
+    Set<String> ids = new TreeSet<>();
+    node.client().stream("doc/find", things(database), one -> ids.add(one.path("_id").asText()));
+    return ids;
+  }
+
+  private static String link(NodeProcess node, String database) {
+    JsonNode shared = node.client().call("database/share", Json.node("database", database));
+    return shared.path("link").asText();
+  }
+
+  private NodeRuntime device(String name) {
+    NodeParts parts =
+        new NodeParts(
+            NodeParts.Choice.parse("--store", "memory"),
+            List.of(NodeParts.Choice.parse("--transport", "libp2p,MDNS=false")),
+            List.of());
+    return NodeRuntime.open(folder.resolve(name), parts, List.of());
+  }
+
+  /** Writes on and on; notes what the node has confirmed. */
+  private Future<?> write(NodeRuntime device, String link, List<String> confirmed) {
+    Database database = device.join(Invite.parse(link));
+    Collection things = database.awaitCollection(THINGS, PATIENCE);
+    return threads.submit(
+        () -> {
+          while (!isOver.get()) {
+            String id = "device-" + confirmed.size();
+            WriteResult write = things.insertOne(Document.of("_id", id));
+            assertThat(database.awaitPeers(write, 1, PATIENCE)).isTrue();
+            confirmed.add(id);
+          }
+        });
+  }
+
+  /** Writes until the node is gone, into a database that no device could bring back. */
+  private Future<?> call(NodeProcess node, String database, List<String> acknowledged) {
+    return threads.submit(
+        () -> {
+          while (!isOver.get()) {
+            insert(node, database, "call-" + acknowledged.size());
+            acknowledged.add("call-" + acknowledged.size());
+          }
+        });
+  }
+
+  private Future<NodeProcess> standbyOf(String first, String schema, String listen)
+      throws IOException {
+    Path keys = folder.resolve(first).resolve("keys");
+    Path copy = Files.createDirectory(folder.resolve("standby")).resolve("keys");
+    try (Stream<Path> files = Files.walk(keys)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(keys.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    Future<NodeProcess> standby =
+        threads.submit(() -> start("standby", schema, "--listen", listen));
+    await("the standby waits", () -> waitsOf("standby") > 0);
+    return standby;
+  }
+
+  @Test
+  void nodeOfOneShardIsKilled_itsStandbyTakesOver_andNothingAcknowledgedIsLost() throws Exception {
+    NodeProcess north = start("north", "north", "--listen", "/ip4/127.0.0.1/tcp/0");
+    NodeProcess south = start("south", "south", "--listen", "/ip4/127.0.0.1/tcp/0");
+    Future<NodeProcess> standby = standbyOf("north", "north", north.address().split("/p2p/", 2)[0]);
+    String ofAnn = create(north);
+    String ofCalls = create(north);
+    String ofBen = create(south);
+    List<String> byAnn = new CopyOnWriteArrayList<>();
+    List<String> byCalls = new CopyOnWriteArrayList<>();
+    List<String> byBen = new CopyOnWriteArrayList<>();
+    try (NodeRuntime ann = device("ann");
+        NodeRuntime ben = device("ben")) {
+      List<Future<?>> devices =
+          List.of(write(ann, link(north, ofAnn), byAnn), write(ben, link(south, ofBen), byBen));
+      Future<?> calls = call(north, ofCalls, byCalls);
+      await("all write", () -> Stream.of(byAnn, byBen, byCalls).allMatch(by -> by.size() > WRITES));
+      assertThat(standby).isNotDone();
+
+      long killed = System.nanoTime();
+      north.kill();
+      int ofAnnBefore = byAnn.size() + 1; // a confirmation may be on its way
+      int ofBenBefore = byBen.size();
+      NodeProcess next = standby.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      say("killed: the standby serves", killed);
+      await("the device is back", () -> byAnn.size() > ofAnnBefore);
+      say("killed: it confirms a device's write", killed);
+      await(
+          "all write on",
+          () -> byAnn.size() > ofAnnBefore + WRITES && byBen.size() > ofBenBefore + WRITES);
+      isOver.set(true);
+      for (Future<?> device : devices) {
+        device.get();
+      }
+
+      assertThatThrownBy(calls::get).hasCauseInstanceOf(Failures.FailedException.class);
+      assertThat(next.address()).isEqualTo(north.address());
+      assertThat(ids(next, ofCalls)).containsAll(byCalls);
+      assertThat(ids(next, ofAnn)).containsExactlyInAnyOrderElementsOf(byAnn);
+      assertThat(ids(south, ofBen)).containsExactlyInAnyOrderElementsOf(byBen);
+      assertMovesTo(south, link(next, ofAnn), ofAnn, byAnn);
+    }
+  }
+
+  private static void assertMovesTo(
+      NodeProcess node, String link, String database, List<String> all) {
+    assertThatThrownBy(() -> ids(node, database))
+        .as("of another shard")
+        .isInstanceOf(RuntimeException.class);
+    node.client().call("database/join", Json.node("address", link));
+    node.client().call("collection/create", things(database));
+    await("the other shard has it all", () -> ids(node, database).containsAll(all));
+  }
+
+  private static void say(String what, long sinceNanos) {
+    System.out.printf("%s after %d ms%n", what, (System.nanoTime() - sinceNanos) / 1_000_000);
+  }
+
+  /** To the server a frozen process is a machine that has vanished, and worse: it comes back. */
+  @Test
+  void nodeFreezes_losesItsShard_writesNothingWhenItWakes_andWaitsInTurn() throws Exception {
+    NodeProcess node = start("node", "north", "--no-p2p");
+    String database = create(node);
+    insert(node, database, "before");
+
+    long frozen = System.nanoTime();
+    signal("STOP", node);
+    Future<?> late = threads.submit(() -> insert(node, database, "late"));
+    Store other = takeOver("north");
+    say("frozen: the lock is taken", frozen);
+    signal("CONT", node);
+    assertThatThrownBy(late::get).isInstanceOf(ExecutionException.class);
+    await("the node waits", () -> waitsOf("node") == 1);
+    other.close();
+
+    await("the node is back", () -> isAnswering(node));
+    insert(node, database, "after");
+    assertThat(ids(node, database)).containsExactly("after", "before");
+
+    signal("STOP", node);
+    other = takeOver("north");
+    signal("CONT", node);
+    await("the node waits again, though nothing was written", () -> waitsOf("node") == 2);
+    assertThat(node.end()).as("told to stop while it waits").contains(0);
+    other.close();
+  }
+
+  private Store takeOver(String schema) {
+    return Provider.named(StoreProvider.class, "postgres")
+        .open(Settings.NONE.with("url", url()).with("schema", schema).with("standby", "true"));
+  }
+
+  private static boolean isAnswering(NodeProcess node) {
+    try {
+      return node.client().call("status", Json.node()).has("peerId");
+    } catch (Failures.FailedException e) {
+      return false;
+    }
+  }
+
+  private static void signal(String name, NodeProcess node) throws Exception {
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + node.pid()).start();
+    assertThat(kill.waitFor()).isZero();
+  }
+}
