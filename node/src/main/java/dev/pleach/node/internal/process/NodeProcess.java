@@ -6,7 +6,6 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -87,8 +86,8 @@ public final class NodeProcess implements AutoCloseable {
       Process process =
           new ProcessBuilder(command)
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
+      process.getOutputStream().close(); // no input; Windows has no /dev/null
       return new NodeProcess(process, greeting(process, log));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start a node: " + e.getMessage(), e);
