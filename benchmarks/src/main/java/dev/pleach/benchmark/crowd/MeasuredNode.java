@@ -43,6 +43,7 @@ final class MeasuredNode implements AutoCloseable {
     this.folder = folder;
     List<String> jvm =
         new ArrayList<>(List.of("-Xlog:gc:file=" + folder.resolve("gc.log") + "::filecount=0"));
+    jvm.add("-XX:MarkSweepDeadRatio=0"); // or some garbage would stay, and count as live
     jvm.addAll(List.of(System.getenv().getOrDefault("PLEACH_OPTS", "").strip().split("\\s+")));
     jvm.remove("");
     List<String> command = new ArrayList<>(launcher(jvm));
