@@ -14,6 +14,9 @@ public final class ByteQueue {
   /** Arrays from this size on are kept as they are; smaller ones are copied together. */
   private static final int COPY_BELOW_BYTES = 2_048;
 
+  /** Room that an empty queue keeps: each of thousands of quiet connections has several. */
+  private static final int KEPT_BYTES_MAX = 512;
+
   private final Deque<ByteBuffer> full = new ArrayDeque<>();
   private byte[] tail = new byte[0];
   private int tailFrom;
@@ -44,9 +47,8 @@ public final class ByteQueue {
     while (piece.hasRemaining()) {
       if (tailTo == tail.length) {
         closeTail();
-        // A lone small piece gets an array of its size; only followers pay for room to grow.
-        int capacity = full.isEmpty() ? Math.max(piece.remaining(), 64) : CHUNK_BYTES;
-        tail = new byte[Math.min(CHUNK_BYTES, capacity)];
+        // The room grows with what waits, so that few small pieces take little.
+        tail = new byte[(int) Math.min(CHUNK_BYTES, Math.max(size, 64))];
         tailFrom = 0;
         tailTo = 0;
       }
@@ -93,7 +95,9 @@ public final class ByteQueue {
         full.remove();
       }
     }
-    if (size == 0) { // the tail is ours alone: fill it again from its start
+    if (size == 0 && tail.length > KEPT_BYTES_MAX) {
+      clear();
+    } else if (size == 0) { // the tail is ours alone: fill it again from its start
       tailFrom = 0;
       tailTo = 0;
     }

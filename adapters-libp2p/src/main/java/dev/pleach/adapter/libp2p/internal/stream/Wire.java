@@ -34,7 +34,9 @@ public final class Wire {
     Session create(PeerId remote, NoiseTransport noise, long nowMillis);
   }
 
-  private final Upgrade upgrade;
+  /** Until the peer is proven; then its keys and buffers go. */
+  private Optional<Upgrade> upgrade;
+
   private final Sessions sessions;
   private final Events events;
   private final long startedMillis;
@@ -47,7 +49,7 @@ public final class Wire {
 
   public Wire(
       Upgrade upgrade, Sessions sessions, Events events, long setUpMillisMax, long nowMillis) {
-    this.upgrade = upgrade;
+    this.upgrade = Optional.of(upgrade);
     this.sessions = sessions;
     this.events = events;
     this.setUpMillisMax = setUpMillisMax;
@@ -58,8 +60,8 @@ public final class Wire {
   void receive(ByteBuffer in, long nowMillis) {
     guard(
         () -> {
-          if (session.isEmpty()) {
-            setUp(in, nowMillis);
+          if (upgrade.isPresent()) {
+            setUp(upgrade.get(), in, nowMillis);
           }
           if (session.isPresent()) {
             session.get().receive(in);
@@ -67,16 +69,17 @@ public final class Wire {
         });
   }
 
-  private void setUp(ByteBuffer in, long nowMillis) throws WireFault {
-    upgrade.receive(in);
-    if (upgrade.isDone()) {
-      byte[] last = upgrade.poll();
-      Session secured = sessions.create(upgrade.remote(), upgrade.transport(), nowMillis);
+  private void setUp(Upgrade begun, ByteBuffer in, long nowMillis) throws WireFault {
+    begun.receive(in);
+    if (begun.isDone()) {
+      byte[] last = begun.poll();
+      Session secured = sessions.create(begun.remote(), begun.transport(), nowMillis);
       session = Optional.of(secured);
+      upgrade = Optional.empty();
       // Refused here, a dialled connection stays unproven to the peer: it never gets the last word.
-      events.secured(upgrade.remote());
+      events.secured(begun.remote());
       keepPending(last);
-      secured.receivePlain(upgrade.rest());
+      secured.receivePlain(begun.rest());
     }
   }
 
@@ -110,8 +113,8 @@ public final class Wire {
    * @return the bytes written; 0 when there is nothing to send
    */
   int poll(byte[] out) {
-    if (session.isEmpty() && fault.isEmpty()) {
-      keepPending(upgrade.poll());
+    if (upgrade.isPresent() && fault.isEmpty()) {
+      keepPending(upgrade.get().poll());
     }
     if (pendingFrom < pending.length) {
       int count = Math.min(out.length, pending.length - pendingFrom);
