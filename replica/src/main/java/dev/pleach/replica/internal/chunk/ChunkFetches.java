@@ -4,8 +4,10 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkUnavailableException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ public final class ChunkFetches {
 
   /** Rounds that a chunk waits for a first peer: the program may have just been started. */
   private static final int NOBODY_FOR = 5;
+
+  /** Peers up to which all are asked alike; and how many of those who gave last are known. */
+  static final int FEW_MAX = 64;
 
   private static final class Fetch {
     private final Digest name;
@@ -66,6 +72,9 @@ public final class ChunkFetches {
 
   /** What each peer is asked for. */
   private final Map<ChunkExchange, Set<Fetch>> peers = new LinkedHashMap<>();
+
+  /** Those that have given blocks or chunks, the latest first. */
+  private final Deque<ChunkExchange> givers = new ArrayDeque<>();
 
   private long wanted;
   private boolean isRoundDue;
@@ -100,7 +109,19 @@ public final class ChunkFetches {
     }
   }
 
+  /** A peer has given something: it is likely to have the chunks that are wanted next. */
+  public void hasGiven(ChunkExchange peer) {
+    if (peers.containsKey(peer)) {
+      givers.remove(peer);
+      givers.addFirst(peer);
+      if (givers.size() > FEW_MAX) {
+        givers.removeLast();
+      }
+    }
+  }
+
   public void disconnected(ChunkExchange peer) {
+    givers.remove(peer);
     Set<Fetch> asked = peers.remove(peer);
     if (asked != null) {
       for (Fetch fetch : asked) {
@@ -135,6 +156,7 @@ public final class ChunkFetches {
     if (Digest.sha256(fetch.bytes).equals(fetch.name)) {
       askedOf(peer).remove(fetch);
       fetches.remove(fetch.name);
+      hasGiven(peer);
       fetch.result.complete(fetch.bytes);
       distribute();
     } else {
@@ -164,7 +186,9 @@ public final class ChunkFetches {
   }
 
   private void failIfAllLack(Fetch fetch) {
-    if (!peers.isEmpty() && fetch.lacking.containsAll(peers.keySet())) {
+    if (!peers.isEmpty()
+        && fetch.lacking.size() >= peers.size()
+        && fetch.lacking.containsAll(peers.keySet())) {
       fail(fetch);
     }
   }
@@ -173,16 +197,27 @@ public final class ChunkFetches {
   private void distribute() {
     while (peers.values().stream().anyMatch(ChunkFetches::hasRoom)) {
       Optional<Fetch> next =
-          waiting.stream().filter(fetch -> idlest(fetch).isPresent()).findFirst();
+          waiting.stream().filter(fetch -> whomToAsk(fetch).isPresent()).findFirst();
       if (next.isEmpty()) {
         return;
       }
-      ask(next.get(), idlest(next.get()).orElseThrow());
+      ask(next.get(), whomToAsk(next.get()).orElseThrow());
     }
   }
 
   private static boolean hasRoom(Set<Fetch> asked) {
     return asked.size() < ASKED_OF_ONE;
+  }
+
+  /** In a crowd nearly all lack a chunk, so it waits for room at whoever has given last. */
+  private Optional<ChunkExchange> whomToAsk(Fetch fetch) {
+    if (peers.size() <= FEW_MAX) {
+      return idlest(fetch);
+    }
+    return Stream.concat(givers.stream(), peers.keySet().stream())
+        .filter(peer -> !fetch.lacking.contains(peer))
+        .findFirst()
+        .filter(peer -> hasRoom(askedOf(peer)));
   }
 
   /** Returns the peer with least to do among those that may have a chunk and have room. */

@@ -450,6 +450,7 @@ public final class PeerLink {
     turnResult.delivered(delivery.records().size(), result.added());
     if (result.added() > 0) {
       inSync.remove(delivery.scope());
+      fetches.hasGiven(chunks);
     }
     result.rejections().stream()
         .filter(Rejection::isSendersFault)
