@@ -48,7 +48,11 @@ class HeapWatchTest {
       assertThatThrownBy(() -> sort(node)).isInstanceOf(RuntimeException.class);
       assertThat(node.end()).contains(Failures.OUT_OF_MEMORY);
     }
-    assertThat(Files.readAllLines(log)).singleElement().asString().matches(LAST_WORDS);
+    assertThat(Files.readAllLines(log))
+        .filteredOn(line -> !line.contains("the node is up"))
+        .singleElement()
+        .asString()
+        .matches(LAST_WORDS);
     try (NodeProcess node = NodeProcess.start(data, log, List.of("--no-p2p"))) {
       List<String> found = new ArrayList<>();
       node.client().stream(

@@ -146,6 +146,7 @@ class LettersTest {
   void launcher_withoutALocale_givesJavaOneOfUtf8() throws IOException, InterruptedException {
     String tree =
         "mkdir -p t/node/target t/java/bin; touch t/pom.xml; cp \"$ROOT/pleach\" t\n"
+            + "mkdir -p t/dist/src; cp -R \"$ROOT/dist/src/launcher\" t/dist/src\n"
             + "touch t/node/target/pleach-node.jar t/node/target/pleach-built\n"
             + "printf '#!/bin/sh\\nlocale charmap' > t/java/bin/java; chmod +x t/java/bin/java\n";
     String root = "ROOT=" + System.getProperty("pleach.root") + "\n";

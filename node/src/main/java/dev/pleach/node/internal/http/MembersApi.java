@@ -191,7 +191,7 @@ final class MembersApi {
       all.add(
           (isAlone ? "nobody" : "only this machine")
               + " can reach this node: to invite others, start it with a --listen that they reach,"
-              + " such as /ip4/0.0.0.0/tcp/4001, or at a relay");
+              + " such as /ip4/0.0.0.0/tcp/4001, or at a relay; behind a proxy, add --announce");
     }
     ObjectNode answer = Json.node("link", invite.link());
     return all.isEmpty() ? answer : answer.put("warning", String.join("; ", all));
