@@ -13,6 +13,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -20,15 +21,18 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.engine.ScopeWatch;
 import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.scope.Scopes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A replica: documents of the scopes it has joined, kept durable, merged, and in agreement with its
@@ -124,6 +128,27 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
     return lane.call(() -> Set.copyOf(engine.committer().scopes().all().keySet()));
   }
 
+  /** Returns true if a scope is joined; reads the store, on the caller's thread. */
+  public boolean hasJoined(ScopeId scope) {
+    return Scopes.isJoined(ports.store(), scope);
+  }
+
+  /**
+   * Returns 16 bytes that change whenever a document of a scope does, and stay over restarts; zeros
+   * if it has none or is not joined. Only for tasks of the scheduler that this replica was given.
+   */
+  public Sum128 digestOnLane(ScopeId scope) {
+    return engine.digest(scope);
+  }
+
+  /**
+   * Tells a listener, on the lane, of the scope of every commit from now on, until this replica
+   * closes. In contrast to a subscription it has no document merged.
+   */
+  public void watchScopes(Consumer<ScopeMembership> listener) {
+    engine.committer().events().listen(new ScopeWatch(engine.committer().scopes(), listener));
+  }
+
   /**
    * Makes edits, all or none, in one atomic batch; completes when they are durable.
    *
@@ -214,11 +239,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   /** Leaves all scopes of a closed database, as {@link #leave} does with one. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
-    return run(
-        () ->
-            List.copyOf(engine.committer().scopes().all().values()).stream()
-                .filter(one -> one.closedDatabase().equals(Optional.of(database)))
-                .forEach(one -> engine.leave(one.scopeId())));
+    return run(() -> engine.committer().scopes().of(database).forEach(engine::leave));
   }
 
   /** Returns a document's merged state, or empty if it has no block here. */
@@ -313,6 +334,14 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
     return lane.call(() -> engine.views().open(scope, name, version, function))
         .thenCompose(opened -> opened)
         .thenApply(opened -> new View(lane, opened));
+  }
+
+  /**
+   * Closes a view, if it is open: its rows stay and fall behind, until it is opened again. It must
+   * not be read meanwhile.
+   */
+  public CompletionStage<Void> closeView(ScopeId scope, String name) {
+    return run(() -> engine.views().close(scope, name));
   }
 
   /** Deletes a view, open or not, with all its rows; completes when they are gone. */

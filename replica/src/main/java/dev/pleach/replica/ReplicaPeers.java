@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The calls of a {@link Replica} that are about its peers, and the engine that all calls reach. */
 abstract class ReplicaPeers {
@@ -183,6 +184,21 @@ abstract class ReplicaPeers {
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
     return lane.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
+  }
+
+  /** Returns what carries short questions between this program and those of its peers. */
+  public Requests requests() {
+    return new Requests(lane, engine);
+  }
+
+  /**
+   * Limits what peers may bring from now on, in place of any limits before.
+   *
+   * @param quotas returns that of a scope, if it has one; called on the lane for each delivery and
+   *     each commit
+   */
+  public CompletionStage<Void> limit(Function<ScopeMembership, Optional<Quota>> quotas) {
+    return run(() -> engine.quotas().set(quotas));
   }
 
   /** Compares everything with every connected peer now. */

@@ -104,7 +104,20 @@ public sealed interface Message {
    * @param symbols as {@link dev.pleach.dag.sketch.Symbols#bytes} writes them, from symbol 0
    */
   @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
-  record ClaimSketch(long scopes, byte[] symbols) {}
+  record ClaimSketch(long scopes, byte[] symbols) {
+    /**
+     * Returns the question which scopes the peer has: a sketch that nobody can read, to which peers
+     * of every release say all their claims.
+     */
+    public static ClaimSketch question(long scopes) {
+      return new ClaimSketch(scopes, new byte[1]);
+    }
+
+    /** Returns true if this is such a question. */
+    public boolean isQuestion() {
+      return symbols.length == 1;
+    }
+  }
 
   /**
    * 0: the greeting.
@@ -175,12 +188,26 @@ public sealed interface Message {
     }
   }
 
-  /** 1: a round of anti-entropy; claims as in {@link Hello}. */
-  record ScopeDigests(long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch)
+  /**
+   * 1: a round of anti-entropy; claims as in {@link Hello}.
+   *
+   * @param hints the first {@link #HINT_BYTES} of the id of each listed scope, for a peer that has
+   *     asked (a trailing field); or none
+   */
+  record ScopeDigests(
+      long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch, PackedItems hints)
       implements Message {
+    /** Length of a hint: of 100,000 scopes it leaves one or two to be tried. */
+    public static final int HINT_BYTES = 2;
+
     /** Copies the list. */
     public ScopeDigests {
       scopes = List.copyOf(scopes);
+    }
+
+    /** A round without hints. */
+    public ScopeDigests(long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch) {
+      this(form, scopes, sketch, PackedItems.none(HINT_BYTES));
     }
 
     /** A round that lists its scopes. */

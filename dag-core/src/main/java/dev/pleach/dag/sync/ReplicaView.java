@@ -15,6 +15,15 @@ public interface ReplicaView {
   /** Returns the scopes that this replica has joined and offers to the peer of the session. */
   Collection<? extends ScopeView> scopes();
 
+  /**
+   * Returns how many scopes this replica has, if {@link #scopes} has only those that the peer has
+   * named; else 0. The session then asks the peer for its scopes, and gives {@link
+   * SessionOutput.ScopesNamed} and {@link SessionOutput.AllScopesWanted}.
+   */
+  default long scopesOnRequest() {
+    return 0;
+  }
+
   /** Returns a scope out of {@link #scopes}, or empty. */
   Optional<ScopeView> scope(ScopeId scope);
 

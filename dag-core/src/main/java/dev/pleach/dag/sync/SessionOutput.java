@@ -4,6 +4,8 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.EquivocationProof;
 import dev.pleach.dag.block.Frontier;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** What a {@link PeerSession} wants done or known. */
@@ -90,6 +92,27 @@ public sealed interface SessionOutput {
    * @param reason fit for a log line
    */
   record PeerFault(Severity severity, Cause cause, String reason) implements SessionOutput {}
+
+  /**
+   * The peer has named scopes that it is not shown ({@link ReplicaView#scopesOnRequest}). Show it
+   * those that are here, and call {@link PeerSession#scopesChanged}. The others are named again in
+   * each round.
+   *
+   * @param nonce the peer's, with which it makes {@linkplain dev.pleach.dag.ScopeSecret#tag tags}
+   * @param hints by the first 8 bytes of each tag, the first 2 of the scope's id, if the peer says
+   */
+  record ScopesNamed(Sum128 nonce, Map<Long, OptionalInt> hints) implements SessionOutput {
+    /** Copies the map. */
+    public ScopesNamed {
+      hints = Map.copyOf(hints);
+    }
+  }
+
+  /**
+   * The peer has too many scopes to name them: show it all, and call {@link
+   * PeerSession#scopesChanged}.
+   */
+  record AllScopesWanted() implements SessionOutput {}
 
   /** End the connection; nothing follows. */
   record Close(String reason) implements SessionOutput {}

@@ -73,12 +73,15 @@ public final class LiveLog {
   private boolean isTaken;
   private boolean isJoined;
   private boolean wasMember;
+  private boolean wasLimited;
 
   /** Entries have come that were not read: many come at a time. */
   private boolean isBehind;
 
   /** What is in memory may not be what the store holds. */
   private boolean isUnsure;
+
+  private boolean isUsed;
 
   /** An invite that was accepted here. */
   @SuppressWarnings("ArrayRecordComponent") // read at once, never compared
@@ -122,6 +125,24 @@ public final class LiveLog {
     isUnsure = true;
   }
 
+  /**
+   * Takes the entries out of memory, unless they were looked at since the last call; they are read
+   * again when they are needed.
+   *
+   * @return true if they have gone by this call
+   */
+  public boolean unloadIfUnused() {
+    boolean isToGo = !isUsed && !isUnsure;
+    isUsed = false;
+    if (isToGo) {
+      log = new MemberLog(database);
+      now = log.now();
+      keys = new Keyring(ports.keys().peerKey());
+      isUnsure = true;
+    }
+    return isToGo;
+  }
+
   private void readStored() {
     MemberLog stored = new MemberLog(database);
     try {
@@ -139,11 +160,12 @@ public final class LiveLog {
 
   /** Takes an entry in that was judged; again does no harm. */
   public void add(Block entry) {
-    log.add(entry);
+    log().add(entry);
     isBehind = true;
   }
 
   private void catchUp() {
+    isUsed = true;
     if (isUnsure) {
       readStored();
     } else if (isBehind) {
@@ -155,6 +177,7 @@ public final class LiveLog {
   private void read() {
     now = log.now();
     keys.read(log);
+    wasLimited = !now.readsOnly(self()).isEmpty();
     Optional<Role> role = now.role(self());
     // An invite that somebody else has used opens the keys as well.
     wasMember = role.isPresent() || now.memberId(author.get()).isPresent();
@@ -178,6 +201,7 @@ public final class LiveLog {
   }
 
   public MemberLog log() {
+    isUsed = true;
     if (isUnsure) {
       readStored();
     }
@@ -202,6 +226,11 @@ public final class LiveLog {
   /** Returns true if this device reads some collections alone. */
   public boolean isLimited() {
     return !state().readsOnly(self()).isEmpty();
+  }
+
+  /** As {@link #isLimited}, when the log was last read; it is not read for this. */
+  public boolean wasLimited() {
+    return wasLimited;
   }
 
   /** Returns the keys that this device has now. */

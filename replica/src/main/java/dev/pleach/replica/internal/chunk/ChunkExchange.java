@@ -4,6 +4,7 @@ import dev.pleach.dag.Digest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What is asked for and answered over one connection. Whoever knows the hash of a chunk may have
@@ -13,6 +14,8 @@ import java.util.Optional;
 public final class ChunkExchange {
   /** Answers that wait for the connection at most; whoever asks for more asks again. */
   private static final int ANSWERS_MAX = 2 * ChunkFetches.ASKED_OF_ONE;
+
+  private static final int OTHERS_MAX = 256;
 
   private record Answer(Digest chunk, int from) {}
 
@@ -26,6 +29,7 @@ public final class ChunkExchange {
   private Deque<byte[]> parts = new ArrayDeque<>();
 
   private Runnable whenAsking = () -> {};
+  private Consumer<byte[]> whenOther = frame -> {};
 
   ChunkExchange(ChunkTable table, ChunkFetches fetches, int frameBytesMax) {
     this.table = table;
@@ -38,6 +42,18 @@ public final class ChunkExchange {
     whenAsking = task;
   }
 
+  /** Sets what is given the frames that are about no chunk. */
+  public void whenOther(Consumer<byte[]> listener) {
+    whenOther = listener;
+  }
+
+  /** Sends such a frame, unless the peer has not read very many. */
+  public void sendOther(byte[] frame) {
+    if (questions.size() < OTHERS_MAX) {
+      ask(frame);
+    }
+  }
+
   /** True if a frame is one of this exchange, and none of the session's. */
   public static boolean isFrame(byte[] frame) {
     return ChunkFrame.is(frame);
@@ -47,6 +63,7 @@ public final class ChunkExchange {
   public boolean take(byte[] bytes) {
     Optional<ChunkFrame> read = ChunkFrame.read(bytes);
     if (read.isEmpty()) {
+      whenOther.accept(bytes);
       return false;
     }
     ChunkFrame frame = read.get();
@@ -69,7 +86,11 @@ public final class ChunkExchange {
 
   /** Asks the peer for a chunk, from a place on. */
   void want(Digest chunk, int from) {
-    questions.add(ChunkFrame.want(chunk, from));
+    ask(ChunkFrame.want(chunk, from));
+  }
+
+  private void ask(byte[] frame) {
+    questions.add(frame);
     if (questions.size() == 1) {
       whenAsking.run();
     }

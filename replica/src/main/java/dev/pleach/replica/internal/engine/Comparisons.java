@@ -7,8 +7,10 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Has peers told at once what is missing here, or missing no longer. For the engine's lane alone.
@@ -21,6 +23,8 @@ final class Comparisons implements ReplicaEvents.Listener {
   private final PeerLinks links;
   private Optional<Scheduler.Cancellation> afterErasure = Optional.empty();
   private boolean isDue;
+  private final Set<ScopeId> scopes = new HashSet<>();
+  private final Set<ScopeId> erasedIn = new HashSet<>();
 
   Comparisons(Scheduler scheduler, PeerLinks links) {
     this.scheduler = scheduler;
@@ -29,20 +33,29 @@ final class Comparisons implements ReplicaEvents.Listener {
 
   @Override
   public void damaged(ScopeId scope, DocumentId document) {
+    scopes.add(scope);
     compareSoon();
   }
 
   @Override
   public void mended(ScopeId scope, DocumentId document) {
+    scopes.add(scope);
     compareSoon();
   }
 
   @Override
   public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
     if (isErased) {
+      erasedIn.add(scope);
       afterErasure.ifPresent(Scheduler.Cancellation::cancel);
-      afterErasure = Optional.of(scheduler.runAfter(AFTER_ERASURE, this::compareSoon));
+      afterErasure = Optional.of(scheduler.runAfter(AFTER_ERASURE, this::erased));
     }
+  }
+
+  private void erased() {
+    scopes.addAll(erasedIn);
+    erasedIn.clear();
+    compareSoon();
   }
 
   private void compareSoon() {
@@ -54,6 +67,8 @@ final class Comparisons implements ReplicaEvents.Listener {
 
   private void compare() {
     isDue = false;
-    links.compareAll();
+    List<ScopeId> due = List.copyOf(scopes);
+    scopes.clear();
+    links.compare(due);
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
@@ -50,6 +51,7 @@ import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.intake.KnownInvalid;
+import dev.pleach.replica.internal.intake.Quotas;
 import dev.pleach.replica.internal.ledger.Collector;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -92,6 +94,7 @@ public final class Engine {
   private final Replicators replicators;
   private final PeerLinks links;
   private final DeliveryIntake intake;
+  private final Quotas quotas;
   private final ChunkTable chunks;
   private final ChunkFetches fetches;
   private final ChangeReaders changes;
@@ -120,9 +123,11 @@ public final class Engine {
     replicators = new Replicators(ports, options, this::isLinked);
     chunks = new ChunkTable(ports.store());
     fetches = new ChunkFetches(ports.scheduler(), chunks);
-    links = new PeerLinks(ports, lane, stored, intake, replicators, intake::forget, fetches);
+    quotas = new Quotas(committer, intake);
+    links = new PeerLinks(ports, lane, stored, quotas, replicators, intake::forget, fetches);
     ReplicaEvents events = stored.events();
     events.listen(links);
+    events.listen(quotas);
     documents.timeBy(links.clock());
     changes = new ChangeReaders(scopes, new MovedDocuments(ports.store().indexes()));
     events.listen(changes);
@@ -144,16 +149,11 @@ public final class Engine {
             recount,
             commits,
             this::join,
-            this::offerAgain);
+            links::offerAgain);
     events.listen(members);
     erasures = new ErasureLists(lane, committer, commits, ports.wallClock(), this::leaveAndDrop);
     committer.forgetShownBy(resting::forget);
     events.listen(erasures);
-  }
-
-  private void offerAgain() {
-    links.scopesChanged();
-    links.compareAll();
   }
 
   /** Other blocks of these documents count now: they have moved, for whoever shows them. */
@@ -257,6 +257,10 @@ public final class Engine {
     return intake;
   }
 
+  public Quotas quotas() {
+    return quotas;
+  }
+
   public Replicators replicators() {
     return replicators;
   }
@@ -277,9 +281,9 @@ public final class Engine {
     committer.pins().all().forEach(this::load);
     views.resume();
     resting.resume();
-    members.resume();
-    erasures.resume();
     committer.holds().resume(ports.scheduler(), ports.wallClock(), links::mayBring);
+    erasures.resume();
+    members.resume();
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {
@@ -511,6 +515,10 @@ public final class Engine {
 
   public long documentCount(ScopeId scope) {
     return stored.scope(scope).map(ScopeView::documentCount).orElse(0L);
+  }
+
+  public Sum128 digest(ScopeId scope) {
+    return stored.scope(scope).map(ScopeView::digest).orElse(Sum128.ZERO);
   }
 
   public ReplicaStatus status() {

@@ -39,11 +39,16 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private static final Duration PAUSE_MIN = Duration.ofMillis(500);
   private static final long PAUSE_STEP_MILLIS = 16;
 
+  /** Of more logs those leave memory that were not used for one or two of these times. */
+  private static final int LOGS_FEW = 64;
+
+  private static final Duration UNLOAD_EVERY = Duration.ofMinutes(5);
+
   private final Scheduler scheduler;
   private final Scopes scopes;
   private final Recount recount;
   private final Consumer<ScopeMembership> join;
-  private final Runnable offer;
+  private final Consumer<List<ScopeId>> offer;
   private final LocalCommits commits;
   private final Entropy entropy;
   private final Set<DatabaseId> moved = new LinkedHashSet<>();
@@ -57,13 +62,14 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private final Map<DatabaseId, UntoldScopes> unnamed = new HashMap<>();
 
   private boolean isOver;
+  private boolean isUnloading;
   private final Map<DatabaseId, List<Consumer<MemberState>>> watchers = new HashMap<>();
 
   /**
    * Wires the consequences.
    *
    * @param join takes part in a scope
-   * @param offer has every peer hear again what is here for it
+   * @param offer has peers hear again which of some scopes are here for them
    */
   MemberChanges(
       Scheduler scheduler,
@@ -72,7 +78,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       Recount recount,
       LocalCommits commits,
       Consumer<ScopeMembership> join,
-      Runnable offer) {
+      Consumer<List<ScopeId>> offer) {
     this.commits = commits;
     this.scheduler = scheduler;
     this.entropy = entropy;
@@ -84,7 +90,30 @@ public final class MemberChanges implements ReplicaEvents.Listener {
 
   /** What a log said when the process ended may not have been followed to the end. */
   void resume() {
-    scheduler.run(() -> scopes.logs().all().forEach(log -> moved(log.database())));
+    scheduler.run(() -> scopes.logs().whenRead(this::read));
+  }
+
+  private void read(DatabaseId database) {
+    if (!scopes.of(database).isEmpty()) {
+      moved(database);
+    }
+    if (!isUnloading && scopes.logs().all().size() > LOGS_FEW) {
+      isUnloading = true;
+      scheduler.runAfter(UNLOAD_EVERY, this::unload);
+    }
+  }
+
+  private void unload() {
+    if (isOver) {
+      return;
+    }
+    scheduler.runAfter(UNLOAD_EVERY, this::unload);
+    for (LiveLog log : scopes.logs().all()) {
+      if (log.unloadIfUnused()) {
+        scopes.unload(log.database());
+        unnamed.remove(log.database());
+      }
+    }
   }
 
   @Override
@@ -126,7 +155,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
 
   /** Who cannot read the catalogue learns by this alone that a collection is gone. */
   void scopeErased() {
-    scopes.logs().all().stream().filter(LiveLog::isLimited).forEach(log -> moved(log.database()));
+    scopes.logs().all().stream().filter(LiveLog::wasLimited).forEach(log -> moved(log.database()));
   }
 
   /** Follows a log anew: something about it has changed. Once for all that comes at one time. */
@@ -155,7 +184,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       recount.begin(log);
       tell(database, log.state());
     }
-    offer.run();
+    offer.accept(all.stream().flatMap(database -> scopes.of(database).stream()).toList());
   }
 
   /** Returns the scopes that the log does not name, and so no relay knows, if this device may. */
@@ -253,6 +282,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   }
 
   public void unwatch(DatabaseId database, Consumer<MemberState> watcher) {
-    watchers.getOrDefault(database, new ArrayList<>()).remove(watcher);
+    watchers.computeIfPresent(
+        database, (id, all) -> all.remove(watcher) && all.isEmpty() ? null : all);
   }
 }

@@ -14,7 +14,6 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Problem;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.commit.Committer;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +22,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -189,10 +187,8 @@ final class Recount {
 
   /** Returns the collections of a database that this device takes part in. */
   List<ScopeId> scopes(LiveLog log) {
-    return committer.scopes().all().values().stream()
-        .filter(one -> one.closedDatabase().equals(Optional.of(log.database())))
-        .filter(one -> !one.isMemberLog())
-        .map(ScopeMembership::scopeId)
+    return committer.scopes().of(log.database()).stream()
+        .filter(scope -> !scope.equals(log.name().scope()))
         .toList();
   }
 

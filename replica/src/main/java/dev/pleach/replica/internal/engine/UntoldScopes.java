@@ -47,7 +47,7 @@ final class UntoldScopes {
   private void beginAnew(MemberState now) {
     told.clear();
     told.addAll(now.scopes());
-    candidates.addAll(scopes.all().keySet());
+    candidates.addAll(scopes.of(database));
   }
 
   private boolean isUntold(ScopeMembership one) {

@@ -21,7 +21,6 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.SelectedReplica;
-import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.turns.TimedLane;
 import dev.pleach.replica.internal.turns.TurnResult;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +73,7 @@ public final class PeerLink {
   private final ReplicaPorts ports;
   private final Connection connection;
   private final StoredReplica replica;
-  private final Selection offers;
+  private final SelectedReplica shown;
   private final LinkProblems problems;
   private final PeerSession session;
   private final BlockSink sink;
@@ -113,6 +111,7 @@ public final class PeerLink {
   private Runnable afterStep = () -> {};
   private Runnable afterEnd = () -> {};
   private Runnable whenThrownOut = () -> {};
+  private Consumer<SessionOutput> whenNaming = output -> {};
   private final Consumer<Runnable> runBehind;
   private final TimedLane lane;
   private long bytesIn;
@@ -134,7 +133,7 @@ public final class PeerLink {
       Consumer<Runnable> runBehind,
       Connection connection,
       StoredReplica replica,
-      Selection offers,
+      SelectedReplica shown,
       BlockSink sink,
       Replicators replicators,
       Offenders offenders,
@@ -148,7 +147,7 @@ public final class PeerLink {
     this.memories = memories;
     this.connection = connection;
     this.replica = replica;
-    this.offers = offers;
+    this.shown = shown;
     this.problems = new LinkProblems(connection.remote(), replica);
     this.begunAt = Instant.ofEpochMilli(ports.wallClock().millis());
     this.sink = sink;
@@ -157,20 +156,18 @@ public final class PeerLink {
     this.begunNanos = now();
     this.progressNanos = begunNanos;
     this.isSuspect = offenders.contains(peer());
-    LongSupplier random =
-        () -> {
-          byte[] bytes = new byte[Long.BYTES];
-          ports.entropy().fill(bytes);
-          return ByteBuffer.wrap(bytes).getLong();
-        };
     this.session =
         new PeerSession(
             SessionOptions.DEFAULT.withFrameBytesMax(connection.frameBytesMax()),
             ports.keys().peerKey().publicKey(),
             connection.remote().key(),
             connection.isDialler(),
-            new SelectedReplica(replica, offers, connection.remote().key(), ports.wallClock()),
-            random,
+            shown,
+            () -> {
+              byte[] bytes = new byte[Long.BYTES];
+              ports.entropy().fill(bytes);
+              return ByteBuffer.wrap(bytes).getLong();
+            },
             memories.of(connection.remote()));
   }
 
@@ -179,11 +176,17 @@ public final class PeerLink {
   }
 
   /** Returns which scopes the peer gets to see over this connection. */
-  Selection offers() {
-    return offers;
+  SelectedReplica shown() {
+    return shown;
   }
 
-  void start() {
+  /** Returns what carries frames beside the session, once the peer has said that it reads them. */
+  Optional<ChunkExchange> beside() {
+    return Optional.of(chunks).filter(any -> open && session.isPeerServingChunks());
+  }
+
+  void start(Consumer<byte[]> requests) {
+    chunks.whenOther(requests);
     chunks.whenAsking(() -> ports.scheduler().run(() -> step(() -> {})));
     step(() -> session.start(now()));
   }
@@ -433,6 +436,9 @@ public final class PeerLink {
     } else if (output instanceof SessionOutput.Close closing) {
       LOG.info("closing the connection to {}: {}", peer(), closing.reason());
       throwOut(closing.reason());
+    } else if (output instanceof SessionOutput.ScopesNamed
+        || output instanceof SessionOutput.AllScopesWanted) {
+      runBehind.accept(() -> whenNaming.accept(output));
     }
   }
 
@@ -523,6 +529,11 @@ public final class PeerLink {
   /** Runs before the link is closed for what no honest peer does. */
   void whenThrownOut(Runnable task) {
     whenThrownOut = task;
+  }
+
+  /** Told, between two steps, which scopes the peer wants to be shown. */
+  void whenNaming(Consumer<SessionOutput> listener) {
+    whenNaming = listener;
   }
 
   /** Runs after everything that may have changed how this link stands. */

@@ -17,6 +17,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
+import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -26,11 +27,13 @@ import dev.pleach.replica.internal.turns.TimedLane;
 import dev.pleach.replica.internal.turns.TurnResult;
 import dev.pleach.replica.internal.turns.Turns;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +61,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final Pools pools;
   private final Turns turns;
   private final Receipts receipts;
+  private final Audiences audiences;
+  private final RequestExchange requests;
   private final SyncWaits awaitSync = new SyncWaits();
   private final ScopeWaits awaitScopes = new ScopeWaits();
   private boolean closed;
@@ -77,10 +82,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.replicators = replicators;
     this.forget = forget;
     this.fetches = fetches;
+    this.audiences = new Audiences(ports, lane, replica);
+    this.requests = new RequestExchange(ports, this::sendBeside);
     this.pools = new Pools(ports, links, this::end, replicators);
     this.clocks = new PeerClocks(ports.wallClock(), ports.ticker());
     this.memories = new PeerMemories(ports.store(), clocks, replica.events());
-    this.receipts = new Receipts(lane, ports.store(), replica, this::all);
+    this.receipts = new Receipts(lane, ports.store(), replica, audiences::of);
     replicators.reportTo(replica.events()::report);
     this.turns = new Turns(ports.scheduler(), ports.ticker());
     replicators.afterDial(this::dutyDialled);
@@ -104,6 +111,16 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return receipts;
   }
 
+  public RequestExchange requests() {
+    return requests;
+  }
+
+  private void sendBeside(PeerId peer, byte[] frame) {
+    Optional.ofNullable(links.get(peer))
+        .flatMap(PeerLink::beside)
+        .ifPresent(way -> way.sendOther(frame));
+  }
+
   public Pools pools() {
     return pools;
   }
@@ -118,8 +135,11 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return link == null || link.shares(scope) && link.flow(scope).takes();
   }
 
-  public void scopesChanged() {
-    all().forEach(PeerLink::scopesChanged);
+  /** Who may see these scopes has changed: those whom it may concern hear what is here for them. */
+  public void offerAgain(Collection<ScopeId> scopes) {
+    List<PeerLink> concerned = audiences.of(scopes);
+    concerned.forEach(PeerLink::scopesChanged);
+    concerned.forEach(PeerLink::compare);
   }
 
   /** One scope was joined or left. */
@@ -127,7 +147,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     if (replica.scope(scope).isEmpty()) {
       awaitScopes.fail(scope, new UnknownScopeException(scope));
     }
-    all().forEach(link -> link.scopeChanged(scope));
+    audiences.joined(scope);
+    audiences.of(List.of(scope)).forEach(link -> link.scopeChanged(scope));
+    audiences.keepWithinBudget();
+  }
+
+  /** Compares with the peers that may have one of these scopes. */
+  public void compare(Collection<ScopeId> scopes) {
+    audiences.of(scopes).forEach(PeerLink::compare);
   }
 
   public void compareAll() {
@@ -141,7 +168,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public void reselect() {
     for (PeerLink link : all()) {
       PeerId peer = link.peer();
-      if (links.get(peer) == link && !link.offers().equals(replicators.offers(peer))) {
+      if (links.get(peer) == link && !link.shown().selection().equals(replicators.offers(peer))) {
         end(peer);
         replicators.dialAnew(peer);
       }
@@ -168,6 +195,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     closed = true;
     pools.close();
     receipts.close();
+    requests.close();
     all().forEach(link -> link.close("the replica closes"));
     links.clear();
     awaitSync.fail(new ReplicaClosedException());
@@ -195,7 +223,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   @Override
   public void agreed(ScopeId scope) {
     if (awaitScopes.isAwaited(scope)
-        && links.values().stream()
+        && sharing(scope).stream()
             .anyMatch(link -> link.isInSync(scope) && link.flow(scope).takes())) {
       awaitScopes.given(scope);
     }
@@ -208,11 +236,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   private boolean isMoreComing(ScopeId scope, long sinceNanos) {
-    return links.values().stream()
+    return sharing(scope).stream()
         .anyMatch(
             link ->
-                link.shares(scope)
-                    && link.flow(scope).takes()
+                link.flow(scope).takes()
                     && !link.isInSync(scope)
                     && link.isWorthAwaiting(sinceNanos));
   }
@@ -263,7 +290,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       turns.ownWork();
       pools.written();
     }
-    for (PeerLink link : all()) {
+    for (PeerLink link : sharing(scope)) {
       if (from.filter(link.peer()::equals).isEmpty()) {
         offer(link, scope, document, added);
       }
@@ -273,7 +300,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   @Override
   public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
     if (!documents.isEmpty()) {
-      links.values().forEach(link -> link.removed(scope));
+      sharing(scope).forEach(link -> link.removed(scope));
     }
   }
 
@@ -294,6 +321,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
                 throw e;
               });
     }
+  }
+
+  private List<PeerLink> sharing(ScopeId scope) {
+    return audiences.of(List.of(scope)).stream().filter(link -> link.shares(scope)).toList();
   }
 
   private List<PeerLink> all() {
@@ -328,13 +359,17 @@ public final class PeerLinks implements ReplicaEvents.Listener {
             inbox::runBehind,
             connection,
             replica,
-            offers,
+            new SelectedReplica(replica, offers, connection.remote().key(), ports.wallClock()),
             sink,
             replicators,
             offenders,
             memories,
             fetches);
-    link.afterEnd(inbox::discard);
+    link.afterEnd(
+        () -> {
+          audiences.remove(link);
+          inbox.discard();
+        });
     link.whenThrownOut(() -> account.thrownOut(ports.ticker().nanos()));
     begin(link, connection);
     return new Ear(link);
@@ -354,9 +389,18 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       older.close("replaced by a newer connection");
     }
     tell("connected to {}", link.peer());
-    link.afterStep(() -> moved(link.peer()));
+    AtomicBoolean isGreeted = new AtomicBoolean();
+    link.afterStep(
+        () -> {
+          if (!isGreeted.get() && link.beside().isPresent()) {
+            isGreeted.set(true);
+            requests.greeted(link.peer());
+          }
+          moved(link.peer());
+        });
+    audiences.add(link);
     pools.connected(link.peer());
-    link.start();
+    link.start(frame -> requests.take(link.peer(), frame));
     replicators.connected(link.peer());
   }
 

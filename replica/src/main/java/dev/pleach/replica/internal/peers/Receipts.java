@@ -15,6 +15,7 @@ import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.turns.TimedLane;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -26,7 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Who waits until peers have documents as they were here when the wait began. Two things prove
@@ -45,7 +46,7 @@ public final class Receipts implements ReplicaEvents.Listener {
   private final TimedLane lane;
   private final Store store;
   private final StoredReplica replica;
-  private final Supplier<List<PeerLink>> links;
+  private final Function<Collection<ScopeId>, List<PeerLink>> links;
   private final Set<Wait> waits = new LinkedHashSet<>();
   private final Map<DocumentId, Set<Need>> byDocument = new HashMap<>();
   private final Map<ScopeId, Set<Need>> byScope = new LinkedHashMap<>();
@@ -96,7 +97,11 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
   }
 
-  Receipts(TimedLane lane, Store store, StoredReplica replica, Supplier<List<PeerLink>> links) {
+  Receipts(
+      TimedLane lane,
+      Store store,
+      StoredReplica replica,
+      Function<Collection<ScopeId>, List<PeerLink>> links) {
     this.lane = lane;
     this.store = store;
     this.replica = replica;
@@ -209,7 +214,7 @@ public final class Receipts implements ReplicaEvents.Listener {
       askAfter(again);
       Duration doubled = again.multipliedBy(2);
       again = doubled.compareTo(AGAIN_MAX) > 0 ? AGAIN_MAX : doubled;
-      links.get().forEach(link -> unproven(link).forEach(link::ask));
+      links.apply(byScope.keySet()).forEach(link -> unproven(link).forEach(link::ask));
     }
   }
 

@@ -71,10 +71,10 @@ final class JoinedScope implements ScopeView {
   }
 
   private ScopeTally count() {
-    if (page(new byte[0], 1).isEmpty()) { // a new scope: its sketch would be dropped at once
-      return new ScopeTally(secret, KeptTallies.Tally.NONE);
-    }
-    ScopeTally counted = new ScopeTally(secret);
+    boolean isFew =
+        page(new byte[0], SketchCache.DOCUMENTS_FEW + 1).size() <= SketchCache.DOCUMENTS_FEW;
+    ScopeTally counted =
+        isFew ? new ScopeTally(secret, KeptTallies.Tally.NONE) : new ScopeTally(secret);
     rows.forEachOfScope(
         id,
         new byte[0],

@@ -12,14 +12,18 @@ import dev.pleach.dag.sync.ScopeDigest;
 import dev.pleach.dag.sync.ScopeSketches;
 import dev.pleach.dag.sync.Sum128;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Number, digest and sketch of a scope's documents, kept up to date with every move of heads. The
  * sketch takes 128 KiB; it can be left out, and made again by a scan.
  */
 final class ScopeTally {
-  private final ScopeDigest hash;
-  private final SketchKey key;
+  private final ScopeSecret secret;
+
+  /** Made when it is first needed: most scopes of a node with very many never move. */
+  private @Nullable ScopeDigest hash;
+
   private long documents;
   private Sum128 digest = Sum128.ZERO;
   private Optional<Sketch> sketch;
@@ -35,11 +39,10 @@ final class ScopeTally {
 
   /** Begins with documents that were counted before. */
   ScopeTally(ScopeSecret secret, KeptTallies.Tally kept) {
-    hash = new ScopeDigest(secret);
-    key = ScopeSketches.key(secret);
+    this.secret = secret;
     documents = kept.documents();
     digest = kept.digest();
-    sketch = kept.sketch().map(symbols -> new Sketch(key, symbols));
+    sketch = kept.sketch().map(symbols -> new Sketch(key(), symbols));
   }
 
   /** Returns what spares the next start a look at every document. */
@@ -49,7 +52,7 @@ final class ScopeTally {
   }
 
   private Sketch emptySketch() {
-    return new Sketch(SketchKind.DOCUMENTS, key, SketchSizing.SCOPE_SYMBOLS);
+    return new Sketch(SketchKind.DOCUMENTS, key(), SketchSizing.SCOPE_SYMBOLS);
   }
 
   long documents() {
@@ -78,20 +81,27 @@ final class ScopeTally {
   }
 
   SketchKey key() {
-    return key;
+    return ScopeSketches.key(secret);
+  }
+
+  private ScopeDigest hash() {
+    if (hash == null) {
+      hash = new ScopeDigest(secret);
+    }
+    return hash;
   }
 
   void moved(DocumentId document, Frontier before, Frontier after) {
     if (!before.isEmpty()) {
       DocumentState old = DocumentState.of(document, before);
       documents--;
-      digest = digest.minus(hash.of(old));
+      digest = digest.minus(hash().of(old));
       sketch.ifPresent(kept -> kept.remove(ScopeSketches.item(old)));
     }
     if (!after.isEmpty()) {
       DocumentState state = DocumentState.of(document, after);
       documents++;
-      digest = digest.plus(hash.of(state));
+      digest = digest.plus(hash().of(state));
       sketch.ifPresent(kept -> kept.add(ScopeSketches.item(state)));
     }
   }

@@ -1,5 +1,6 @@
 package dev.pleach.replica.internal.scope;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.codec.CborReader;
@@ -15,10 +16,13 @@ import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.store.StoreFormat;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +38,7 @@ public final class Scopes {
 
   private final SortedMap<ScopeId, ScopeMembership> members = new TreeMap<>();
   private final Map<ScopeId, Access> access = new HashMap<>();
+  private final Map<DatabaseId, SortedSet<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
 
   /** Scopes that are all open. */
@@ -71,12 +76,20 @@ public final class Scopes {
   private record Stored(ScopeSecret secret, byte[] policy) {}
 
   public void add(ScopeMembership membership) {
-    members.put(membership.scopeId(), membership);
-    logs.ifPresent(known -> access.put(membership.scopeId(), known.of(membership)));
+    ScopeId id = membership.scopeId();
+    members.put(id, membership);
+    membership
+        .closedDatabase()
+        .ifPresent(one -> byDatabase.computeIfAbsent(one, any -> new TreeSet<>()).add(id));
   }
 
   public void remove(ScopeId scope) {
-    members.remove(scope);
+    Optional.ofNullable(members.remove(scope))
+        .flatMap(ScopeMembership::closedDatabase)
+        .ifPresent(
+            one ->
+                byDatabase.computeIfPresent(
+                    one, (any, all) -> all.remove(scope) && all.isEmpty() ? null : all));
     access.remove(scope);
   }
 
@@ -90,7 +103,27 @@ public final class Scopes {
 
   /** Returns what the members of a scope may do there. */
   public Access access(ScopeId scope) {
-    return access.getOrDefault(scope, Access.OPEN);
+    if (byDatabase.isEmpty() || logs.isEmpty()) {
+      return Access.OPEN;
+    }
+    Access known = access.get(scope);
+    if (known == null) {
+      known = find(scope).map(logs.get()::of).orElse(Access.OPEN);
+      if (known != Access.OPEN) {
+        access.put(scope, known);
+      }
+    }
+    return known;
+  }
+
+  /** Returns the joined scopes of a closed database in the order of their ids. */
+  public List<ScopeId> of(DatabaseId closed) {
+    return List.copyOf(byDatabase.getOrDefault(closed, Collections.emptySortedSet()));
+  }
+
+  /** Forgets what can be read again of who may do what in a closed database. */
+  public void unload(DatabaseId closed) {
+    of(closed).forEach(id -> access.computeIfPresent(id, (any, one) -> one.isRuled() ? one : null));
   }
 
   /** Returns the member logs of closed databases. */
@@ -125,6 +158,11 @@ public final class Scopes {
             writer ->
                 writer.startList(2).bytes(membership.secret().bytes()).bytes(policy).endList());
     return StateRecord.put(RECORD + membership.scopeId().hex(), value);
+  }
+
+  /** For any thread. */
+  public static boolean isJoined(Store store, ScopeId scope) {
+    return store.states().get(RECORD + scope.hex()).isPresent();
   }
 
   public static StateRecord removal(ScopeId scope) {

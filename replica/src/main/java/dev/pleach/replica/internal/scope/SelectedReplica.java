@@ -10,16 +10,20 @@ import dev.pleach.port.WallClock;
 import dev.pleach.replica.Direction;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /**
  * A replica as one peer gets to see it: what is not selected, or of a closed database that it is no
- * member of, is not joined, as far as it knows.
+ * member of, is not joined, as far as it knows. Nor is what it has not named, where it is asked.
  */
 public final class SelectedReplica implements ReplicaView {
   private final StoredReplica replica;
   private final Selection selection;
   private final PublicKey peer;
   private final WallClock clock;
+
+  /** The scopes that the peer has named, if it is shown no others. */
+  private Optional<SortedSet<ScopeId>> named = Optional.empty();
 
   public SelectedReplica(
       StoredReplica replica, Selection selection, PublicKey peer, WallClock clock) {
@@ -29,12 +33,31 @@ public final class SelectedReplica implements ReplicaView {
     this.clock = clock;
   }
 
+  public Selection selection() {
+    return selection;
+  }
+
+  /** Shows no scopes but those in a set, which may grow; or all. */
+  public void showOnly(Optional<SortedSet<ScopeId>> some) {
+    named = some;
+  }
+
+  @Override
+  public long scopesOnRequest() {
+    return named.isPresent() ? Math.max(1, replica.scopes().size()) : 0;
+  }
+
   private boolean shows(ScopeView scope) {
-    return selection.covers(scope.id()) && replica.isOffered(scope.id(), peer);
+    return selection.covers(scope.id())
+        && (named.isEmpty() || named.get().contains(scope.id()))
+        && replica.isOffered(scope.id(), peer);
   }
 
   @Override
   public Collection<? extends ScopeView> scopes() {
+    if (named.isPresent()) {
+      return named.get().stream().flatMap(id -> scope(id).stream()).toList();
+    }
     return selection.isAll() && !replica.isRestricted()
         ? replica.scopes()
         : replica.scopes().stream().filter(this::shows).toList();

@@ -19,7 +19,7 @@ final class SketchCache {
   static final int SKETCHES_MAX = 256;
 
   /** A scope of no more documents keeps none. */
-  private static final int DOCUMENTS_FEW = 100;
+  static final int DOCUMENTS_FEW = 100;
 
   private final Map<ScopeId, ScopeTally> cached = new LinkedHashMap<>(16, 0.75f, true);
   private Optional<Scan> last = Optional.empty();

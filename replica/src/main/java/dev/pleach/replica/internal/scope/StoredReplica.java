@@ -242,6 +242,11 @@ public final class StoredReplica implements ReplicaView {
     return joined.values();
   }
 
+  /** Returns the scopes in the order of their ids, from this one on. */
+  public Collection<? extends ScopeView> scopesFrom(ScopeId first) {
+    return joined.tailMap(first).values();
+  }
+
   @Override
   public Optional<ScopeView> scope(ScopeId scope) {
     return Optional.ofNullable(joined.get(scope));

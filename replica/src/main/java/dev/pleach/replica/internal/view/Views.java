@@ -183,6 +183,15 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     }
   }
 
+  public void close(ScopeId scope, String view) {
+    Optional.ofNullable(views.remove(ViewRecord.name(scope, view)))
+        .ifPresent(
+            open ->
+                open.caughtUp()
+                    .completeExceptionally(
+                        new IllegalStateException("view '" + view + "' was closed")));
+  }
+
   /** Deletes a view, open or not, with all its rows; completes when they are gone. */
   public CompletableFuture<Void> drop(ScopeId scope, String view) {
     String name = ViewRecord.name(scope, view);

@@ -204,7 +204,7 @@ public final class ScopeExchanges {
       context.err(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
       return;
     }
-    compareAfterDigest(scopes.claimed(digests.scopes()));
+    compareAfterDigest(scopes.claimed(digests));
     digests.sketch().ifPresent(many -> claimed(many, true));
   }
 

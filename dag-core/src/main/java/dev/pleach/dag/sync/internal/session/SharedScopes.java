@@ -28,6 +28,9 @@ import java.util.function.LongSupplier;
  * nothing. Peers of earlier releases read no masks: they are told of a scope once they have named
  * it themselves, which proves that they know it. Of a scope that this side has not joined nothing
  * is kept but the claim itself, for the case that it joins later.
+ *
+ * <p>A side that has very many scopes names none by itself, and asks for the peer's ({@link
+ * ScopeQuestions}).
  */
 public final class SharedScopes {
   /** Most scopes of which a peer's claim is kept. */
@@ -44,6 +47,7 @@ public final class SharedScopes {
 
   private final SessionContext context;
   private final Sum128 ownNonce;
+  private final ScopeQuestions questions;
   private Optional<Sum128> theirNonce = Optional.empty();
 
   /** Whether claims are masked, both ways; ours are until the peer has greeted. */
@@ -81,6 +85,7 @@ public final class SharedScopes {
 
   public SharedScopes(SessionContext context, LongSupplier random) {
     this.context = context;
+    this.questions = new ScopeQuestions(context);
     this.ownNonce = new Sum128(random.getAsLong(), random.getAsLong());
   }
 
@@ -179,7 +184,11 @@ public final class SharedScopes {
         .replica()
         .scopes()
         .forEach(view -> unclaimed.put(theirTag(view, hello.nonce()).high(), view.id()));
-    return take(hello.scopes(), new ArrayList<>());
+    List<SharedScope> found = take(hello.scopes(), new ArrayList<>());
+    if (!isMasked) { // it may not have read the question in our greeting
+      tellOfUnknown(new Message.ScopeDigests(Message.FORM_LIST, hello.scopes()));
+    }
+    return found;
   }
 
   /** Returns the form of the claims in the greeting. */
@@ -193,7 +202,8 @@ public final class SharedScopes {
    * masks: another one might learn of scopes there that it does not know.
    */
   public boolean areMany() {
-    return isMasked && context.replica().scopes().size() >= ClaimSketches.SCOPES_MIN;
+    return isMasked
+        && (questions.isAsking() || context.replica().scopes().size() >= ClaimSketches.SCOPES_MIN);
   }
 
   /**
@@ -201,6 +211,9 @@ public final class SharedScopes {
    * may not be able to read it, so nothing of it counts as said.
    */
   public Message.ClaimSketch claimSketch() {
+    if (questions.isAsking()) {
+      return questions.question();
+    }
     told = joinedIds();
     return ClaimSketches.write(
         context.replica().scopes().stream().map(this::claimOf).toList(), ownNonce);
@@ -215,6 +228,14 @@ public final class SharedScopes {
       return List.of();
     }
     theirCount = sketch.scopes();
+    questions.heard(sketch);
+    if (questions.isAsking()) {
+      return List.of();
+    }
+    if (sketch.isQuestion()) {
+      sayAll();
+      return List.of();
+    }
     if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
       sayInLists();
       return List.of();
@@ -301,12 +322,17 @@ public final class SharedScopes {
    * Claims came. Returns those of scopes that are joined here too. A claim that makes a scope
    * shared is answered: what this side said of it before may be old, or not have been kept.
    */
-  public List<SharedScope> claimed(List<Message.ScopeClaim> made) {
+  public List<SharedScope> claimed(Message.ScopeDigests made) {
     List<SharedScope> news = new ArrayList<>();
-    List<SharedScope> found = take(made, news);
+    List<SharedScope> found = take(made.scopes(), news);
+    tellOfUnknown(made);
     found.stream().filter(SharedScopes::isNewcomers).forEach(news::add);
     say(news);
     return found;
+  }
+
+  private void tellOfUnknown(Message.ScopeDigests made) {
+    questions.named(theirNonce.orElseThrow(), made, byTheirTag8::containsKey);
   }
 
   /** The peer may have left the scope and joined it again, and knows no more what was said. */
@@ -340,6 +366,7 @@ public final class SharedScopes {
         .filter(id -> context.replica().scope(id).isEmpty())
         .forEach(this::left);
     unclaimed.clear();
+    questions.askIfNew();
     return match(context.replica().scopes());
   }
 
@@ -437,14 +464,21 @@ public final class SharedScopes {
         Optional.ofNullable(shared.get(id)).ifPresent(SharedScope::claim);
       }
       if (!next.isEmpty()) {
-        context.outbox().control(new Message.ScopeDigests(Message.FORM_LIST, claimsOf(next)));
+        context
+            .outbox()
+            .control(
+                new Message.ScopeDigests(
+                    Message.FORM_LIST, claimsOf(next), Optional.empty(), questions.hints(next)));
       }
     }
   }
 
   /** A round of anti-entropy. */
   public void sayRound() {
-    if (!areMany()) {
+    if (questions.isAsking()) {
+      sayShared();
+      questions.ask();
+    } else if (!areMany()) {
       sayShared();
     } else if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
       sayInLists();

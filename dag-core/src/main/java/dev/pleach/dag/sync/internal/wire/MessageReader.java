@@ -151,7 +151,12 @@ public final class MessageReader {
   private static Message digests(CborReader in) {
     long form = count(in, "form");
     List<Message.ScopeClaim> claims = claims(in, form);
-    return new Message.ScopeDigests(form, claims, ScopeMessages.readClaims(in, form));
+    Optional<Message.ClaimSketch> sketch = ScopeMessages.readClaims(in, form);
+    if (claims.isEmpty() || in.atEnd()) {
+      return new Message.ScopeDigests(form, claims, sketch);
+    }
+    PackedItems hints = items(in, "hints", Message.ScopeDigests.HINT_BYTES, claims.size());
+    return new Message.ScopeDigests(form, claims, sketch, hints);
   }
 
   private static List<Message.ScopeClaim> claims(CborReader in, long form) {

@@ -85,8 +85,11 @@ public final class MessageWriter {
   }
 
   private static void digests(CborWriter out, Message.ScopeDigests digests) {
-    start(out, 1, 2);
+    start(out, 1, digests.hints().isEmpty() ? 2 : 3);
     claims(out, digests.form(), digests.scopes(), digests.sketch());
+    if (!digests.hints().isEmpty()) {
+      out.bytes(digests.hints().raw());
+    }
     out.endList();
   }
 

@@ -1,0 +1,93 @@
+package dev.pleach.replica.internal.intake;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.sync.Delivery;
+import dev.pleach.dag.sync.DeliveryResult;
+import dev.pleach.dag.sync.SessionOutput;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Quota;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands before the intake, refuses what its {@link Quota} has no room for, and tells quotas what
+ * comes and goes. For the engine's lane alone.
+ */
+public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
+
+  private final Committer committer;
+  private final PeerLink.BlockSink intake;
+  private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
+
+  public Quotas(Committer committer, PeerLink.BlockSink intake) {
+    this.committer = committer;
+    this.intake = intake;
+  }
+
+  public void set(Function<ScopeMembership, Optional<Quota>> given) {
+    quotas = Optional.of(given);
+  }
+
+  private Optional<Quota> of(ScopeId scope) {
+    return quotas.flatMap(all -> committer.scopes().find(scope).flatMap(all));
+  }
+
+  @Override
+  public List<DeliveryResult> take(List<Delivery> deliveries, PeerId from) {
+    if (quotas.isEmpty()) {
+      return intake.take(deliveries, from);
+    }
+    List<Delivery> passed = new ArrayList<>();
+    List<DeliveryResult> results = new ArrayList<>();
+    for (Delivery delivery : deliveries) {
+      if (of(delivery.scope()).filter(quota -> !quota.admits(blocks(delivery))).isEmpty()) {
+        passed.add(delivery);
+      } else {
+        results.add(DeliveryResult.refused(delivery.number()));
+      }
+    }
+    results.addAll(passed.isEmpty() ? List.of() : intake.take(passed, from));
+    results.sort(Comparator.comparingLong(DeliveryResult::number));
+    return results;
+  }
+
+  private static List<Block> blocks(Delivery delivery) {
+    return delivery.records().stream().flatMap(one -> one.block().value().stream()).toList();
+  }
+
+  @Override
+  public List<SessionOutput.PeerFault> takeFaults(PeerId from) {
+    return intake.takeFaults(from);
+  }
+
+  @Override
+  public void committed(
+      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+    of(scope).ifPresent(quota -> quota.added(added.stream().map(SignedBlock::block).toList()));
+  }
+
+  @Override
+  public void removing(DocumentName document) {
+    try {
+      of(document.scope())
+          .ifPresent(quota -> quota.removed(committer.blocks().history(document.documentId())));
+    } catch (CorruptDataException e) {
+      LOG.debug("the room of a damaged document is not given back", e);
+    }
+  }
+}

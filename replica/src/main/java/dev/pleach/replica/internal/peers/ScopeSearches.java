@@ -1,0 +1,107 @@
+package dev.pleach.replica.internal.peers;
+
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.ScopeView;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.turns.TimedLane;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Finds scopes that peers have named without a hint, as those of earlier releases do, by trying
+ * every one: first those that other peers have named. Searches take turns, and a third of the
+ * lane's time at most. For the engine's lane alone.
+ */
+final class ScopeSearches {
+  /** Scopes that are tried first; a search that waits holds a reference to each. */
+  private static final int LIKELY_MAX = 4_096;
+
+  private final TimedLane lane;
+  private final Ticker ticker;
+  private final StoredReplica replica;
+
+  /** Those that have had no turn come first: most of them need no second. */
+  private final Map<NamedScopes, Search> fresh = new LinkedHashMap<>();
+
+  private final Map<NamedScopes, Search> older = new LinkedHashMap<>();
+  private boolean isDue;
+
+  ScopeSearches(TimedLane lane, Ticker ticker, StoredReplica replica) {
+    this.lane = lane;
+    this.ticker = ticker;
+    this.replica = replica;
+  }
+
+  /** Begins a peer's search, or begins it again. */
+  void begin(NamedScopes named, Collection<ScopeId> likely) {
+    older.remove(named);
+    fresh.put(named, new Search(named, likely));
+    if (!isDue) {
+      isDue = true;
+      lane.run(this::turn);
+    }
+  }
+
+  void end(NamedScopes named) {
+    fresh.remove(named);
+    older.remove(named);
+  }
+
+  private void turn() {
+    long began = ticker.nanos();
+    try {
+      while (!(fresh.isEmpty() && older.isEmpty()) && !lane.isTimeUp()) {
+        Search search = (fresh.isEmpty() ? older : fresh).values().iterator().next();
+        end(search.named);
+        if (search.goesOn()) {
+          older.put(search.named, search);
+        } else {
+          search.named.showFound();
+        }
+      }
+    } finally {
+      isDue = !(fresh.isEmpty() && older.isEmpty());
+      if (isDue) {
+        lane.runAfter(Duration.ofNanos(2 * (ticker.nanos() - began)), this::turn);
+      }
+    }
+  }
+
+  private final class Search {
+    private final NamedScopes named;
+    private Iterator<ScopeId> likely;
+    private ScopeId next = ScopeId.of(new byte[32]);
+
+    Search(NamedScopes named, Collection<ScopeId> likely) {
+      this.named = named;
+      this.likely = likely.stream().limit(LIKELY_MAX).toList().iterator();
+    }
+
+    /** Tries scopes until the time is up; returns false if nothing is left to try. */
+    boolean goesOn() {
+      if (likely.hasNext()) {
+        while (likely.hasNext() && named.isSearching() && !lane.isTimeUp()) {
+          replica.scope(likely.next()).ifPresent(named::offer);
+        }
+        if (!likely.hasNext()) {
+          likely = Collections.emptyIterator();
+          named.showFound(); // what is still missing is most likely the peer's own
+        }
+        return named.isSearching();
+      }
+      for (ScopeView scope : replica.scopesFrom(next)) {
+        if (!named.isSearching() || lane.isTimeUp()) {
+          next = scope.id();
+          return named.isSearching();
+        }
+        named.offer(scope);
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package dev.pleach.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.adapter.inmem.InMemKeyStore;
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.Value;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Transport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
+
+/** A replica with too many scopes to name them all to each peer: it asks for those of the peer. */
+class ManyScopesAndPeersTest {
+  /** With {@link #CROWD} peers more than are named; later peers are asked. */
+  private static final int SCOPES = 300;
+
+  private static final int CROWD = 55;
+  private static final Duration MOMENT = Duration.ofSeconds(3);
+
+  private HandTurnedLane lane = new HandTurnedLane();
+  private InMemNetwork network = InMemNetwork.on(lane::run);
+  private Random chance = new Random(1);
+  private int writes;
+
+  private static ScopeMembership scope(int number) {
+    return ScopeMembership.open(ScopeSecret.of(ByteBuffer.allocate(32).putInt(number).array()));
+  }
+
+  private Replica replica(Collection<Integer> scopes) {
+    KeyStore keys = InMemKeyStore.create(chance::nextBytes);
+    Transport transport = network.transport(new PeerId(keys.peerKey().publicKey()));
+    Replica replica =
+        Replica.open(lane.ports(keys, chance.nextLong(), transport), ReplicaOptions.defaults());
+    scopes.forEach(number -> lane.await(replica.join(scope(number))));
+    return replica;
+  }
+
+  private static List<Integer> range(int from, int to) {
+    return IntStream.range(from, to).boxed().toList();
+  }
+
+  private void dial(Replica from, Replica to) {
+    lane.await(from.connect(to.listenAddresses().get(0)));
+    lane.pass(MOMENT);
+  }
+
+  /** Returns a replica of which further peers are asked. */
+  private Replica crowded() {
+    Replica node = replica(range(0, SCOPES));
+    for (int i = 0; i < CROWD; i++) {
+      lane.await(replica(List.of()).connect(node.listenAddresses().get(0)));
+    }
+    return node;
+  }
+
+  private DocumentId write(Replica replica, int scope) {
+    DocumentName name = scope(scope).document("d" + writes++);
+    lane.await(replica.edit(name, (editor, now) -> editor.set(Path.of("f"), Value.of(1))));
+    return name.documentId();
+  }
+
+  private boolean has(Replica replica, DocumentId document) {
+    return !lane.await(replica.heads(document)).isEmpty();
+  }
+
+  private PeerStatus status(Replica at, Replica of) {
+    return lane.await(at.status()).peers().stream()
+        .filter(one -> one.peer().equals(of.peerId()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private void assertSyncBothWays(Replica one, Replica other, Collection<Integer> scopes) {
+    List<DocumentId> written = new ArrayList<>();
+    scopes.forEach(scope -> written.addAll(List.of(write(one, scope), write(other, scope))));
+    lane.pass(MOMENT);
+    assertThat(written).allMatch(document -> has(one, document) && has(other, document));
+    assertThat(List.of(status(one, other), status(other, one)))
+        .allMatch(peer -> peer.isInSync() && peer.faults() == 0);
+  }
+
+  /** Who dials gives hints; of a peer that is dialled the scopes are searched for. */
+  @Property(tries = 6)
+  void whateverAPeerHas_bothSyncWhatTheyShare(
+      @ForAll long seed,
+      @ForAll boolean isPeerDialling,
+      @ForAll @IntRange(max = 90) int own,
+      @ForAll @IntRange(min = 1, max = 9) int shared) {
+    lane = new HandTurnedLane();
+    network = InMemNetwork.on(lane::run);
+    chance = new Random(seed);
+    Replica node = crowded();
+    List<Integer> both = chance.ints(0, SCOPES).distinct().limit(shared).boxed().toList();
+    Replica peer =
+        replica(Stream.concat(both.stream(), range(1_000, 1_000 + own).stream()).toList());
+    List<DocumentId> before = List.of(write(node, both.get(0)), write(peer, both.get(0)));
+
+    dial(isPeerDialling ? peer : node, isPeerDialling ? node : peer);
+
+    assertThat(before).allMatch(document -> has(node, document) && has(peer, document));
+    assertThat(status(node, peer).shared()).hasSize(shared);
+    assertSyncBothWays(node, peer, both);
+  }
+
+  @Test
+  void peerOfOneScope_isToldOfNoOther_alsoInLaterRounds() {
+    Replica node = crowded();
+    Replica peer = replica(List.of(7));
+    dial(peer, node);
+    lane.await(node.join(scope(SCOPES)));
+    lane.pass(Duration.ofMinutes(3));
+
+    assertThat(status(node, peer).bytesOut()).isLessThan(1_000);
+    assertSyncBothWays(node, peer, List.of(7));
+  }
+
+  @Test
+  void scopes_joinedLaterByEitherSide_areSharedAtOnce() {
+    Replica node = crowded();
+    Replica hinting = replica(List.of(1_000));
+    Replica dialled = replica(List.of(1_000));
+    dial(hinting, node);
+    dial(node, dialled);
+
+    lane.await(node.join(scope(1_000)));
+    lane.await(hinting.join(scope(5)));
+    lane.await(dialled.join(scope(5)));
+
+    assertSyncBothWays(node, hinting, List.of(1_000, 5));
+    assertSyncBothWays(node, dialled, List.of(1_000, 5));
+  }
+
+  @Test
+  void scope_leftAndJoinedAgain_isSharedAgain() {
+    Replica node = crowded();
+    Replica peer = replica(List.of(3));
+    dial(peer, node);
+    lane.await(node.leave(scope(3).scopeId()));
+    DocumentId meanwhile = write(peer, 3);
+    lane.pass(MOMENT);
+    assertThat(has(node, meanwhile)).isFalse();
+
+    lane.await(node.join(scope(3)));
+
+    assertSyncBothWays(node, peer, List.of(3));
+    assertThat(has(node, meanwhile)).isTrue();
+  }
+
+  @Test
+  void replicaThatGrows_beginsToAskPeersThatAreConnected() {
+    Replica node = replica(List.of(0));
+    List<Replica> peers = range(0, 80).stream().map(i -> replica(List.of(0, 1_000))).toList();
+    peers.forEach(peer -> lane.await(peer.connect(node.listenAddresses().get(0))));
+
+    range(1, 1_001).forEach(number -> lane.await(node.join(scope(number))));
+
+    assertThat(peers)
+        .filteredOn(peer -> status(node, peer).bytesOut() > 30_000)
+        .hasSizeLessThan(35);
+    peers.subList(0, 6).forEach(peer -> assertSyncBothWays(node, peer, List.of(0, 1_000)));
+  }
+
+  @Test
+  void twoThatBothAsk_shareAll() {
+    Replica one = crowded();
+    Replica other = crowded();
+    DocumentId before = write(other, SCOPES - 1);
+
+    dial(one, other);
+
+    assertThat(has(one, before)).isTrue();
+    assertThat(status(one, other).shared()).hasSize(SCOPES);
+    lane.pass(Duration.ofMinutes(2));
+    assertSyncBothWays(one, other, List.of(0, 150));
+  }
+}
