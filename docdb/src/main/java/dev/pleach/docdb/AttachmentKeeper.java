@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +49,12 @@ final class AttachmentKeeper implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(EngineThread.named("pleach-attachments"));
 
   /** Attachments that are not here, and the documents that have named them. */
-  private final Map<Digest, Set<DocumentId>> missing = new ConcurrentHashMap<>();
+  private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
 
   private final BooleanSupplier hasRoom;
+
+  /** The database stays loaded until {@code over}, so that a start knows what is missing. */
+  private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
 
   /** Makes one that brings nothing here while there is no room. */
   AttachmentKeeper(BooleanSupplier hasRoom) {
@@ -60,11 +65,13 @@ final class AttachmentKeeper implements AutoCloseable {
   void follow(CollectionScope scope) {
     Shown shown = new Shown(scope.naming());
     PleachParts engine = scope.engine();
-    engine
-        .replica()
-        .subscribe(scope.id(), change -> changed(engine, shown, change))
-        .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
-        .thenAcceptAsync(view -> wantAll(engine, view), thread)
+    Holdings holdings = engine.holdings();
+    holdings
+        .during(
+            holdings
+                .subscribe(scope.id(), change -> changed(engine, shown, change))
+                .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
+                .thenAcceptAsync(view -> wantAll(engine, view), thread))
         .exceptionally(
             failure -> {
               boolean isGone = failure.getCause() instanceof UnknownScopeException;
@@ -135,20 +142,27 @@ final class AttachmentKeeper implements AutoCloseable {
   }
 
   private void want(PleachParts engine, DocumentId document, Attachment attachment) {
-    Set<DocumentId> first = ConcurrentHashMap.newKeySet();
-    first.add(document);
-    Set<DocumentId> known = missing.putIfAbsent(attachment.chunk(), first);
+    Missing first = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
+    first.documents().add(document);
+    Missing known = missing.putIfAbsent(attachment.chunk(), first);
+    var unused = engine.holdings().during((known == null ? first : known).over());
     if (known == null) {
       fetchAfter(0, engine, attachment, FIRST_WAIT_MILLIS);
     } else {
-      known.add(document);
+      known.documents().add(document);
     }
+  }
+
+  private void wantNoMore(Attachment attachment) {
+    Optional.ofNullable(missing.remove(attachment.chunk()))
+        .ifPresent(one -> one.over().complete(null));
   }
 
   /** What was erased meanwhile, by itself or with its documents, must not come back. */
   private boolean isWanted(PleachParts engine, Attachment attachment) {
     return !new Attachments(engine).isErased(attachment)
-        && missing.getOrDefault(attachment.chunk(), Set.of()).stream()
+        && Stream.ofNullable(missing.get(attachment.chunk()))
+            .flatMap(one -> one.documents().stream())
             .anyMatch(one -> !engine.lane().await(() -> engine.replica().heads(one)).isEmpty());
   }
 
@@ -173,13 +187,13 @@ final class AttachmentKeeper implements AutoCloseable {
       if (!attachments.isHere(attachment) && isWanted(engine, attachment)) {
         attachments.fetchAhead(attachment, hasRoom);
       }
-      missing.remove(attachment.chunk());
+      wantNoMore(attachment);
     } catch (IOException e) {
       LOG.debug("an attachment is fetched later: {}", e.getMessage());
       long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
       fetchAfter(waitMillis, engine, attachment, next);
     } catch (RuntimeException e) {
-      missing.remove(attachment.chunk());
+      wantNoMore(attachment);
       if (!thread.isShutdown()) {
         LOG.error("an attachment is fetched after the next start", e);
       }

@@ -12,7 +12,6 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
-import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,10 +70,8 @@ final class Catalogue {
   /** Listed and kept, and not joined for want of room. */
   private final NavigableSet<String> leftOut = new ConcurrentSkipListSet<>();
 
-  /** Scopes joined before this start, until all of them are again. For the lane. */
-  private Optional<Set<ScopeId>> earlier = Optional.empty();
-
-  private volatile Optional<Subscription> erasures = Optional.empty();
+  /** True until all collections are joined again that were before. For the lane. */
+  private boolean isResuming;
 
   /** Calls that wait for a name to be listed, each with the name. */
   private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
@@ -127,19 +124,17 @@ final class Catalogue {
   /**
    * Joins the catalogue and what is to be here of it; completes when all of that is joined. Names
    * that no pattern can match are not read.
-   *
-   * @param scopes those joined before
    */
-  CompletionStage<Catalogue> open(Set<ScopeId> scopes) {
-    return onLane(() -> begin(scopes))
+  CompletionStage<Catalogue> open() {
+    return onLane(this::begin)
         .thenCompose(following -> walk(placesOfJoined(), name -> false))
         .thenCompose(walked -> Sequentially.run(choices.asked(), this::forgetIfStale))
         .thenCompose(resumed -> onLane(this::joinOthers))
         .thenApply(all -> this);
   }
 
-  private CompletionStage<Void> begin(Set<ScopeId> scopes) {
-    earlier = Optional.of(scopes);
+  private CompletionStage<Void> begin() {
+    isResuming = true;
     return known.hasAll() ? openListing() : CompletableFuture.completedFuture(null);
   }
 
@@ -147,8 +142,7 @@ final class Catalogue {
     return new CollectionScope(engine, secrets, LISTING)
         .open()
         .thenAccept(list -> listing = Optional.of(list))
-        .thenCompose(open -> engine.replica().subscribe(scope(), this::erased))
-        .thenAccept(subscription -> erasures = Optional.of(subscription))
+        .thenCompose(open -> engine.holdings().subscribe(scope(), this::erased))
         .thenCompose(subscribed -> listing().observe(List.of(), this::changed))
         .thenAccept(following -> {});
   }
@@ -206,12 +200,13 @@ final class Catalogue {
 
   private boolean wasJoined(String name) {
     return known.has(name)
-        && earlier.filter(all -> all.contains(secrets.membership(name).scopeId())).isPresent();
+        && isResuming
+        && engine.replica().hasJoined(secrets.membership(name).scopeId());
   }
 
   /** Joins what came into the catalogue since, as far as there is room. */
   private CompletionStage<Void> joinOthers() {
-    earlier = Optional.empty();
+    isResuming = false;
     Set<String> others = new TreeSet<>(leftOut);
     leftOut.clear();
     others.forEach(name -> consider(name, false));
@@ -289,7 +284,7 @@ final class Catalogue {
 
   /** On the lane. */
   private void erased(DocumentChange change) {
-    if (change.heads().isEmpty()) {
+    if (change.heads().isEmpty() && !isLeft) {
       Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::renew);
     }
   }
@@ -313,7 +308,7 @@ final class Catalogue {
     } else if (!choices.isKept(name)) {
       tellAwaiting(name);
     } else if (!choices.isDropped(name)) {
-      if (earlier.isEmpty() && hasRoom()) {
+      if (!isResuming && hasRoom()) {
         JoinedCollections.report("join", admit(name, isArriving));
       } else {
         leaveOut(name);
@@ -342,7 +337,7 @@ final class Catalogue {
   }
 
   private void leaveOut(String name) {
-    if (leftOut.isEmpty() && earlier.isEmpty()) {
+    if (leftOut.isEmpty() && !isResuming) {
       LOG.warn(
           "collection '{}' of a database is left out, and so are further ones: this node has {},"
               + " its limit; its status names all",
@@ -530,6 +525,18 @@ final class Catalogue {
         .thenCompose(done -> onLane(joined::settled));
   }
 
+  /** True if nothing is under way, awaited or left out. For the lane. */
+  boolean isSettled() {
+    return awaited.isEmpty() && leftOut.isEmpty() && joined.isSettled();
+  }
+
+  /** Follows nothing any more; the scopes stay joined. For the lane. */
+  void unload() {
+    isLeft = true;
+    listing.ifPresent(CollectionScope::unload);
+    joined.unload();
+  }
+
   /** Leaves every scope of the database; the list first, or it might bring more. */
   CompletionStage<Void> leave() {
     isLeft = true;
@@ -539,7 +546,6 @@ final class Catalogue {
   }
 
   private CompletionStage<Void> leaveListing() {
-    erasures.ifPresent(Subscription::close);
     return listing
         .map(list -> list.leave().thenCompose(left -> list.forget()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));

@@ -12,7 +12,6 @@ import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.Subscription;
 import dev.pleach.replica.ViewFunction;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,7 +44,6 @@ final class CollectionScope {
   private final CollectionSchema schema;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private volatile @Nullable CollectionView view;
-  private volatile @Nullable Subscription subscription;
   private volatile boolean closed;
 
   CollectionScope(PleachParts engine, Secrets secrets, String name) {
@@ -128,14 +126,14 @@ final class CollectionScope {
   /** Opens a view of the documents; completes once it has caught up. */
   CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
     return engine
-        .replica()
+        .holdings()
         .openView(id(), view, version(version), function)
         .thenApply(opened -> new CollectionView(engine.lane(), opened));
   }
 
   /** Joins the scope, so that its documents are synced; the view is not needed for that. */
   CompletionStage<ScopeId> join() {
-    CompletionStage<ScopeId> joined = engine.replica().join(membership);
+    CompletionStage<ScopeId> joined = engine.holdings().join(membership);
     return isRuled()
         ? joined.thenCompose(
             scope -> engine.replica().rule(scope, this::allows).thenApply(done -> scope))
@@ -186,13 +184,9 @@ final class CollectionScope {
         .thenCompose(
             opened -> {
               view = opened;
-              return engine.replica().subscribe(id(), this::changed);
+              return engine.holdings().subscribe(id(), this::changed);
             })
-        .thenCompose(
-            followed -> {
-              subscription = followed;
-              return indexes.open();
-            })
+        .thenCompose(followed -> indexes.open())
         .thenCompose(nothing -> schema.open())
         .thenApply(nothing -> this);
   }
@@ -213,15 +207,22 @@ final class CollectionScope {
   CompletionStage<Void> forget() {
     closed = true;
     observations.forEach(Observation::gone);
-    Subscription opened = subscription;
-    if (opened != null) {
-      opened.close();
-    }
+    engine.holdings().forget(id());
     return indexes
         .forget()
         .thenCompose(done -> schema.forget())
         .thenCompose(done -> AttachmentKeeper.forget(this))
         .thenCompose(done -> engine.replica().dropView(id(), Documents.VIEW));
+  }
+
+  /** Tells nobody any more, and cannot be read; for the lane. */
+  void unload() {
+    closed = true;
+    observations.clear();
+  }
+
+  boolean isObserved() {
+    return !observations.isEmpty();
   }
 
   private void changed(DocumentChange change) {

@@ -4,17 +4,21 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.Direction;
+import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -36,20 +40,80 @@ import java.util.function.Consumer;
  */
 public final class Database {
   private final PleachParts engine;
-  private final JoinedDatabase joined;
+  private final Databases databases;
+  private final DatabaseId id;
 
-  Database(PleachParts engine, JoinedDatabase joined) {
+  /** Empty until the first call that needs the database in memory, and once it is released. */
+  private final AtomicReference<Optional<Databases.Hold>> hold;
+
+  Database(PleachParts engine, Databases databases, DatabaseId id, Optional<Databases.Hold> hold) {
     this.engine = engine;
-    this.joined = joined;
+    this.databases = databases;
+    this.id = id;
+    this.hold = new AtomicReference<>(hold);
+  }
+
+  private JoinedDatabase database() {
+    Optional<Databases.Hold> known = Objects.requireNonNull(hold.get());
+    if (known.isEmpty()) {
+      Databases.Hold taken = databases.hold(id);
+      if (!hold.compareAndSet(known, Optional.of(taken))) {
+        taken.release().run();
+      }
+      return database();
+    }
+    CompletableFuture<JoinedDatabase> joined = known.get().joined().toCompletableFuture();
+    try {
+      return joined.isDone() && !joined.isCompletedExceptionally()
+          ? joined.join()
+          : engine.lane().await(() -> joined);
+    } catch (RuntimeException e) {
+      release(); // so that the next call tries again
+      throw e;
+    }
+  }
+
+  /**
+   * Has a node keep this database that {@linkplain Pleach#hostFor hosts} for its users, and keeps
+   * that node up to date from now on, over restarts too. The invites of this device name it.
+   * Repeating does no harm, and tells how much room is left. Waits up to 30 seconds for the answer.
+   *
+   * <p>The node can read and write an open database. Of a closed one it becomes a relay, which
+   * reads nothing; that takes an admin.
+   *
+   * @param node its address; with {@code /p2p/} and its id, nobody else can get token and database
+   * @param token from its operator
+   * @return what the user has there who brought the database first
+   * @throws NotHostedException if it refuses or does not answer
+   * @throws dev.pleach.port.TransportException if it cannot be reached
+   */
+  public HostedUser hostAt(String node, String token) {
+    return HostRequest.send(engine, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+  }
+
+  /** Returns this, with the database in memory. */
+  Database load() {
+    JoinedDatabase unused = database();
+    return this;
+  }
+
+  /**
+   * Says that this object, and the collections got from it, are not in use any more. It matters on
+   * a node with more than 64 databases: there one may leave memory once all its objects are
+   * released, and its collections then throw {@link UnknownCollectionException}. The database goes
+   * on syncing, and a further call on this object takes it up again. Repeating does nothing.
+   */
+  public void release() {
+    Objects.requireNonNull(hold.getAndSet(Optional.empty())).ifPresent(one -> one.release().run());
   }
 
   private Catalogue catalogue() {
-    return joined.require();
+    return database().require();
   }
 
   /** Returns the id; of an open database it is a secret among those who may read and write. */
   public DatabaseId id() {
-    return joined.id();
+    return id;
   }
 
   /** Returns what this device calls the database; empty if it has no name here. */
@@ -72,7 +136,7 @@ public final class Database {
 
   /** Returns true if the database has members; false if its address gives every right. */
   public boolean isClosed() {
-    return joined.members().isPresent();
+    return id.isClosed();
   }
 
   /**
@@ -86,7 +150,7 @@ public final class Database {
           "the database is open: whoever has its address may read and write; only one that was"
               + " created closed has members");
     }
-    return new Members(engine, joined);
+    return new Members(engine, database());
   }
 
   /**
@@ -104,7 +168,7 @@ public final class Database {
    */
   public Set<ScopeId> scopes() {
     Set<ScopeId> scopes = new TreeSet<>();
-    joined
+    database()
         .readable()
         .ifPresent(
             all -> {
@@ -112,7 +176,7 @@ public final class Database {
               all.here().forEach(name -> scopes.add(scope(name).scopeId()));
             });
     if (isClosed()) {
-      scopes.add(joined.commonScope());
+      scopes.add(database().commonScope());
       members().scopes().forEach(scopes::add);
     }
     return scopes;
@@ -131,21 +195,10 @@ public final class Database {
    * Members#invite}): it shows a member's way to a device that is invited already.
    */
   public Invite invite() {
-    return engine
-        .lane()
-        .await(
-            () ->
-                engine
-                    .replica()
-                    .status()
-                    .thenApply(
-                        status ->
-                            new Invite(
-                                id(),
-                                Reach.of(
-                                    joined.commonScope(),
-                                    engine.replica().listenAddresses(),
-                                    status))));
+    ReplicaStatus status = engine.lane().await(engine.replica()::status);
+    List<PeerAddress> peers =
+        Reach.of(database().commonScope(), engine.replica().listenAddresses(), status);
+    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(engine, id), status));
   }
 
   /**
@@ -156,7 +209,7 @@ public final class Database {
    */
   public MessageTopic topic(String name) {
     return isClosed()
-        ? MessageTopic.among(engine, joined.broadcasters(engine), name)
+        ? MessageTopic.among(engine, database().broadcasters(engine), name)
         : MessageTopic.among(engine, id(), name);
   }
 
@@ -167,12 +220,12 @@ public final class Database {
    * catalogue.
    */
   public List<String> collectionNames() {
-    return joined.readable().map(Catalogue::names).orElse(List.of());
+    return database().readable().map(Catalogue::names).orElse(List.of());
   }
 
   /** Returns the names of the collections that are on this device or arriving, sorted. */
   public List<String> collectionsHere() {
-    return joined.readable().map(Catalogue::here).orElse(List.of());
+    return database().readable().map(Catalogue::here).orElse(List.of());
   }
 
   /**
@@ -194,7 +247,7 @@ public final class Database {
    * @throws IllegalArgumentException if they are more, or one could be no name
    */
   public void keep(List<String> patterns) {
-    engine.lane().await(() -> joined.keep(engine, new CollectionPatterns(patterns)));
+    engine.lane().await(() -> database().keep(engine, new CollectionPatterns(patterns)));
   }
 
   /** Returns the patterns of {@link #keep}. */
@@ -209,7 +262,7 @@ public final class Database {
    * joined. Creating one of these here joins it, once there is room.
    */
   public List<String> collectionsLeftOut() {
-    return joined.readable().map(Catalogue::leftOut).orElse(List.of());
+    return database().readable().map(Catalogue::leftOut).orElse(List.of());
   }
 
   /**
@@ -339,7 +392,7 @@ public final class Database {
 
   /** As {@link #awaitCollection}. */
   public CompletionStage<Collection> awaitCollectionAsync(String name, Duration timeout) {
-    return joined
+    return database()
         .catalogue()
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,23 @@ final class JoinedCollections {
     return Sequentially.run(List.copyOf(turns.values()), turn -> turn);
   }
 
+  /** True if nothing is under way, awaited or watched. */
+  boolean isSettled() {
+    return turns.isEmpty()
+        && arrivals.isEmpty()
+        && openScopes().noneMatch(CollectionScope::isObserved);
+  }
+
+  void unload() {
+    openScopes().forEach(CollectionScope::unload);
+  }
+
+  private Stream<CollectionScope> openScopes() {
+    return opened.values().stream()
+        .filter(open -> open.isDone() && !open.isCompletedExceptionally())
+        .map(CompletableFuture::join);
+  }
+
   /**
    * Joins a collection, durably.
    *
@@ -122,15 +140,18 @@ final class JoinedCollections {
 
   /** Indexes are kept up, and go on being made, also while nobody asks for the collection. */
   private CompletionStage<Void> openIfIndexed(CollectionScope scope) {
-    return scope
-        .indexes()
-        .areThere()
-        .thenAccept(
-            areThere -> {
-              if (areThere && names.contains(scope.name())) {
-                var unused = open(scope.name());
-              }
-            });
+    return engine
+        .holdings()
+        .during(
+            scope
+                .indexes()
+                .areThere()
+                .thenAccept(
+                    areThere -> {
+                      if (areThere && names.contains(scope.name())) {
+                        var unused = open(scope.name());
+                      }
+                    }));
   }
 
   /** Opens a collection that is here. */

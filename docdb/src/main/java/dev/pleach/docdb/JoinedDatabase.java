@@ -27,25 +27,41 @@ final class JoinedDatabase {
   /** On the engine's lane alone: whether the catalogue is being opened. */
   private boolean isOpening;
 
+  private boolean isUnloaded;
+  private volatile boolean hasTopics;
+
   private JoinedDatabase(DatabaseId id, Optional<MembersHandle> members) {
     this.id = id;
     this.members = members;
   }
 
-  /** Completes once the collections of an open database are there. */
-  static CompletionStage<JoinedDatabase> open(
-      DatabaseId id, Function<Secrets, CompletionStage<Catalogue>> opener) {
-    return new JoinedDatabase(id, Optional.empty())
-        .open(opener, new ReadAccess(false, Optional.of(id), List.of()));
+  /**
+   * Completes once the member log of a closed database is there, and the collections if this device
+   * can read them.
+   */
+  static CompletionStage<JoinedDatabase> load(
+      PleachParts engine, PleachOptions options, DatabaseId id) {
+    Function<Secrets, CompletionStage<Catalogue>> opener =
+        secrets -> {
+          Choices choices =
+              new Choices(engine.replica(), options.store().states(), id, options.keeps());
+          return new Catalogue(engine, secrets, choices, options.collectionsMax()).open();
+        };
+    return id.isClosed()
+        ? engine.replica().members(id).thenCompose(members -> closed(engine, members, opener))
+        : new JoinedDatabase(id, Optional.empty())
+            .open(opener, new ReadAccess(false, Optional.of(id), List.of()));
   }
 
-  /** Completes once the member log is there, and the collections if this device can read them. */
-  static CompletionStage<JoinedDatabase> closed(
-      MembersHandle members, Function<Secrets, CompletionStage<Catalogue>> opener) {
+  private static CompletionStage<JoinedDatabase> closed(
+      PleachParts engine,
+      MembersHandle members,
+      Function<Secrets, CompletionStage<Catalogue>> opener) {
     JoinedDatabase joined = new JoinedDatabase(members.database(), Optional.of(members));
-    return members
-        .watch(state -> joined.openLater(opener))
-        .thenCompose(subscription -> members.readAccess())
+    return engine
+        .holdings()
+        .keep(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
+        .thenCompose(subscribed -> members.readAccess())
         .thenCompose(access -> joined.openIfReadable(opener, access));
   }
 
@@ -63,7 +79,9 @@ final class JoinedDatabase {
     if (isOpening) {
       return catalogue.thenApply(known -> this);
     }
-    return access.isNone() ? CompletableFuture.completedFuture(this) : open(opener, access);
+    return access.isNone() || isUnloaded
+        ? CompletableFuture.completedFuture(this)
+        : open(opener, access);
   }
 
   private CompletionStage<JoinedDatabase> open(
@@ -85,6 +103,7 @@ final class JoinedDatabase {
   /** Returns what carries messages among those who may read a closed database. */
   synchronized List<MembersBroadcaster> broadcasters(PleachParts engine) {
     if (broadcasters.isEmpty()) {
+      hasTopics = true;
       MembersHandle known = members.orElseThrow();
       for (Transport transport : engine.transports()) {
         transport
@@ -109,6 +128,17 @@ final class JoinedDatabase {
                     ? catalogue.thenCompose(known -> known.keep(patterns))
                     : engine.replica().putState(Records.kept(id, patterns)))
         .thenCompose(stage -> stage);
+  }
+
+  /** True if it may be unloaded. For the lane. */
+  boolean isSettled() {
+    return !hasTopics && (!isOpening || readable().filter(Catalogue::isSettled).isPresent());
+  }
+
+  /** Follows nothing any more. For the lane. */
+  void unload() {
+    isUnloaded = true;
+    readable().ifPresent(Catalogue::unload);
   }
 
   DatabaseId id() {

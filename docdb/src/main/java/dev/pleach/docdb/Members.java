@@ -257,7 +257,12 @@ public final class Members {
         isForLater
             ? Reach.alsoWithoutUs(database.commonScope(), own, status)
             : Reach.of(database.commonScope(), own, status);
-    return new Invite(database.id(), peers, List.of(), Optional.empty(), Optional.of(secret));
+    return new Invite(
+        database.id(),
+        Reach.withHosts(peers, HostRequest.hosts(engine, database.id()), status),
+        List.of(),
+        Optional.empty(),
+        Optional.of(secret));
   }
 
   private Set<ScopeId> scopes(List<String> collections) {

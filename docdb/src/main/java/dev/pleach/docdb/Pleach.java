@@ -1,7 +1,6 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.EngineThread;
@@ -22,18 +21,14 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A node in this process: its databases and the replica that syncs them.
@@ -50,9 +45,8 @@ public final class Pleach implements AutoCloseable {
   private final PleachParts engine;
   private final Neighbours neighbours;
   private final Optional<AttachmentKeeper> keeper;
-  private final Map<DatabaseId, CompletableFuture<JoinedDatabase>> databases =
-      new ConcurrentHashMap<>();
-
+  private final Databases databases;
+  private volatile Optional<Host> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
 
@@ -81,7 +75,9 @@ public final class Pleach implements AutoCloseable {
               openSets(replica, lane),
               new UndoManagers(),
               new DatabaseNames(replica, lane, options.store().states()),
-              new Transactions(replica, lane));
+              new Transactions(replica, lane),
+              new Holdings(replica, scope -> {}));
+      databases = new Databases(engine, options);
       neighbours = new Neighbours(engine.replica());
     } catch (RuntimeException e) {
       end(lane);
@@ -166,11 +162,7 @@ public final class Pleach implements AutoCloseable {
   private static Pleach open(PleachOptions options, Runnable afterClose) {
     Pleach pleach = new Pleach(options, afterClose);
     try {
-      Replica replica = pleach.engine.replica();
-      Set<ScopeId> earlier = pleach.engine.lane().await(replica::scopes); // may be many: read once
-      for (DatabaseId database : Records.databases(options.store().states())) {
-        pleach.engine.lane().await(() -> pleach.take(database, earlier));
-      }
+      pleach.databases.resume().forEach(pleach::findPeers);
       return pleach;
     } catch (RuntimeException e) {
       pleach.close();
@@ -201,6 +193,13 @@ public final class Pleach implements AutoCloseable {
     return joined(engine.names().findOrGive(name, this::randomId));
   }
 
+  /** Returns the database that has a name on this device, if one has; none is created. */
+  public Optional<Database> findDatabase(String name) {
+    return Records.named(options.store().states(), name)
+        .filter(databases::contains)
+        .map(this::database);
+  }
+
   /**
    * Joins, durably, the open database of all who have the same secret; nobody has to create it.
    * They find each other on a local network, and elsewhere through a peer that both are connected
@@ -216,7 +215,7 @@ public final class Pleach implements AutoCloseable {
 
   /** Writes nothing for a database that is known, so that it opens on a full disk too. */
   private Database joined(DatabaseId database) {
-    return databases.containsKey(database) ? database(database) : joinDatabase(database);
+    return databases.contains(database) ? database(database) : joinDatabase(database);
   }
 
   /**
@@ -297,8 +296,10 @@ public final class Pleach implements AutoCloseable {
    * @param patterns as for {@link Database#keep}
    */
   public Database join(Invite invite, String device, List<String> patterns) {
-    if (databases.containsKey(invite.database())) {
-      database(invite.database()).keep(patterns);
+    if (databases.contains(invite.database())) {
+      Database known = database(invite.database());
+      known.keep(patterns);
+      known.release();
     } else {
       engine.lane().await(() -> noteKept(invite.database(), new CollectionPatterns(patterns)));
     }
@@ -322,46 +323,19 @@ public final class Pleach implements AutoCloseable {
 
   /** As {@link #joinDatabase}. */
   public CompletionStage<Database> joinDatabaseAsync(DatabaseId database) {
-    return engine
-        .replica()
-        .putState(Records.database(database))
-        .thenCompose(done -> engine.replica().scopes())
-        .thenCompose(earlier -> take(database, earlier))
-        .thenApply(joined -> new Database(engine, joined));
+    return databases
+        .join(database)
+        .thenApply(
+            hold -> {
+              findPeers(database);
+              return new Database(engine, databases, database, Optional.of(hold));
+            });
   }
 
-  /**
-   * Takes part in a database.
-   *
-   * @param earlier the scopes joined before
-   */
-  private CompletionStage<JoinedDatabase> take(DatabaseId database, Set<ScopeId> earlier) {
-    CompletableFuture<JoinedDatabase> joined =
-        databases.computeIfAbsent(database, id -> begin(id, earlier).toCompletableFuture());
-    return joined.whenComplete(
-        (known, failure) -> {
-          if (failure != null) {
-            databases.remove(database, joined);
-          } else if (options.findsPeers()) {
-            neighbours.join(database);
-          }
-        });
-  }
-
-  private CompletionStage<JoinedDatabase> begin(DatabaseId database, Set<ScopeId> earlier) {
-    Function<Secrets, CompletionStage<Catalogue>> opener = secrets -> open(secrets, earlier);
-    return database.isClosed()
-        ? engine
-            .replica()
-            .members(database)
-            .thenCompose(members -> JoinedDatabase.closed(members, opener))
-        : JoinedDatabase.open(database, opener);
-  }
-
-  private CompletionStage<Catalogue> open(Secrets secrets, Set<ScopeId> earlier) {
-    Choices choices =
-        new Choices(replica(), options.store().states(), secrets.database(), options.keeps());
-    return new Catalogue(engine, secrets, choices, options.collectionsMax()).open(earlier);
+  private void findPeers(DatabaseId database) {
+    if (options.findsPeers()) {
+      neighbours.join(database);
+    }
   }
 
   /**
@@ -370,11 +344,12 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if it was not
    */
   public Database database(DatabaseId database) {
-    CompletableFuture<JoinedDatabase> open = databases.get(database);
-    if (open == null) {
-      throw new UnknownDatabaseException();
-    }
-    return new Database(engine, engine.lane().await(() -> open));
+    engine.lane().requireOutside();
+    return handle(database).load();
+  }
+
+  private Database handle(DatabaseId database) {
+    return new Database(engine, databases, database, Optional.empty());
   }
 
   /** Returns what keeps and reads that which is too long for documents. */
@@ -382,9 +357,45 @@ public final class Pleach implements AutoCloseable {
     return new Attachments(engine);
   }
 
-  /** Returns the databases created or joined here, in the order of their ids. */
+  /**
+   * Returns the databases created or joined here, in the order of their ids. Of more than 64, each
+   * is loaded at the first call that needs more than its id, address or name; that call blocks.
+   */
   public List<Database> databases() {
-    return databases.keySet().stream().sorted().map(this::database).toList();
+    boolean areFew = databases.count() <= Databases.FEW;
+    return databases.ids().stream().map(id -> areFew ? database(id) : handle(id)).toList();
+  }
+
+  /** As {@link #databases}, but only those that are in memory: all, of up to 64. */
+  public List<Database> loadedDatabases() {
+    return databases.loadedIds().stream().map(this::handle).toList();
+  }
+
+  /** Returns the number of {@link #databases}, at once. */
+  public int databaseCount() {
+    return databases.count();
+  }
+
+  /**
+   * Takes in, from now on, the databases of users who {@linkplain Database#hostAt ask for it}. They
+   * stay over restarts; their limits hold from this call on, so make it after each start.
+   *
+   * @throws IllegalStateException if it was called before
+   */
+  public synchronized void hostFor(HostTerms terms) {
+    Host made = new Host(engine, options.store(), databases, terms);
+    if (host.isPresent()) {
+      throw new IllegalStateException("this node hosts databases already");
+    }
+    host = Optional.of(made);
+    engine.lane().await(() -> engine.lane().call(made::start).thenCompose(started -> started));
+  }
+
+  /** Returns the users that have databases here, by name; none without {@link #hostFor}. */
+  public List<HostedUser> hostedUsers() {
+    return engine
+        .lane()
+        .await(() -> engine.lane().call(() -> host.map(Host::users).orElse(List.of())));
   }
 
   /**
@@ -394,17 +405,17 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if it is not known here
    */
   public void leaveDatabase(DatabaseId database) {
-    CompletableFuture<JoinedDatabase> open = databases.remove(database);
-    if (open == null) {
-      throw new UnknownDatabaseException();
-    }
+    CompletionStage<JoinedDatabase> open = databases.remove(database);
     neighbours.leave(database);
+    host.ifPresent(one -> engine.lane().run(() -> one.left(database)));
     engine
         .lane()
         .await(
             () ->
                 open.thenCompose(this::leave)
                     .thenCompose(left -> engine.replica().putState(Records.noDatabase(database)))
+                    .thenCompose(left -> engine.replica().putState(LeftAs.removal(database)))
+                    .thenCompose(left -> engine.replica().putState(Host.removal(database)))
                     .thenCompose(left -> noteKept(database, CollectionPatterns.ALL)));
   }
 
@@ -538,6 +549,8 @@ public final class Pleach implements AutoCloseable {
   public void close() {
     engine.lane().requireOutside();
     if (closed.compareAndSet(false, true)) {
+      databases.close();
+      host.ifPresent(one -> engine.lane().run(one::flush));
       keeper.ifPresent(AttachmentKeeper::close);
       engine.replica().close();
       end(engine.lane());

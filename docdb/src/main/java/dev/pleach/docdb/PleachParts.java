@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
  * @param undoManagers are told what is written
  * @param names what databases are called here
  * @param transactions runs them
+ * @param holdings what the database has open that these parts are of
  */
 record PleachParts(
     Replica replica,
@@ -40,7 +41,25 @@ record PleachParts(
     ChunkSets sets,
     UndoManagers undoManagers,
     DatabaseNames names,
-    Transactions transactions) {
+    Transactions transactions,
+    Holdings holdings) {
+  /** Returns the parts of one database. */
+  PleachParts with(Holdings own) {
+    return new PleachParts(
+        replica,
+        lane,
+        events,
+        entropy,
+        transports,
+        clock,
+        rule,
+        keeper,
+        sets,
+        undoManagers,
+        names,
+        transactions,
+        own);
+  }
 
   /** Returns a document's merged state; on the lane at once, else it waits for it. */
   Optional<DocumentSnapshot> read(DocumentId document) {

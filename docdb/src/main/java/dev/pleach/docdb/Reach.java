@@ -62,6 +62,16 @@ final class Reach {
         .toList();
   }
 
+  /** Puts the nodes first that host a database, as long as they have a replicator here. */
+  static List<PeerAddress> withHosts(
+      List<PeerAddress> others, Set<PeerAddress> hosts, ReplicaStatus status) {
+    Stream<PeerAddress> first =
+        status.replicators().stream()
+            .filter(duty -> hosts.contains(duty.address()))
+            .map(duty -> duty.peer().isPresent() ? named(duty) : duty.address());
+    return Stream.concat(first, others.stream()).distinct().limit(ADDRESSES_MAX).toList();
+  }
+
   private static List<PeerAddress> beyond(List<PeerAddress> addresses) {
     return addresses.stream().filter(Reach::isBeyondThisMachine).toList();
   }

@@ -8,6 +8,7 @@ import dev.pleach.dag.codec.CborReader;
 import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The state records by which a node remembers its databases, all values DAG-CBOR:
@@ -30,6 +32,7 @@ import java.util.function.Function;
  *       database that it stands for here (both text);
  *   <li>{@code docdb/archived/} and SHA-256 of the database id in hex → the secret by which devices
  *       join from an archive of it (32 bytes, no list);
+ *   <li>{@code docdb/hosts/}, the same → list of the addresses (text) of the nodes that host it;
  *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → list of the indexes of
  *       the collection, each a list of its paths (text);
  *   <li>{@code docdb/words/}, the same → the same of its text index; apart, since releases that
@@ -54,6 +57,7 @@ final class Records {
   private static final String DROPPED = "docdb/dropped/";
   private static final String KEPT = "docdb/kept/";
   private static final String ASKED = "docdb/asked/";
+  private static final String HOSTS = "docdb/hosts/";
   private static final int VALUE_BYTES_MAX = 2_048;
   private static final int ID_BYTES = 32;
 
@@ -114,6 +118,23 @@ final class Records {
     return ARCHIVED + hash(database);
   }
 
+  /** Returns the name of the record that says which nodes host a database. */
+  static String hosts(DatabaseId database) {
+    return HOSTS + hash(database);
+  }
+
+  static StateRecord hosts(String name, Set<PeerAddress> hosts) {
+    Value all = Value.of(hosts.stream().map(PeerAddress::text).sorted().map(Value::of).toList());
+    return StateRecord.put(name, DagCbor.encode(all));
+  }
+
+  static Set<PeerAddress> hosts(String name, Optional<byte[]> value) {
+    return value.stream()
+        .flatMap(bytes -> items(name, bytes).stream())
+        .map(one -> new PeerAddress(((Value.Text) one).value()))
+        .collect(Collectors.toSet());
+  }
+
   static StateRecord dropped(DatabaseId database, String collection) {
     byte[] value = CborWriter.write(64, writer -> writer.startList(1).text(collection).endList());
     return StateRecord.put(about(DROPPED, database, collection), value);
@@ -163,7 +184,7 @@ final class Records {
         .orElse(CollectionPatterns.ALL);
   }
 
-  private static List<Value> items(String name, byte[] value) {
+  static List<Value> items(String name, byte[] value) {
     return DagCbor.decode(value, value.length)
         .value()
         .filter(Value.ListValue.class::isInstance)
@@ -270,7 +291,7 @@ final class Records {
     return Digest.sha256(name.getBytes(StandardCharsets.UTF_8)).hex();
   }
 
-  private static String hash(DatabaseId database) {
+  static String hash(DatabaseId database) {
     return Digest.sha256(database.bytes()).hex();
   }
 }

@@ -10,6 +10,7 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
@@ -31,6 +32,7 @@ final class Node implements AutoCloseable {
   private BooleanSupplier roomForAttachments = () -> true;
   private volatile Duration clockAhead = Duration.ZERO;
   private Pleach pleach;
+  private Optional<Scheduler> lane = Optional.empty();
 
   Node(InMemNetwork network) {
     this(network, write -> true);
@@ -50,6 +52,7 @@ final class Node implements AutoCloseable {
   private Pleach open() {
     PleachOptions.Builder options = PleachOptions.builder(new Watched(), keys);
     rule.ifPresent(options::rule);
+    lane.ifPresent(options::scheduler);
     return Pleach.open(
         options
             .transport(network.transport(peerId()))
@@ -83,6 +86,13 @@ final class Node implements AutoCloseable {
   Node restartWithoutRule() {
     rule = Optional.empty();
     return restart();
+  }
+
+  /** Restarts as a node that others rely on, on a given lane. */
+  Node restartAsHostOn(Scheduler given) {
+    lane = Optional.of(given);
+    rule = Optional.empty();
+    return restartKeepingAttachments();
   }
 
   /** Restarts with room for so many collections. */

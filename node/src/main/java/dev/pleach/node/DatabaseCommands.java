@@ -125,6 +125,26 @@ final class DatabaseCommands extends CommandGroup {
   }
 
   @Command(
+      name = "host",
+      description = {
+        "Has a node keep this database that was started with --host-for, and keeps that node up to date from now on. Prints what the user has there.",
+        "That node can read an open database; of a closed one it becomes a relay."
+      })
+  void host(
+      @Parameters(paramLabel = "MULTIADDR", description = "The address of that node.")
+          String address,
+      @Parameters(paramLabel = "TOKEN", description = "From its operator.") String token) {
+    call("database/host", Json.node("address", address, "hostToken", token));
+  }
+
+  @Command(
+      name = "users",
+      description = "Lists the users whose databases this node hosts, with what they take.")
+  void users() {
+    call("database/users");
+  }
+
+  @Command(
       name = "invite",
       description =
           "Invites somebody to a closed database: prints a link for 'pleach join',"

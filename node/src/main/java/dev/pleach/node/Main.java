@@ -79,6 +79,7 @@ public final class Main implements Runnable {
             ExportCommand.class,
             ImportCommand.class,
             PasswordCommand.class,
+            HostTokenCommand.class,
             ReplayCommand.class,
             CodecCommand.class,
             SimulateCommand.class);

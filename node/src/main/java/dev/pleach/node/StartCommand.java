@@ -64,6 +64,7 @@ class StartCommand implements Callable<Integer> {
   @Mixin private PeerOptions network = new PeerOptions();
   @Mixin private StoreOptions keeping = new StoreOptions();
   @Mixin private HttpOptions http = new HttpOptions();
+  @Mixin private HostOptions hosting = new HostOptions();
   @Mixin private MetricsOptions metrics = new MetricsOptions();
 
   @Mixin
@@ -85,6 +86,7 @@ class StartCommand implements Callable<Integer> {
     invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::meetAsInvited);
     network.check();
     http.check();
+    var unused = hosting.terms(); // refuses before anything is opened
     DataDirectory directory = encryption.open(folder());
     List<Topic> gatherings = network.topics();
     CompletableFuture<Ending> asked = new CompletableFuture<>();
@@ -156,6 +158,7 @@ class StartCommand implements Callable<Integer> {
               });
       node.roomAgain().thenRun(() -> ending.complete(Ending.FOR_ROOM));
       node.storeGivenUp().thenRun(() -> ending.complete(Ending.FOR_TURN));
+      hosting.terms().ifPresent(node.pleach()::hostFor);
       invite.ifPresent(link -> join(node, link));
       keeping.storages().forEach(node::via);
       Ending why;

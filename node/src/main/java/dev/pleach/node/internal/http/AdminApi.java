@@ -8,6 +8,7 @@ import dev.pleach.dag.block.StateRoot;
 import dev.pleach.docdb.Database;
 import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.monitor.ProcessStatus;
+import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -147,17 +148,30 @@ public final class AdminApi {
     ReplicaStatus status = await(replica.status());
     ObjectNode json =
         Json.node(
-            "peerId", status.peer().toString(),
-            "author", status.author().hex(),
-            "databases", node.pleach().databases().size(),
-            "collections", documents.collectionCount(),
-            "scopes", status.scopes(),
-            "documents", status.documents(),
-            "pending", status.pendingBlocks(),
-            "pendingBytes", status.pendingBytes(),
-            "queue", status.editsQueued(),
-            "convicted", status.convicted(),
-            "lag", status.peers().stream().filter(peer -> !peer.isInSync()).count());
+            "peerId",
+            status.peer().toString(),
+            "author",
+            status.author().hex(),
+            "databases",
+            node.pleach().databaseCount(),
+            "databasesLoaded",
+            node.pleach().loadedDatabases().size(),
+            "collections",
+            documents.collectionCount(),
+            "scopes",
+            status.scopes(),
+            "documents",
+            status.documents(),
+            "pending",
+            status.pendingBlocks(),
+            "pendingBytes",
+            status.pendingBytes(),
+            "queue",
+            status.editsQueued(),
+            "convicted",
+            status.convicted(),
+            "lag",
+            status.peers().stream().filter(peer -> !peer.isInSync()).count());
     node.writesRefused().ifPresent(why -> json.put("writesRefused", why));
     if (node.isWaitingForRoom()) {
       json.put("attachmentsWait", true);
@@ -178,12 +192,12 @@ public final class AdminApi {
     ArrayNode former = json.putArray("formerAuthors");
     status.formerAuthors().forEach(author -> former.add(author.hex()));
     ArrayNode leftOut = json.putArray("collectionsLeftOut");
-    node.pleach().databases().stream()
+    LentDatabases.loaded(node.pleach()).stream()
         .flatMap(database -> database.collectionsLeftOut().stream())
         .limit(LEFT_OUT_MAX)
         .forEach(leftOut::add);
     ArrayNode closed = json.putArray("closedDatabases");
-    node.pleach().databases().stream()
+    LentDatabases.loaded(node.pleach()).stream()
         .filter(Database::isClosed)
         .forEach(database -> closed.add(MembersApi.shown(replica, database)));
     ArrayNode damaged = json.putArray("damaged");

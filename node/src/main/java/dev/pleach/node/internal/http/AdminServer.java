@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
+import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
@@ -406,12 +407,15 @@ public final class AdminServer implements AutoCloseable {
     }
     workers.received();
     Answer answer = new Answer(exchange);
+    LentDatabases.beginCall();
     try {
       String text = TextDecoder.decode("the request", body, charset(exchange));
       handler.handle(text.isBlank() ? Json.node() : Json.parse("the request", text), answer);
       answer.end();
     } catch (RuntimeException e) {
       answer.fail(e);
+    } finally {
+      LentDatabases.endCall();
     }
   }
 

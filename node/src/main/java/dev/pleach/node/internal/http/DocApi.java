@@ -3,6 +3,7 @@ package dev.pleach.node.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.ChangeEvent;
@@ -13,16 +14,20 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.FieldChange;
 import dev.pleach.docdb.FieldRevision;
 import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.NotHostedException;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
+import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
+import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.NotAllowedException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The calls about databases, collections and the past of documents. */
@@ -64,7 +70,10 @@ final class DocApi {
         Map.entry("database/join", this::join),
         Map.entry("database/share", this::share),
         Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
-        Map.entry("database/list", (in, out) -> out.sendEach(pleach.databases(), this::shown)),
+        Map.entry("database/list", (in, out) -> list(out)),
+        Map.entry("database/host", this::host),
+        Map.entry(
+            "database/users", (in, out) -> out.sendEach(pleach.hostedUsers(), DocApi::shownUser)),
         Map.entry("collection/create", this::createCollection),
         Map.entry("doc/history", this::history),
         Map.entry("doc/diff", this::diff),
@@ -85,6 +94,40 @@ final class DocApi {
     return shown;
   }
 
+  /** Those that are not in memory stay out of it, so their members are not shown. */
+  private void list(AdminServer.Lines out) throws IOException {
+    Set<DatabaseId> loaded =
+        pleach.loadedDatabases().stream().map(Database::id).collect(Collectors.toSet());
+    out.sendEach(
+        pleach.databases(),
+        one -> loaded.contains(LentDatabases.lend(one).id()) ? shown(one) : shownUnloaded(one));
+  }
+
+  private static ObjectNode shownUnloaded(Database database) {
+    ObjectNode shown = Json.node("address", database.address());
+    database.name().ifPresent(name -> shown.put(NAME, name));
+    return database.isClosed() ? shown.put("closed", true) : shown;
+  }
+
+  private void host(JsonNode in, AdminServer.Lines out) throws IOException {
+    PeerAddress host =
+        NodeRuntime.dialable(node.replica(), new PeerAddress(AdminApi.text(in, "address")));
+    try {
+      out.send(shownUser(database(in).hostAt(host.text(), AdminApi.text(in, "hostToken"))));
+    } catch (NotHostedException e) {
+      throw new Failures.FailedException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ObjectNode shownUser(HostedUser user) {
+    return Json.node(
+        "user", user.name(),
+        "databases", user.databases(),
+        "bytes", user.bytes(),
+        "bytesMax", user.bytesMax(),
+        "full", user.isFull());
+  }
+
   private static Optional<String> name(JsonNode in) {
     return in.hasNonNull(NAME) ? Optional.of(AdminApi.text(in, NAME)) : Optional.empty();
   }
@@ -98,16 +141,16 @@ final class DocApi {
     if (in.hasNonNull("database")) {
       return NamedDatabases.find(pleach, AdminApi.text(in, "database"));
     }
-    List<Database> all = pleach.databases();
-    if (all.size() != 1) {
+    int count = pleach.databaseCount();
+    if (count != 1) {
       throw new Failures.BadInputException(
-          all.isEmpty()
+          count == 0
               ? "the node has no database: create or join one"
               : "the node has "
-                  + all.size()
+                  + count
                   + " databases: name one by its name or address (--database)");
     }
-    return all.get(0);
+    return LentDatabases.lend(pleach.databases().get(0));
   }
 
   /** Returns the names of the collections among some scopes; sorted. */
@@ -115,7 +158,7 @@ final class DocApi {
     if (scopes.isEmpty()) {
       return List.of();
     }
-    return pleach.databases().stream()
+    return LentDatabases.loaded(pleach).stream()
         .flatMap(
             database ->
                 database.collectionsHere().stream()
@@ -124,9 +167,11 @@ final class DocApi {
         .toList();
   }
 
-  /** Returns the number of collections that are here, of all databases. */
+  /** Returns the number of collections that are here, of the databases in memory. */
   int collectionCount() {
-    return pleach.databases().stream().mapToInt(one -> one.collectionsHere().size()).sum();
+    return LentDatabases.loaded(pleach).stream()
+        .mapToInt(one -> one.collectionsHere().size())
+        .sum();
   }
 
   private static ScopeId scopeOf(Database database, String collection) {

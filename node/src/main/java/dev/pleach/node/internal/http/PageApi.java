@@ -16,6 +16,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Revision;
+import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -72,7 +73,7 @@ final class PageApi {
     all.remove("closedDatabases");
     all.path("pools").forEach(pool -> ((ObjectNode) pool).remove("topic"));
     ArrayNode databases = all.putArray("databases");
-    for (Database database : node.pleach().databases()) {
+    for (Database database : LentDatabases.loaded(node.pleach())) {
       ObjectNode one = databases.addObject().put("key", key(database));
       database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isClosed()) {
@@ -96,6 +97,7 @@ final class PageApi {
     return node.pleach().databases().stream()
         .filter(database -> key(database).equals(key))
         .findFirst()
+        .map(LentDatabases::lend)
         .orElseThrow(() -> new Failures.BadInputException("the node has left this database"));
   }
 

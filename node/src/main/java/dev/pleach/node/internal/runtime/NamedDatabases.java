@@ -11,17 +11,18 @@ import java.util.function.Supplier;
 
 /** The databases of a node by what people call them. */
 public final class NamedDatabases {
+  private static final int NAMES_SHOWN = 100;
+
   private NamedDatabases() {}
 
   /** Returns the database of a name or an address; unlike a program's call it creates none. */
   public static Database find(Pleach pleach, String given) {
-    return named(pleach, given).orElseGet(() -> pleach.database(address(pleach, given)));
+    return named(pleach, given)
+        .orElseGet(() -> LentDatabases.lend(pleach.database(address(pleach, given))));
   }
 
   private static Optional<Database> named(Pleach pleach, String name) {
-    return pleach.databases().stream()
-        .filter(one -> one.name().equals(Optional.of(name)))
-        .findAny();
+    return pleach.findDatabase(name).map(LentDatabases::lend);
   }
 
   private static DatabaseId address(Pleach pleach, String given) {
@@ -32,7 +33,11 @@ public final class NamedDatabases {
         throw e;
       }
       List<String> names =
-          pleach.databases().stream().flatMap(one -> one.name().stream()).sorted().toList();
+          pleach.databases().stream()
+              .flatMap(one -> LentDatabases.lend(one).name().stream())
+              .limit(NAMES_SHOWN)
+              .sorted()
+              .toList();
       throw new Failures.BadInputException(
           "no database has the name or address '"
               + given
@@ -46,7 +51,7 @@ public final class NamedDatabases {
   /** Creates a database; if it cannot have the name, none is left behind. */
   public static Database create(Pleach pleach, Optional<String> name, Supplier<Database> create) {
     name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.empty()));
-    Database database = create.get();
+    Database database = LentDatabases.lend(create.get());
     try {
       return name.map(database::setName).orElse(database);
     } catch (IllegalArgumentException e) {
@@ -59,7 +64,7 @@ public final class NamedDatabases {
   public static Database join(
       Pleach pleach, Optional<String> name, Invite invite, Supplier<Database> join) {
     name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.of(invite.database())));
-    Database database = join.get();
+    Database database = LentDatabases.lend(join.get());
     return name.map(database::setName).orElse(database);
   }
 

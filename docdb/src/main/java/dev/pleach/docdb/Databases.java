@@ -1,0 +1,308 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.ScopeMembership;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The databases of a node. Of few, all are loaded. Of many, only those are that a call holds or
+ * that have moved lately; the others go on syncing in the replica, and are loaded when a commit or
+ * a call comes (docs/design/0020-many-databases.md). For any thread.
+ */
+final class Databases {
+  private static final Logger LOG = LoggerFactory.getLogger(Databases.class);
+
+  /** So many are never unloaded. */
+  static final int FEW = 64;
+
+  /** A database is unloaded when it has not moved from one look to the next. */
+  private static final Duration LOOK_EVERY = Duration.ofMinutes(2);
+
+  /** Databases that are unloaded in one task, and share a disk sync. */
+  private static final int PER_TASK = 256;
+
+  private final PleachParts engine;
+  private final PleachOptions options;
+  private final Set<DatabaseId> all = ConcurrentHashMap.newKeySet();
+  private final Map<DatabaseId, Loaded> loaded = new ConcurrentHashMap<>();
+
+  /** Of the scopes of open databases; those of closed ones say it themselves. */
+  private final Map<ScopeId, DatabaseId> owners = new ConcurrentHashMap<>();
+
+  private final AtomicBoolean isLooking = new AtomicBoolean();
+  private volatile boolean isClosed;
+
+  /** A database in memory; the fields are guarded by the lock of all. */
+  private static final class Loaded {
+    private final DatabaseId id;
+    private final Holdings holdings;
+    private final CompletableFuture<JoinedDatabase> joined = new CompletableFuture<>();
+    private int holds;
+    private Optional<Sum128> lastSeen = Optional.empty();
+
+    Loaded(DatabaseId id, Holdings holdings) {
+      this.id = id;
+      this.holdings = holdings;
+    }
+  }
+
+  /** Keeps a database loaded until it is released. */
+  record Hold(CompletionStage<JoinedDatabase> joined, Runnable release) {}
+
+  Databases(PleachParts engine, PleachOptions options) {
+    this.engine = engine;
+    this.options = options;
+  }
+
+  /** Takes up those of the store, and loads all that are not as they were left. */
+  List<DatabaseId> resume() {
+    List<DatabaseId> stored = Records.databases(options.store().states());
+    all.addAll(stored);
+    engine.replica().watchScopes(scope -> of(scope).ifPresent(this::wake));
+    Set<DatabaseId> unmoved =
+        mayUnload()
+            ? engine.lane().await(() -> engine.lane().call(() -> unmoved(stored)))
+            : Set.of();
+    List<DatabaseId> due = stored.stream().filter(id -> !unmoved.contains(id)).toList();
+    for (int i = 0; i < due.size(); i++) {
+      Hold hold = hold(due.get(i));
+      engine.lane().await(hold::joined);
+      hold.release().run();
+      if (i % PER_TASK == PER_TASK - 1 && mayUnload()) { // all at once might not fit
+        LOG.info("{} of {} databases are looked at, which is done once", i + 1, due.size());
+        engine.lane().await(() -> engine.lane().call(() -> unload(List.copyOf(loaded.values()))));
+      }
+    }
+    return stored;
+  }
+
+  private Set<DatabaseId> unmoved(List<DatabaseId> stored) {
+    Set<DatabaseId> found = new HashSet<>();
+    LeftAs.forEach(
+        options.store().states(),
+        stored,
+        (id, left) -> {
+          left.scopes().forEach(scope -> note(scope, id));
+          if (left.equals(state(left.scopes()))) {
+            found.add(id);
+          }
+        });
+    return found;
+  }
+
+  /** A rule has to be in place before anything of its database is merged. */
+  private boolean mayUnload() {
+    return all.size() > FEW && options.rule().isEmpty();
+  }
+
+  private void note(ScopeId scope, DatabaseId id) {
+    if (!id.isClosed()) {
+      owners.put(scope, id);
+    }
+  }
+
+  /** Returns the database of a scope, if it is of one that is here. */
+  Optional<DatabaseId> of(ScopeMembership scope) {
+    return scope
+        .closedDatabase()
+        .map(id -> DatabaseId.closed(id.bytes()))
+        .or(() -> Optional.ofNullable(owners.get(scope.scopeId())))
+        .filter(all::contains);
+  }
+
+  boolean contains(DatabaseId id) {
+    return all.contains(id);
+  }
+
+  int count() {
+    return all.size();
+  }
+
+  List<DatabaseId> ids() {
+    return all.stream().sorted().toList();
+  }
+
+  List<DatabaseId> loadedIds() {
+    return loaded.keySet().stream().sorted().toList();
+  }
+
+  /** Takes part in a database, durably, and holds it. */
+  CompletionStage<Hold> join(DatabaseId id) {
+    return engine
+        .replica()
+        .putState(Records.database(id))
+        .thenCompose(
+            done -> {
+              boolean isNew = all.add(id);
+              Hold hold = hold(id);
+              return hold.joined()
+                  .whenComplete(
+                      (joined, failure) -> {
+                        if (failure != null && isNew) {
+                          all.remove(id);
+                        }
+                      })
+                  .thenApply(joined -> hold);
+            });
+  }
+
+  /**
+   * Loads a database if need be, and keeps it so.
+   *
+   * @throws UnknownDatabaseException if it is not here
+   */
+  synchronized Hold hold(DatabaseId id) {
+    if (!all.contains(id)) {
+      throw new UnknownDatabaseException();
+    }
+    Loaded one = loaded.get(id);
+    Loaded held = one != null ? one : load(id);
+    held.holds++;
+    return new Hold(held.joined, () -> release(held));
+  }
+
+  private synchronized void release(Loaded one) {
+    one.holds--;
+  }
+
+  /** On the lane, in the middle of a commit: a new collection or attachment may have come. */
+  private void wake(DatabaseId id) {
+    if (!loaded.containsKey(id) && !isClosed) {
+      Hold hold = hold(id);
+      hold.release().run();
+      JoinedCollections.report("look for", hold.joined());
+    }
+  }
+
+  private Loaded load(DatabaseId id) {
+    Loaded one = new Loaded(id, new Holdings(engine.replica(), scope -> note(scope, id)));
+    loaded.put(id, one);
+    var unused =
+        engine
+            .lane()
+            .call(() -> JoinedDatabase.load(engine.with(one.holdings), options, id))
+            .thenCompose(stage -> stage)
+            .whenComplete(
+                (joined, failure) -> {
+                  if (failure == null) {
+                    one.joined.complete(joined);
+                  } else {
+                    one.holdings.close();
+                    loaded.remove(id, one); // so that the next one tries again
+                    one.joined.completeExceptionally(failure);
+                  }
+                });
+    if (mayUnload() && isLooking.compareAndSet(false, true)) {
+      engine.lane().runAfter(LOOK_EVERY, this::look);
+    }
+    return one;
+  }
+
+  /** Takes a database out; what is returned completes with it, to be left. */
+  synchronized CompletionStage<JoinedDatabase> remove(DatabaseId id) {
+    Hold hold = hold(id);
+    all.remove(id);
+    loaded.remove(id);
+    owners.values().removeIf(id::equals);
+    return hold.joined();
+  }
+
+  // ---- unloading, on the lane
+
+  private void look() {
+    if (!isClosed) {
+      engine.lane().runAfter(LOOK_EVERY, this::look);
+      lookAt(List.copyOf(loaded.values()));
+    }
+  }
+
+  private void lookAt(List<Loaded> some) {
+    if (some.isEmpty() || isClosed) {
+      return;
+    }
+    int end = Math.min(PER_TASK, some.size());
+    boolean unused = unload(some.subList(0, end).stream().filter(this::hasNotMoved).toList());
+    engine.lane().run(() -> lookAt(some.subList(end, some.size())));
+  }
+
+  private synchronized boolean hasNotMoved(Loaded one) {
+    Optional<Sum128> before = one.lastSeen;
+    one.lastSeen = Optional.of(state(one.holdings.scopes()).digest());
+    return one.lastSeen.equals(before);
+  }
+
+  private boolean unload(List<Loaded> some) {
+    List<StateRecord> records = new ArrayList<>();
+    synchronized (this) {
+      for (Loaded one : some) {
+        if (mayUnload() && one.holds == 0 && isSettled(one) && loaded.remove(one.id, one)) {
+          records.add(record(one));
+          one.joined.join().unload();
+          one.holdings.close();
+        }
+      }
+    }
+    write(records);
+    return true;
+  }
+
+  private static boolean isSettled(Loaded one) {
+    return one.joined.isDone()
+        && !one.joined.isCompletedExceptionally()
+        && !one.holdings.isBusy()
+        && one.joined.join().isSettled();
+  }
+
+  private StateRecord record(Loaded one) {
+    return state(one.holdings.scopes()).record(one.id);
+  }
+
+  private LeftAs state(List<ScopeId> scopes) {
+    Sum128 sum =
+        scopes.stream().map(engine.replica()::digestOnLane).reduce(Sum128.ZERO, Sum128::plus);
+    return new LeftAs(scopes, sum, options.keepsAttachments());
+  }
+
+  private void write(List<StateRecord> records) {
+    try {
+      if (!records.isEmpty()) {
+        options.store().commit(Batch.ofStates(records));
+      }
+    } catch (StoreException e) {
+      LOG.debug("the next start loads {} databases", records.size(), e);
+    }
+  }
+
+  /** Writes down, before the replica closes, which databases the next start need not load. */
+  void close() {
+    isClosed = true;
+    if (mayUnload()) {
+      engine
+          .lane()
+          .run(
+              () ->
+                  write(
+                      loaded.values().stream()
+                          .filter(Databases::isSettled)
+                          .map(this::record)
+                          .toList()));
+    }
+  }
+}

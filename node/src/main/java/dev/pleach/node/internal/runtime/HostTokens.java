@@ -1,0 +1,86 @@
+package dev.pleach.node.internal.runtime;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.node.internal.text.Failures;
+import dev.pleach.port.PeerId;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says whose a token is, by the secrets of {@code --host-for}. A token is a secret itself, and then
+ * each device is a user; or a user's name, a full stop, and HMAC-SHA-256 of the name under a secret
+ * in lower-case hexadecimal, all in UTF-8. Immutable.
+ */
+public final class HostTokens {
+  private static final int SECRET_CHARS_MIN = 20;
+  private static final int SECRET_CHARS_MAX = 200;
+  private static final int NAME_BYTES_MAX = 255;
+
+  private final List<String> secrets;
+
+  /**
+   * Takes secrets; white space around them does not count.
+   *
+   * @throws Failures.BadInputException if one is too short or too long
+   */
+  public HostTokens(List<String> given) {
+    secrets = given.stream().map(String::strip).toList();
+    for (String secret : secrets) {
+      if (secret.length() < SECRET_CHARS_MIN || secret.length() > SECRET_CHARS_MAX) {
+        throw new Failures.BadInputException(
+            "the secret of --host-for has "
+                + secret.length()
+                + " characters, and needs "
+                + SECRET_CHARS_MIN
+                + " to "
+                + SECRET_CHARS_MAX
+                + "; 'openssl rand -hex 16' makes one");
+      }
+    }
+  }
+
+  /** Returns the token of a user, by the first secret. */
+  public String issue(String user) {
+    if (!isName(user)) {
+      throw new Failures.BadInputException(
+          "a user's name has 1 to "
+              + NAME_BYTES_MAX
+              + " bytes, no control characters and no white space around it; got '"
+              + user
+              + "'");
+    }
+    return token(secrets.get(0), user);
+  }
+
+  private static boolean isName(String user) {
+    return !user.isEmpty()
+        && user.equals(user.strip())
+        && bytes(user).length <= NAME_BYTES_MAX
+        && user.chars().noneMatch(Character::isISOControl);
+  }
+
+  private static String token(String secret, String user) {
+    return user + "." + Digest.hmacSha256(bytes(secret), bytes(user)).hex();
+  }
+
+  /** Returns the user of a token that a peer shows, or empty if it is none of ours. */
+  public Optional<String> user(PeerId peer, String shown) {
+    String token = shown.strip();
+    if (secrets.stream().anyMatch(secret -> areEqual(secret, token))) {
+      return Optional.of(peer.toString());
+    }
+    return Optional.of(token.substring(0, Math.max(0, token.lastIndexOf('.'))))
+        .filter(HostTokens::isName)
+        .filter(user -> secrets.stream().anyMatch(secret -> areEqual(token(secret, user), token)));
+  }
+
+  private static boolean areEqual(String known, String shown) {
+    return MessageDigest.isEqual(bytes(shown), bytes(known));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
