@@ -100,3 +100,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use a storage of 'via'"
           description: "'pleach client status' names it, and the reason."
+      - alert: PleachUserFull
+        expr: pleach_users_full > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses the edits of a user who has reached the limit"
+          description: "'pleach client database users' names the user; raise 'host-room', or have them erase."

@@ -1,5 +1,6 @@
 package dev.pleach.node.internal.monitor;
 
+import dev.pleach.docdb.HostedUser;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
 import dev.pleach.node.internal.runtime.Durations;
@@ -98,6 +99,11 @@ final class NodeMetrics {
   static void engine(PrometheusText page, NodeRuntime node) {
     ReplicaStatus status = node.replica().status().toCompletableFuture().join();
     page.gauge("pleach_peers", "Connected peers.", status.peers().size());
+    page.gauge("pleach_databases", "Databases, in memory or not.", node.pleach().databaseCount());
+    page.gauge(
+        "pleach_users_full",
+        "Hosted users whose edits are refused for want of room.",
+        node.pleach().hostedUsers().stream().filter(HostedUser::isFull).count());
     page.gauge(
         "pleach_peers_behind",
         "Connected peers that are not in sync.",
