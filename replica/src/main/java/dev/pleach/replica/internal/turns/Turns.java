@@ -214,9 +214,18 @@ public final class Turns {
 
   /** True if no other peer was seen of late, or so many are there that one always was. */
   private boolean isAlone(Inbox debtor, long now) {
-    return lastSeen == debtor.account()
-        || now - othersSeen >= OTHERS_AWAITED
-        || accounts.connected() - owing.size() > FEW_MAX;
+    return lastSeen == debtor.account() || now - othersSeen >= OTHERS_AWAITED || isCrowded();
+  }
+
+  private boolean isCrowded() {
+    return accounts.connected() - owing.size() > FEW_MAX;
+  }
+
+  /** In a crowd each who is in debt has the small part, and all together half at most. */
+  private int restTimes() {
+    synchronized (lock) {
+      return isCrowded() ? Math.max(1, REST_TIMES / Math.max(1, owing.size())) : REST_TIMES;
+    }
   }
 
   private static Inbox earlier(
@@ -252,7 +261,7 @@ public final class Turns {
     PeerAccount account = turn.inbox().account();
     long spent = spend(turn.inbox(), turn.event());
     if (turn.isOfDebtor()) {
-      restUntil = ticker.nanos() + REST_TIMES * spent;
+      restUntil = ticker.nanos() + restTimes() * spent;
       hadInDebt = Math.max(hadInDebt, account.takenInDebt() - spent);
     } else {
       had = Math.max(had, account.taken() - spent);

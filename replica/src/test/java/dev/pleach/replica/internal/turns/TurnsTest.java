@@ -237,6 +237,21 @@ class TurnsTest {
   }
 
   @Test
+  void manyInDebt_inABusyCrowd_haveHalfOfTheTime() {
+    List<Peer> crowd =
+        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 101)).toList();
+    List<Peer> unlucky =
+        IntStream.range(0, 40).mapToObj(i -> flooder("unlucky" + i, 100).sends(1)).toList();
+    lane.turn();
+    unlucky.forEach(peer -> peer.sends(10));
+    Peer busy = crowd.get(0).sends(100);
+
+    lane.turnSome(40);
+
+    assertThat(busy.frames).isBetween(19, 22);
+  }
+
+  @Test
   void peerWhoseFramesCostMore_hasFewerTurns() {
     Peer cheap = honest("cheap", 1).sends(100);
     Peer dear = honest("dear", 10).sends(100);
