@@ -111,7 +111,7 @@ class WatchedNodeTest {
     assertThat(metrics())
         .containsPattern("\npleach_document_writes_total [1-9]")
         .containsPattern("\npleach_call_duration_seconds_count [1-9]")
-        .contains("\npleach_write_errors_total 0\n")
+        .contains("\npleach_write_errors_total 0\n", "\npleach_databases 1\n")
         .doesNotContain("secrets", node.peerId(), folder.toString());
   }
 
