@@ -3,23 +3,29 @@ rem The pleach command, with the Java runtime that came with it. PLEACH_OPTS pas
 rem JVM. The options are those of jvm.sh, which gives the reasons.
 setlocal
 set "PLEACH_ROOT=%~dp0.."
-set "PLEACH_YOUNG=-XX:TieredStopAtLevel=1"
-set "PLEACH_COLLECTOR=-XX:+UseSerialGC"
-set "PLEACH_HEAP=-Xms32m"
-set "PLEACH_GIVEN=. %PLEACH_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS% %_JAVA_OPTIONS%"
-set "PLEACH_GIVEN=%PLEACH_GIVEN:"=%"
-set "PLEACH_SIGNED="
 for %%j in ("%PLEACH_ROOT%\lib\bcprov-*.jar") do set "PLEACH_SIGNED=%%~fj"
 
-setlocal EnableDelayedExpansion
-for %%w in (@ -XX:VMOptionsFile -XX:Flags GC) do (
-  if not "!PLEACH_GIVEN:%%w=!" == "!PLEACH_GIVEN!" set "PLEACH_COLLECTOR="
-)
-for %%w in (@ -XX:VMOptionsFile -XX:Flags -Xmn -Xms -Xmx HeapSize NewSize RAM) do (
-  if not "!PLEACH_GIVEN:%%w=!" == "!PLEACH_GIVEN!" set "PLEACH_HEAP="
-)
-rem Delayed expansion would take exclamation marks out of the arguments.
-endlocal & set "PLEACH_YOUNG=%PLEACH_YOUNG% %PLEACH_COLLECTOR% %PLEACH_HEAP%"
+rem Collector and heap give way to the user's: the options lose a word if they have one.
+set "PLEACH_GIVEN=. %PLEACH_OPTS% %JAVA_TOOL_OPTIONS% %JDK_JAVA_OPTIONS% %_JAVA_OPTIONS%"
+set "PLEACH_GIVEN=%PLEACH_GIVEN:"=%"
+set "PLEACH_REST=%PLEACH_GIVEN%"
+set "PLEACH_REST=%PLEACH_REST:@=%"
+set "PLEACH_REST=%PLEACH_REST:VMOptionsFile=%"
+set "PLEACH_REST=%PLEACH_REST:XX:Flags=%"
+set "PLEACH_PLAIN=%PLEACH_REST%"
+set "PLEACH_REST=%PLEACH_REST:G1GC=%"
+set "PLEACH_REST=%PLEACH_REST:ZGC=%"
+set "PLEACH_REST=%PLEACH_REST:ParallelGC=%"
+set "PLEACH_REST=%PLEACH_REST:SerialGC=%"
+set "PLEACH_REST=%PLEACH_REST:ShenandoahGC=%"
+set "PLEACH_YOUNG=-XX:TieredStopAtLevel=1"
+if "%PLEACH_REST%" == "%PLEACH_GIVEN%" set "PLEACH_YOUNG=%PLEACH_YOUNG% -XX:+UseSerialGC"
+set "PLEACH_REST=%PLEACH_PLAIN%"
+set "PLEACH_REST=%PLEACH_REST:-Xm=%"
+set "PLEACH_REST=%PLEACH_REST:HeapSize=%"
+set "PLEACH_REST=%PLEACH_REST:NewSize=%"
+set "PLEACH_REST=%PLEACH_REST:RAM=%"
+if "%PLEACH_REST%" == "%PLEACH_GIVEN%" set "PLEACH_YOUNG=%PLEACH_YOUNG% -Xms32m"
 for %%c in (demo import replay simulate verify) do if "%~1" == "%%c" set "PLEACH_YOUNG="
 
 "%PLEACH_ROOT%\runtime\bin\java.exe" "-Xbootclasspath/a:%PLEACH_SIGNED%" %PLEACH_YOUNG% %PLEACH_OPTS% -jar "%PLEACH_ROOT%\lib\pleach-node.jar" %*

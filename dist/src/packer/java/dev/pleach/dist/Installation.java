@@ -30,9 +30,9 @@ record Installation(Platform platform, Path folder) {
     copy(sources.root().resolve("LICENSE"), folder);
     copy(sources.file("licenses/THIRD-PARTY.md"), folder);
     // All pages, since those for operators link to the others.
-    try (Stream<Path> files = Files.list(sources.root().resolve("docs"))) {
+    try (Stream<Path> files = Files.walk(sources.root().resolve("docs"))) {
       for (Path page : files.filter(Files::isRegularFile).toList()) {
-        copy(page, folder.resolve("docs"));
+        copy(page, folder.resolve(sources.root().relativize(page).getParent()));
       }
     }
     return new Installation(platform, folder);
