@@ -274,6 +274,16 @@ final class DatabaseCommands extends CommandGroup {
     call("database/rename", "databaseName", name);
   }
 
+  @Command(
+      name = "leave",
+      description = {
+        "Stops syncing a database, and prints its address.",
+        "Its documents stay on the disk, and joining again shows them again."
+      })
+  void leave() {
+    call("database/leave");
+  }
+
   @Command(name = "address", description = "Prints the address with which others can join.")
   void address() {
     call("database/address");

@@ -71,6 +71,10 @@ class HostingTest {
       assertThat(run(host, "database", "users").values())
           .extracting(one -> one.path("user").asText())
           .containsExactly("alice");
+
+      assertThat(run(host, "database", "leave").output()).contains("left");
+      assertThat(run(host, "database", "list").values()).isEmpty();
+      assertThat(run(host, "database", "users").values()).isEmpty();
     }
   }
 }

@@ -68,6 +68,7 @@ final class DocApi {
             "database/rename",
             (in, out) -> out.send(shown(database(in).setName(AdminApi.text(in, NAME))))),
         Map.entry("database/join", this::join),
+        Map.entry("database/leave", this::leave),
         Map.entry("database/share", this::share),
         Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
         Map.entry("database/list", (in, out) -> list(out)),
@@ -107,6 +108,12 @@ final class DocApi {
     ObjectNode shown = Json.node("address", database.address());
     database.name().ifPresent(name -> shown.put(NAME, name));
     return database.isClosed() ? shown.put("closed", true) : shown;
+  }
+
+  private void leave(JsonNode in, AdminServer.Lines out) throws IOException {
+    Database database = database(in);
+    pleach.leaveDatabase(database.id());
+    out.send(Json.node("left", database.address()));
   }
 
   private void host(JsonNode in, AdminServer.Lines out) throws IOException {

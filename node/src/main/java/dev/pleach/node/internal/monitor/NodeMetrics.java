@@ -114,7 +114,7 @@ final class NodeMetrics {
         status.replicators().stream().filter(one -> !one.isConnected() && !one.isPaused()).count());
     page.gauge(
         "pleach_documents",
-        "Documents in open databases, with their catalogues.",
+        "Documents of all databases, with their catalogues.",
         status.documents());
     page.gauge(
         "pleach_documents_in_memory", "Documents whose state is in memory.", status.documentsHot());
