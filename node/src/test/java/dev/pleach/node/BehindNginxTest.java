@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
-import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.signal.SelfSigned;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -209,12 +208,12 @@ class BehindNginxTest {
   }
 
   @Test
-  void nodeWithoutAToken_isNotPublishedByAccident() throws Exception {
+  void nodeWithoutAToken_refusesItsPublicName_andWarnsOfABareProxy() throws Exception {
     NodeProcess node = start("node", List.of("-XX:TieredStopAtLevel=1"), "--no-p2p");
     startNginx(node);
-    assertThat(askAsPage("")).contains("--http-token").endsWith(" 403");
+    assertThat(askAsPage("")).endsWith(" 403");
     Run bare = Run.of("client", "--http", "127.0.0.1:" + barePort, "status");
-    assertThat(bare.ownLines()).singleElement().asString().contains("--http-token");
-    assertThat(node.client().call("status", Json.node()).has("peerId")).isTrue();
+    assertThat(bare.exitCode()).isZero();
+    assertThat(Files.readString(folder.resolve("node.log"))).containsOnlyOnce("no --http-token");
   }
 }

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,6 +96,7 @@ public final class AdminServer implements AutoCloseable {
   private final Map<String, Taker> takers;
   private final HostPort bound;
   private final boolean isLoopback;
+  private final AtomicBoolean hasWarnedOfProxy = new AtomicBoolean();
   private final Gate gate;
   private final Counters counters;
 
@@ -293,10 +295,10 @@ public final class AdminServer implements AutoCloseable {
     if (!exchange.getRequestMethod().equals("POST")) {
       return Optional.of(new Refusal(405, "POST is needed; see 'pleach client --help'"));
     }
-    if (gate.isPublishedWithoutToken(exchange)) {
-      return Optional.of(
-          new Refusal(
-              403, "calls through a proxy, or by HTTP/1.0, need a node that has an --http-token"));
+    // Not refused: the proxy may ask for a password itself, and some programs speak HTTP/1.0.
+    if (gate.isPublishedWithoutToken(exchange) && !hasWarnedOfProxy.getAndSet(true)) {
+      LOG.warn(
+          "a call seems to have come through a proxy, and this node has no --http-token: whoever gets through can read and write all databases");
     }
     if (exchange.getRequestHeaders().containsKey("Origin") && !isOfOurPage(exchange)) {
       return Optional.of(

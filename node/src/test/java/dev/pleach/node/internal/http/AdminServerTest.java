@@ -221,13 +221,12 @@ class AdminServerTest {
   }
 
   @Test
-  void withoutAToken_whatAProxyPassesOn_isRefused() throws IOException {
+  void withoutAToken_whatAProxyPassesOnToLoopback_isAnswered() throws IOException {
     for (String sign : List.of("Forwarded", "x-forwarded-for", "X-Real-IP", "Via")) {
-      assertThat(post("echo", HOST + TYPE + sign + ": x\r\n", "{}"))
-          .contains(" 403 ", "--http-token");
+      assertStatus(post("echo", HOST + TYPE + sign + ": x\r\n", "{}"), 200);
     }
     assertStatus(
-        send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 403);
+        send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 200);
     assertStatus(send("GET / HTTP/1.0\r\n" + HOST + "\r\n"), 200); // a balancer's check
   }
 
