@@ -6,6 +6,7 @@ import dev.pleach.adapter.rocksdb.RocksStores;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.PleachOptions;
@@ -24,7 +25,10 @@ final class CrowdData {
   /** Writers that share a disk sync. */
   private static final int WRITERS = 32;
 
-  private CrowdData() {}
+  /** A run that is broken off loses no more databases. */
+private static final int NOTED_EVERY = 1_000;
+
+private CrowdData() {}
 
   static DatabaseId id(int number) {
     return DatabaseId.of(
@@ -45,19 +49,24 @@ final class CrowdData {
     try (Store store = RocksStores.open(RocksStoreOptions.of(data));
         Pleach pleach =
             Pleach.open(
-                PleachOptions.builder(store, FileKeyStore.in(data)).findsPeers(false).build())) {
-      Workers.forEach(WRITERS, made, count, number -> fill(pleach, number));
-    }
-    Files.writeString(note, count + "\n");
+                PleachOptions.builder(store, FileKeyStore.in(data)).findsPeers(false).keepsAttachments(true) // as the node, or it would look at each database once
+.build())) {
+      for (; made < count; made = Math.min(count, made + NOTED_EVERY)) {
+int to = Math.min(count, made + NOTED_EVERY);
+Workers.forEach(WRITERS, made, to, number -> fill(pleach, number));
+Files.writeString(note, to + "\n");
+} }
     return count;
   }
 
   private static void fill(Pleach pleach, int number) {
-    Collection todos = pleach.joinDatabase(id(number)).createCollection(COLLECTION);
+    Database database = pleach.joinDatabase(id(number));
+    Collection todos = database.createCollection(COLLECTION);
     if (todos.estimatedDocumentCount() == 0) { // else by a run that was broken off
       todos.insertMany(
           IntStream.range(0, DOCUMENTS_AT_FIRST).mapToObj(i -> document("first" + i)).toList());
     }
+    database.release();
   }
 
   static Document document(String id) {
