@@ -122,7 +122,13 @@ public final class CrowdFigures {
         ARRIVING,
         0,
         options.devices(),
-        seat -> crowd.arrive(seat, (from, to) -> load.arrivals.add(to - from)));
+        seat -> {
+          try {
+            crowd.arrive(seat, (from, to) -> load.arrivals.add(to - from));
+          } catch (RuntimeException e) {
+            failed("device " + seat + ": " + e);
+          }
+        });
     say(
         "%d devices of %d databases in sync after %.1f s, for %.1f s of the node's processor time",
         options.devices(), options.inUse(), secondsSince(begun), node.cpuSeconds() - cpu);

@@ -74,6 +74,12 @@ public final class PeerAccount {
     takenInDebt = Math.max(takenInDebt, others);
   }
 
+  /** What it has had beyond these times, out of debt and in debt, is not held against it. */
+  void fallBack(long most, long mostInDebt) {
+    taken = Math.min(taken, most);
+    takenInDebt = Math.min(takenInDebt, mostInDebt);
+  }
+
   // ---- what it owes
 
   /** A turn took so long, and this came of it. */

@@ -38,6 +38,12 @@ public final class Turns {
   /** Peers without debt beyond which there is no such pause, and none is awaited. */
   static final int FEW_MAX = 64;
 
+  /**
+   * In a crowd nobody is further ahead of the others, nanoseconds: whom a pause of the machine was
+   * charged to would wait until each of them has had as much.
+   */
+  static final long LEAD_MAX = 10_000_000L;
+
   /** Of those who wait so many are compared for a turn, the others after them. */
   static final int COMPARED_MAX = 32;
 
@@ -150,6 +156,9 @@ public final class Turns {
 
   /** Under the lock. */
   private Optional<Turn> choose(long now) {
+    if (isCrowded()) {
+      restUntil = Math.min(restUntil, now + REST_TIMES * LEAD_MAX);
+    }
     int debtors = owing.size();
     lookAtOwing(now, debtors);
     Inbox first = firstOfReady(now, debtors);
@@ -206,6 +215,9 @@ public final class Turns {
   private boolean isOwing(Inbox inbox, long now, int debtors) {
     PeerAccount account = inbox.arrived(had);
     account.forget(now, debtors);
+    if (isCrowded()) {
+      account.fallBack(had + LEAD_MAX, hadInDebt + LEAD_MAX);
+    }
     if (account.isInDebt() || owing.contains(inbox)) {
       account.catchUp(had); // the time that it rests is not kept for it either
     }

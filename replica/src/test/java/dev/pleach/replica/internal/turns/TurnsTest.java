@@ -252,6 +252,30 @@ class TurnsTest {
   }
 
   @Test
+  void peerWithOneLongTurn_inABusyCrowd_soonHasTheNext() {
+    List<Peer> crowd =
+        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 1)).toList();
+    Peer unlucky = honest("unlucky", 1_000).sends(2);
+    crowd.get(0).sends(1_000);
+
+    lane.turnSome(20);
+
+    assertThat(unlucky.frames).isEqualTo(2);
+  }
+
+  @Test
+  void peerInDebtWithLongTurns_inABusyCrowd_restsForAMoment() {
+    List<Peer> crowd =
+        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 10)).toList();
+    Peer unlucky = flooder("unlucky", 1_000).sends(3);
+    crowd.get(0).sends(1_000);
+
+    lane.turnSome(2 * Turns.REST_TIMES);
+
+    assertThat(unlucky.frames).isEqualTo(3);
+  }
+
+  @Test
   void peerWhoseFramesCostMore_hasFewerTurns() {
     Peer cheap = honest("cheap", 1).sends(100);
     Peer dear = honest("dear", 10).sends(100);
