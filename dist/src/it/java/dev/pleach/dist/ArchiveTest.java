@@ -3,7 +3,6 @@ package dev.pleach.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.pleach.crdt.internal.container.Node;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.pleach.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.crdt.internal.container.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
