@@ -9,7 +9,6 @@ import dev.pleach.port.WebOrigin;
 import java.nio.file.Paths;
 import java.util.Arrays;
 import java.util.stream.Stream;
-import org.openjdk.jmh.annotations.Setup;
 
 /**
  * The libp2p transport, by the name {@code libp2p}. Each {@link Libp2pOptions.Limit} is a setting

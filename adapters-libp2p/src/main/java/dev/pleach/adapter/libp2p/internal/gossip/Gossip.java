@@ -10,7 +10,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Topic;
 import dev.pleach.port.support.Lane;
-import dev.pleach.replica.Subscription;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HashMap;
