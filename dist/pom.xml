@@ -119,9 +119,6 @@
   </dependencies>
 
   <build>
-    <!-- Not below src/main: nothing here is part of the program, which ./pleach builds anew when that changes. -->
-    <sourceDirectory>src/packer/java</sourceDirectory>
-    <testSourceDirectory>src/it/java</testSourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

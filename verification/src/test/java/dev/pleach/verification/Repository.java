@@ -53,7 +53,7 @@ public final class Repository {
   public static List<Path> javaSources() {
     List<Path> sources = new ArrayList<>();
     for (Path module : modules()) {
-      for (String folder : List.of("main", "test", "packer", "it")) {
+      for (String folder : List.of("main", "test")) {
         Path base = module.resolve("src/" + folder + "/java");
         if (Files.isDirectory(base)) {
           sources.addAll(javaBelow(base));
