@@ -220,7 +220,8 @@ final class Host {
       if (!hasRoom && !user.isFull) {
         user.isFull = true;
         LOG.warn(
-            "user '{}' has {} of {} bytes, so further edits stay on the devices; raise the limit, or have the user erase something",
+            "user '{}' has {} of {} bytes, so further edits stay on the devices; raise the limit,"
+                + " or have the user erase something",
             user.name,
             user.bytes,
             terms.bytesMax());

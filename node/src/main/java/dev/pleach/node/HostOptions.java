@@ -20,7 +20,9 @@ final class HostOptions {
       paramLabel = "SECRET",
       defaultValue = "${env:PLEACH_HOST_FOR}",
       description =
-          "Takes in the databases of devices that show this secret, or a token that 'pleach host-token' has made of it. May be given several times. Other users of the machine do not see it if it is set as PLEACH_HOST_FOR.")
+          "Takes in the databases of devices that show this secret, or a token that 'pleach"
+              + " host-token' has made of it. May be given several times. Other users of the"
+              + " machine do not see it if it is set as PLEACH_HOST_FOR.")
   private @Nullable List<String> secrets;
 
   @Option(

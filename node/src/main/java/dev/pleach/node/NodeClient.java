@@ -30,7 +30,8 @@ final class NodeClient {
       paramLabel = "HOST:PORT",
       converter = NodeUrl.OrHostPort.class,
       description =
-          "Required: address of the node, which its first line names as 'http'; or its URL behind a proxy, such as https://node.example.org/admin.")
+          "Required: address of the node, which its first line names as 'http'; or its URL behind"
+              + " a proxy, such as https://node.example.org/admin.")
   private @Nullable NodeUrl http;
 
   @Option(

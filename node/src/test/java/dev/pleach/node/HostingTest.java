@@ -33,7 +33,7 @@ class HostingTest {
 
     assertThat(token)
         .isEqualTo(
-            "jörg@example.org.8525ac17ba1f1d35d7c587922265ace006ea74c3549eea97027f112ddd59c349"); // as openssl dgst -sha256 -hmac has it
+            "jörg@example.org.8525ac17ba1f1d35d7c587922265ace006ea74c3549eea97027f112ddd59c349");
     assertThat(tokens.user(PEER, token)).contains("jörg@example.org");
     assertThat(tokens.user(PEER, SECRET)).contains(PEER.toString());
     assertThat(List.of("", ".", "x" + token, token + "0", SECRET + "0"))

@@ -26,9 +26,9 @@ final class CrowdData {
   private static final int WRITERS = 32;
 
   /** A run that is broken off loses no more databases. */
-private static final int NOTED_EVERY = 1_000;
+  private static final int NOTED_EVERY = 1_000;
 
-private CrowdData() {}
+  private CrowdData() {}
 
   static DatabaseId id(int number) {
     return DatabaseId.of(
@@ -49,13 +49,16 @@ private CrowdData() {}
     try (Store store = RocksStores.open(RocksStoreOptions.of(data));
         Pleach pleach =
             Pleach.open(
-                PleachOptions.builder(store, FileKeyStore.in(data)).findsPeers(false).keepsAttachments(true) // as the node, or it would look at each database once
-.build())) {
+                PleachOptions.builder(store, FileKeyStore.in(data))
+                    .findsPeers(false)
+                    .keepsAttachments(true)
+                    .build())) {
       for (; made < count; made = Math.min(count, made + NOTED_EVERY)) {
-int to = Math.min(count, made + NOTED_EVERY);
-Workers.forEach(WRITERS, made, to, number -> fill(pleach, number));
-Files.writeString(note, to + "\n");
-} }
+        int to = Math.min(count, made + NOTED_EVERY);
+        Workers.forEach(WRITERS, made, to, number -> fill(pleach, number));
+        Files.writeString(note, to + "\n");
+      }
+    }
     return count;
   }
 

@@ -298,7 +298,8 @@ public final class AdminServer implements AutoCloseable {
     // Not refused: the proxy may ask for a password itself, and some programs speak HTTP/1.0.
     if (gate.isPublishedWithoutToken(exchange) && !hasWarnedOfProxy.getAndSet(true)) {
       LOG.warn(
-          "a call seems to have come through a proxy, and this node has no --http-token: whoever gets through can read and write all databases");
+          "a call seems to have come through a proxy, and this node has no --http-token: whoever"
+              + " gets through can read and write all databases");
     }
     if (exchange.getRequestHeaders().containsKey("Origin") && !isOfOurPage(exchange)) {
       return Optional.of(
