@@ -31,7 +31,8 @@ record CrowdOptions(
 
   static final String HELP =
       """
-      Starts a node, connects devices to it over loopback, and measures it while they write, come and go.
+      Starts a node, connects devices to it over loopback, and measures it while they write,
+      come and go.
 
       java -Xmx4g -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures \\
         [options] [-- options of pleach start]
