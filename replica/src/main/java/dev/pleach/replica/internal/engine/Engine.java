@@ -273,7 +273,7 @@ public final class Engine {
   public void resume() {
     scopes.resume(ports.store());
     stored.resume();
-    scopes.all().values().forEach(stored::join);
+    scopes.all().forEach(stored::join);
     intake.resume(new PeerId(ports.keys().peerKey().publicKey()));
     replicators.resume();
     stored.damage().start(ports.scheduler()::run);

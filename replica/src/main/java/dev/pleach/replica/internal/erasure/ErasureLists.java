@@ -99,7 +99,8 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   public void resume() {
     dueEditions.addAll(editions.resume());
     discards.unfinished().forEach(this::beginDiscard);
-    committer.scopes().all().keySet().forEach(this::look);
+    // A copy: an id remembers the document that was last named by it, and these stay for ever.
+    committer.scopes().all().keySet().forEach(scope -> look(ScopeId.of(scope.bytes())));
     wake();
   }
 

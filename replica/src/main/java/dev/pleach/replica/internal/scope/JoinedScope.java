@@ -14,7 +14,6 @@ import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.StateKey;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Store;
-import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
@@ -49,7 +48,8 @@ final class JoinedScope implements ScopeView {
       Damage damage,
       Erased erased,
       SketchCache sketches,
-      ScopeMembership membership,
+      ScopeId id,
+      ScopeSecret secret,
       Optional<KeptTallies.Tally> kept) {
     this.store = store;
     this.rows = rows;
@@ -57,8 +57,8 @@ final class JoinedScope implements ScopeView {
     this.damage = damage;
     this.erased = erased;
     this.sketches = sketches;
-    this.id = membership.scopeId();
-    this.secret = membership.secret();
+    this.id = id;
+    this.secret = secret;
     this.tally = kept.map(then -> new ScopeTally(secret, then)).orElseGet(this::count);
     if (tally.sketch().isPresent()) {
       sketches.used(this, tally);

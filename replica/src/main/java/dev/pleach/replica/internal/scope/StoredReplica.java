@@ -196,13 +196,18 @@ public final class StoredReplica implements ReplicaView {
 
   /** Begins to offer a scope; unless its tally was kept it is made by one scan of its documents. */
   public void join(ScopeMembership membership) {
-    if (!joined.containsKey(membership.scopeId())) {
+    join(membership.scopeId(), membership);
+  }
+
+  /** As above, with the scope's id, of which very many are then kept only once. */
+  public void join(ScopeId id, ScopeMembership membership) {
+    if (!joined.containsKey(id)) {
       closed += membership.closedDatabase().isPresent() ? 1 : 0;
       if (membership.isMemberLog()) {
-        memberLogs.add(membership.scopeId());
+        memberLogs.add(id);
       }
       joined.put(
-          membership.scopeId(),
+          id,
           new JoinedScope(
               store,
               rows,
@@ -210,8 +215,9 @@ public final class StoredReplica implements ReplicaView {
               damage,
               erased,
               sketches,
-              membership,
-              tallies.take(membership.scopeId())));
+              id,
+              membership.secret(),
+              tallies.take(id)));
     }
   }
 
