@@ -7,7 +7,9 @@ import dev.pleach.port.StateStore;
 import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +20,13 @@ final class DatabaseNames {
   private final Replica replica;
   private final EngineLane lane;
   private final StateStore states;
+
+  /** Counts what is written: what was read before the last write holds no longer. */
+  private final AtomicLong writes = new AtomicLong();
+
+  private volatile Read read = new Read(-1, Map.of());
+
+  private record Read(long writes, Map<String, List<String>> byAddress) {}
 
   DatabaseNames(Replica replica, EngineLane lane, StateStore states) {
     this.replica = replica;
@@ -39,7 +48,7 @@ final class DatabaseNames {
   }
 
   Optional<String> of(DatabaseId database) {
-    return Records.names(states, database).stream().findFirst();
+    return all(database).stream().findFirst();
   }
 
   void set(DatabaseId database, String name) {
@@ -51,14 +60,29 @@ final class DatabaseNames {
         throw new IllegalArgumentException(
             "another database is called '" + name + "' here: rename or leave that one first");
       }
-      List<String> former = Records.names(states, database);
+      List<String> former = all(database);
       put(Records.named(name, database)); // first, so that no crash leaves it without a name
       former.stream().filter(one -> !one.equals(name)).map(Records::notNamed).forEach(this::put);
     }
   }
 
   private void put(StateRecord record) {
-    lane.await(() -> replica.putState(record));
+    try {
+      lane.await(() -> replica.putState(record));
+    } finally {
+      writes.incrementAndGet();
+    }
+  }
+
+  /** One scan serves a list of very many databases. */
+  private List<String> all(DatabaseId database) {
+    long now = writes.get();
+    Read known = read;
+    if (known.writes() != now) {
+      known = new Read(now, Records.names(states));
+      read = known;
+    }
+    return known.byAddress().getOrDefault(database.address(), List.of());
   }
 
   private static String require(String name) {

@@ -465,7 +465,12 @@ public final class Pleach implements AutoCloseable {
 
   /** As {@link #backup(Path)}, to a stream, which is flushed and not closed. */
   public BackupResult backup(OutputStream out, BackupOptions choices) throws IOException {
-    return new Backups(engine).ofAll(databases(), out, choices);
+    List<Database> all = databases();
+    try {
+      return new Backups(engine).ofAll(all, out, choices);
+    } finally {
+      all.forEach(Database::release);
+    }
   }
 
   /**

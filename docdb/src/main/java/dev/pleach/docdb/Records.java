@@ -95,17 +95,15 @@ final class Records {
     return states.get(record).map(value -> DatabaseId.parse(text(record, value, 1)));
   }
 
-  /** Returns the names of a database: one at most, unless a crash came while it was renamed. */
-  static List<String> names(StateStore states, DatabaseId database) {
-    List<String> found = new ArrayList<>();
-    String address = database.address();
+  /** Returns the names by address: one each, unless a crash came while a database was renamed. */
+  static Map<String, List<String>> names(StateStore states) {
+    Map<String, List<String>> found = new HashMap<>();
     states.forEach(
         NAMED,
-        (record, value) -> {
-          if (text(record, value, 1).equals(address)) {
-            found.add(text(record, value, 0));
-          }
-        });
+        (record, value) ->
+            found
+                .computeIfAbsent(text(record, value, 1), any -> new ArrayList<>(1))
+                .add(text(record, value, 0)));
     return found;
   }
 
