@@ -146,13 +146,14 @@ final class Host {
     }
     DatabaseId id = invite.database();
     User asking = users.getOrDefault(name.get(), new User(name.get()));
-    if (!databases.contains(id) && !hosted.containsKey(id)) {
-      if (asking.databases >= terms.databasesMax()) {
-        return refusal(
-            "this user has "
-                + asking.databases
-                + " databases there, which is the limit; its operator can raise that");
-      }
+    boolean mayHaveMore = asking.databases < terms.databasesMax();
+    if (!mayHaveMore && !databases.contains(id) && !hosted.containsKey(id)) {
+      return refusal(
+          "this user has "
+              + asking.databases
+              + " databases there, which is the limit; its operator can raise that");
+    }
+    if (mayHaveMore && !hosted.containsKey(id)) { // it may be here, as after an import
       write(List.of(record(id, asking.name, 0))); // first, or a crash would leave it without limit
       asking = add(id, asking.name).user;
       LOG.info("hosting a further database for '{}'", asking.name);
@@ -220,11 +221,12 @@ final class Host {
       if (!hasRoom && !user.isFull) {
         user.isFull = true;
         LOG.warn(
-            "user '{}' has {} of {} bytes, so further edits stay on the devices; raise the limit,"
-                + " or have the user erase something",
+            "user '{}' has {} of {} bytes, so {} more stay on the device; raise the limit, or"
+                + " have the user erase something",
             user.name,
             user.bytes,
-            terms.bytesMax());
+            terms.bytesMax(),
+            bytes(blocks));
       }
       return hasRoom;
     }

@@ -213,6 +213,18 @@ class ManyDatabasesTest {
   }
 
   @Test
+  void databaseThatIsThereWithoutAUser_countsForWhoAsksFirst() {
+    Database hers = alice.pleach().createDatabase();
+    host.join(hers);
+    hostForUsers();
+
+    hostAs("alice", hers);
+
+    assertThat(hostAs("bob", hers))
+        .matches(one -> one.name().equals("alice") && one.databases() == 1);
+  }
+
+  @Test
   void editsBeyondTheLimit_stayOnTheDevice_untilErasingMakesRoom() {
     hostForUsers();
     Database hers = alice.pleach().createDatabase();
