@@ -156,8 +156,9 @@ public final class AdminClient {
               + address
               + " ("
               + e.getMessage()
-              + "); a certificate of your own is trusted with"
-              + " PLEACH_OPTS=-Djavax.net.ssl.trustStore=FILE");
+              + "); to trust a certificate of your own, put it into a FILE by 'keytool -importcert',"
+              + " and set PLEACH_OPTS='-Djavax.net.ssl.trustStore=FILE"
+              + " -Djavax.net.ssl.trustStorePassword=PASSWORD'");
     } catch (SocketException e) {
       throw lost();
     } catch (IOException e) {
@@ -201,7 +202,7 @@ public final class AdminClient {
                 + status
                 + (status == BAD_GATEWAY || status == GATEWAY_TIMEOUT
                     ? ": is the node behind that proxy running?"
-                    : ": is it a node?");
+                    : ": is it a node? Behind a proxy give the whole --http-url, with its path");
     InputStream answer = call.getErrorStream();
     if (answer != null) { // there is none after a token that is refused
       try (BufferedReader lines = lines(answer)) {
