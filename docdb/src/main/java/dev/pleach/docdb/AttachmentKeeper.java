@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,7 +160,7 @@ final class AttachmentKeeper implements AutoCloseable {
   /** What was erased meanwhile, by itself or with its documents, must not come back. */
   private boolean isWanted(PleachParts engine, Attachment attachment) {
     return !new Attachments(engine).isErased(attachment)
-        && Stream.ofNullable(missing.get(attachment.chunk()))
+        && Optional.ofNullable(missing.get(attachment.chunk())).stream()
             .flatMap(one -> one.documents().stream())
             .anyMatch(one -> !engine.lane().await(() -> engine.replica().heads(one)).isEmpty());
   }

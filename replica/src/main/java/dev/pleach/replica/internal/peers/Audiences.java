@@ -6,13 +6,13 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.turns.TimedLane;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -41,7 +41,7 @@ final class Audiences {
   private final NavigableSet<PeerLink> askable = new TreeSet<>(BY_PEER);
 
   private final Map<PeerLink, NamedScopes> asked = new LinkedHashMap<>();
-  private final Map<ScopeId, SortedSet<PeerLink>> byScope = new LinkedHashMap<>();
+  private final Map<ScopeId, Set<PeerLink>> byScope = new LinkedHashMap<>();
 
   Audiences(ReplicaPorts ports, TimedLane lane, StoredReplica replica) {
     this.ports = ports;
@@ -79,8 +79,7 @@ final class Audiences {
   /** Returns those who may be shown one of these scopes, in the order of their ids. */
   List<PeerLink> of(Collection<ScopeId> scopes) {
     SortedSet<PeerLink> found = new TreeSet<>(shownAll);
-    scopes.forEach(
-        scope -> found.addAll(byScope.getOrDefault(scope, Collections.emptySortedSet())));
+    scopes.forEach(scope -> found.addAll(byScope.getOrDefault(scope, Set.of())));
     return List.copyOf(found);
   }
 

@@ -7,10 +7,11 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Judges addresses that strangers tell us: whoever talks with somebody outside must not be led to
@@ -41,7 +42,8 @@ final class Hints {
       };
 
   /** The peers that are connected, by their distance. */
-  private final AtomicIntegerArray peers = new AtomicIntegerArray(Distance.values().length);
+  private final List<AtomicInteger> peers =
+      Arrays.stream(Distance.values()).map(any -> new AtomicInteger()).toList();
 
   Hints(Names names, Executor lookUps) {
     this.names = names;
@@ -50,11 +52,11 @@ final class Hints {
 
   /** A peer is connected from now on. */
   void linked(InetSocketAddress peer) {
-    peers.incrementAndGet(distance(peer.getAddress()).ordinal());
+    peers.get(distance(peer.getAddress()).ordinal()).incrementAndGet();
   }
 
   void unlinked(InetSocketAddress peer) {
-    peers.decrementAndGet(distance(peer.getAddress()).ordinal());
+    peers.get(distance(peer.getAddress()).ordinal()).decrementAndGet();
   }
 
   /**
@@ -64,7 +66,7 @@ final class Hints {
   boolean mayFollow(TcpTarget target) {
     Distance farthest =
         Arrays.stream(Distance.values())
-            .filter(distance -> peers.get(distance.ordinal()) > 0)
+            .filter(distance -> peers.get(distance.ordinal()).get() > 0)
             .reduce(Distance.MACHINE, (one, other) -> one.compareTo(other) > 0 ? one : other);
     return distance(target).compareTo(farthest) >= 0;
   }
