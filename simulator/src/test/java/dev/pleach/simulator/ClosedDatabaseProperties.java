@@ -65,6 +65,14 @@ class ClosedDatabaseProperties {
     ClosedStory.tell(List.of(4_132, 8_822, 812, 6_512, 1_748), false);
   }
 
+  @Test
+  void diskThatIsAwayRightAfterAStart_failsAnEditInsteadOfLeavingItOpen() {
+    ClosedStory.tell(
+        List.of(
+            36, 3021, 4641, 10833, 8137, 2829, 4319, 9806, 8822, 13399, 1024, 1848, 9348, 8174,
+            1741));
+  }
+
   /** One story again, by the command that a failure names. */
   @Test
   @EnabledIfSystemProperty(named = "pleach.simulator.story", matches = ".+")

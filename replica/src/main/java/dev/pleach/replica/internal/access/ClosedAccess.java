@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A scope of a closed database: its member log says who may do what. */
 final class ClosedAccess implements Access {
@@ -32,14 +33,13 @@ final class ClosedAccess implements Access {
   /** Of each author in turn whether all of its blocks count, until the log moves. */
   private final Map<AuthorId, Seen> counting = new HashMap<>();
 
-  private MemberState countingAt;
+  private @Nullable MemberState countingAt;
   private Optional<MemberRule> rule = Optional.empty();
   private Optional<Verdict> last = Optional.empty();
 
   ClosedAccess(LiveLog log, ScopeId scope) {
     this.log = log;
     this.scope = scope;
-    this.countingAt = log.state();
   }
 
   /** Blocks come in runs of one author and state, and the verdict on those never changes. */

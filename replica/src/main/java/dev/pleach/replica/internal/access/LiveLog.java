@@ -79,15 +79,28 @@ public final class LiveLog {
   private boolean isBehind;
 
   /** What is in memory may not be what the store holds. */
-  private boolean isUnsure;
+  private boolean isUnsure = true;
 
   private boolean isUsed;
+  private boolean wasRead;
+  private final Runnable whenRead;
 
   /** An invite that was accepted here. */
   @SuppressWarnings("ArrayRecordComponent") // read at once, never compared
   private record Accepted(byte[] secret, String name) {}
 
-  LiveLog(DatabaseId database, ReplicaPorts ports, Supplier<AuthorId> author, BlockReader blocks) {
+  /**
+   * Reads nothing yet: whoever deals with a failure of the store must be able to get at a log.
+   *
+   * @param whenRead runs once it has been read for the first time
+   */
+  LiveLog(
+      DatabaseId database,
+      ReplicaPorts ports,
+      Supplier<AuthorId> author,
+      BlockReader blocks,
+      Runnable whenRead) {
+    this.whenRead = whenRead;
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
     this.catalogue = scope(CollectionSecret.catalogue(database));
@@ -95,11 +108,8 @@ public final class LiveLog {
     this.author = author;
     this.blocks = blocks;
     this.keys = new Keyring(ports.keys().peerKey());
-    ports.store().states().forEach(records(), (record, value) -> accepted(value));
-    this.isTaken = ports.store().states().get(taken()).isPresent();
     this.log = new MemberLog(database);
     this.now = log.now();
-    readStored();
   }
 
   private String records() {
@@ -144,6 +154,11 @@ public final class LiveLog {
   }
 
   private void readStored() {
+    if (!wasRead) {
+      invites.clear();
+      ports.store().states().forEach(records(), (record, value) -> accepted(value));
+      isTaken = ports.store().states().get(taken()).isPresent();
+    }
     MemberLog stored = new MemberLog(database);
     try {
       blocks.history(name.documentId()).forEach(stored::add);
@@ -156,6 +171,14 @@ public final class LiveLog {
     isUnsure = false;
     isBehind = false;
     read();
+    if (!wasRead) {
+      wasRead = true;
+      whenRead.run();
+    }
+  }
+
+  boolean wasRead() {
+    return wasRead;
   }
 
   /** Takes an entry in that was judged; again does no harm. */

@@ -7,7 +7,6 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.BlockReader;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,6 +18,9 @@ import java.util.function.Supplier;
  * the engine's lane alone.
  */
 public final class MemberLogs {
+  /** So many are read at the start, and never leave memory. */
+  public static final int FEW = 64;
+
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
@@ -44,22 +46,21 @@ public final class MemberLogs {
 
   /** Returns the log of a closed database; it may have no entry here yet. */
   public LiveLog log(DatabaseId database) {
-    LiveLog log = logs.get(database);
-    if (log == null) {
-      log = new LiveLog(database, ports, author, blocks);
-      logs.put(database, log);
-      whenRead.accept(database);
-    }
-    return log;
+    return logs.computeIfAbsent(
+        database, id -> new LiveLog(id, ports, author, blocks, () -> whenRead.accept(id)));
   }
 
   /** Tells a listener of each log that has been read, and of those that are from now on. */
   public void whenRead(Consumer<DatabaseId> listener) {
     whenRead = listener;
-    List.copyOf(logs.keySet()).forEach(listener);
+    logs.values().stream()
+        .filter(LiveLog::wasRead)
+        .map(LiveLog::database)
+        .toList()
+        .forEach(listener);
   }
 
-  /** Returns those that have been read. */
+  /** Returns those that were asked for. */
   public Collection<LiveLog> all() {
     return Collections.unmodifiableCollection(logs.values());
   }

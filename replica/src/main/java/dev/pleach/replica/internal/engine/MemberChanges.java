@@ -13,6 +13,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -39,9 +40,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private static final Duration PAUSE_MIN = Duration.ofMillis(500);
   private static final long PAUSE_STEP_MILLIS = 16;
 
-  /** Of more logs those leave memory that were not used for one or two of these times. */
-  private static final int LOGS_FEW = 64;
-
+  /** Of many logs those leave memory that were not used for one or two of these times. */
   private static final Duration UNLOAD_EVERY = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
@@ -97,7 +96,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     if (!scopes.of(database).isEmpty()) {
       moved(database);
     }
-    if (!isUnloading && scopes.logs().all().size() > LOGS_FEW) {
+    if (!isUnloading && scopes.logs().all().size() > MemberLogs.FEW) {
       isUnloading = true;
       scheduler.runAfter(UNLOAD_EVERY, this::unload);
     }

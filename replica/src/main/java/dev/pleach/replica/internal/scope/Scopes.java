@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -38,7 +38,7 @@ public final class Scopes {
 
   private final SortedMap<ScopeId, ScopeMembership> members = new TreeMap<>();
   private final Map<ScopeId, Access> access = new HashMap<>();
-  private final Map<DatabaseId, SortedSet<ScopeId>> byDatabase = new HashMap<>();
+  private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
 
   /** Scopes that are all open. */
@@ -70,6 +70,9 @@ public final class Scopes {
                       () ->
                           LOG.error("{} is left out: this release does not know its policy", name));
             });
+    if (byDatabase.size() <= MemberLogs.FEW) {
+      logs.ifPresent(all -> byDatabase.keySet().forEach(database -> all.log(database).state()));
+    }
   }
 
   @SuppressWarnings("ArrayRecordComponent") // read at once, never compared
@@ -118,7 +121,7 @@ public final class Scopes {
 
   /** Returns the joined scopes of a closed database in the order of their ids. */
   public List<ScopeId> of(DatabaseId closed) {
-    return List.copyOf(byDatabase.getOrDefault(closed, Collections.emptySortedSet()));
+    return List.copyOf(byDatabase.getOrDefault(closed, Set.of()));
   }
 
   /** Forgets what can be read again of who may do what in a closed database. */
