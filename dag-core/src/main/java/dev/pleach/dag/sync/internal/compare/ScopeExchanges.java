@@ -188,6 +188,7 @@ public final class ScopeExchanges {
   /** The two have the same, and the peer knows as much. */
   public void foundEqual(SharedScope scope) {
     scope.foundEqual();
+    scope.forgetPushes(context.now());
     scope.view().ifPresent(sketches.memory()::agreed);
     context.output(new SessionOutput.ScopeInSync(scope.id()));
   }

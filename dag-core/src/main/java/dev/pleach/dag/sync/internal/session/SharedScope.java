@@ -41,6 +41,8 @@ public final class SharedScope {
   /** Pushes that are remembered. */
   private static final int PUSHED_MAX = 16_384;
 
+  private static final long PUSHES_KEPT_NANOS = 120 * ExchangeTimers.SECOND;
+
   private record Pushed(DocumentId document, long state8) {}
 
   private final ReplicaView replica;
@@ -77,8 +79,10 @@ public final class SharedScope {
   /** When the scope is compared again, if that was put off. */
   private long compareAt = Long.MAX_VALUE;
 
-  /** Documents that were pushed whole since the scope was last found equal, if any were. */
+  /** Documents that were pushed whole lately, if any were. */
   private Optional<Repeats<Pushed>> pushed = Optional.empty();
+
+  private long pushedAt;
 
   private long lastLive = Long.MIN_VALUE;
   private int deferrals;
@@ -451,11 +455,21 @@ public final class SharedScope {
   public boolean mayPushWhole(DocumentView view, long now) {
     Repeats<Pushed> before = pushed.orElseGet(() -> new Repeats<>(PUSHES_FREE, PUSHED_MAX));
     pushed = Optional.of(before);
+    pushedAt = now;
     return before.mayDo(new Pushed(view.id(), view.heads().stateDigest().prefix64()), now);
   }
 
+  /**
+   * Frees what counts pushes, for each of thousands of peers. Not soon after one: a peer can say
+   * that it is equal, and ask again.
+   */
+  public void forgetPushes(long now) {
+    if (now - pushedAt >= PUSHES_KEPT_NANOS) {
+      pushed = Optional.empty();
+    }
+  }
+
   public void foundEqual() {
-    pushed = Optional.empty();
     listDelay = 0;
     sayDelay = 0;
     deferrals = 0;
