@@ -73,13 +73,27 @@ class ClosedDatabaseProperties {
             1741));
   }
 
+  /** A log that was ahead of the store had new keys written without end. */
+  @Test
+  @Tag("long")
+  void entryOfAPeerThatTheDiskDidNotTake_leavesTheLog() {
+    tell(
+        "338,8202,9464,9466,14019,5511,8853,3421,14140,4411,9287,842,13147,9395,1740"
+            + ",10126,14484,14947,1757,1400,13328,14024,2156,1639,13771,14827,9801,14145,5"
+            + "938,6883,852,14003,4043,14516,1364,13913,1546,3578,1060,1929,8739,2416,3161"
+            + ",13360,14054,1609,1664,14522,383,14943,1575,11337,6199,13203,13315,8889,169"
+            + "2,9641,11429,6209,13526,1383,10699,9393,1587,3446,1105,1734,4115,11756,1128"
+            + "9,14141,1622,3897,1575,2412,3763,1434,65,14620");
+  }
+
+  private static void tell(String moves) {
+    ClosedStory.tell(Stream.of(moves.split(",")).map(Integer::valueOf).toList());
+  }
+
   /** One story again, by the command that a failure names. */
   @Test
   @EnabledIfSystemProperty(named = "pleach.simulator.story", matches = ".+")
   void oneStory() {
-    ClosedStory.tell(
-        Stream.of(System.getProperty("pleach.simulator.story").split(","))
-            .map(Integer::valueOf)
-            .toList());
+    tell(System.getProperty("pleach.simulator.story"));
   }
 }

@@ -150,6 +150,8 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
 
   /** Refuses a delivery with which something went wrong, and it alone unless the store fails. */
   private DeliveryResult refused(Delivery delivery, RuntimeException cause) {
+    // A member log has taken its entries in when they were judged, and they may not be stored.
+    accessOf.apply(delivery.scope()).ifPresent(Access::failed);
     if (cause instanceof CorruptDataException corrupt) {
       committer.damage().suspect(delivery.document(), corrupt);
     } else {
