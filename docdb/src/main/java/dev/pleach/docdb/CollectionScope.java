@@ -311,7 +311,8 @@ final class CollectionScope {
     try {
       List<Document> next = walk.nextPage();
       observation.show(next);
-      if (next.isEmpty()) {
+      if (walk.isOver()) { // in this task: a commit before the next would be neither read nor told
+        observation.show(List.of());
         done.complete(observation);
       } else {
         engine.lane().run(() -> showNext(observation, walk, done));

@@ -111,6 +111,11 @@ final class RowCursor implements Iterator<Document> {
     return all;
   }
 
+  /** True once nothing more will be read, whatever is written from now on. */
+  boolean isOver() {
+    return ready.isEmpty() && steps.isEmpty();
+  }
+
   /** Reads a page; what is left of the range comes next. */
   private void readUp(KeyRange range) {
     List<ViewRow> found = new ArrayList<>();

@@ -1,0 +1,48 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ObservationTest {
+  private static CompletionStage<?> after(
+      EngineLane lane, int tasks, Supplier<CompletionStage<?>> work) {
+    return tasks == 0
+        ? work.get()
+        : lane.call(() -> after(lane, tasks - 1, work)).thenCompose(stage -> stage);
+  }
+
+  /** One of these delays puts the commit between the last page and the end. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
+  void documentThatComesWhileThoseThereAreAreShown_isShownOnce(int tasksBefore) {
+    try (Node node = Node.alone()) {
+      Collection notes = node.pleach().createDatabase().createCollection("notes");
+      notes.insertOne(Document.of("_id", "a"));
+      EngineLane lane = notes.scope.engine().lane();
+      List<Value> shown = new CopyOnWriteArrayList<>();
+      Supplier<CompletionStage<?>> observe =
+          () -> notes.scope.observeAll((id, before, after, isLocal) -> shown.add(id));
+
+      after(
+              lane,
+              1,
+              () ->
+                  CompletableFuture.allOf(
+                      notes.insertOneAsync(Document.of("_id", "b")).toCompletableFuture(),
+                      after(lane, tasksBefore, observe).toCompletableFuture()))
+          .toCompletableFuture()
+          .join();
+
+      assertThat(shown).containsExactly(Value.of("a"), Value.of("b"));
+    }
+  }
+}
