@@ -74,8 +74,8 @@ public final class Database {
   }
 
   /**
-   * Has a node keep this database that {@linkplain Pleach#hostFor hosts} for its users, and keeps
-   * that node up to date from now on, over restarts too. The invites of this device name it.
+   * Asks a node that {@linkplain Pleach#hostFor hosts} for its users to keep this database, and
+   * keeps that node up to date from now on, over restarts too. The invites of this device name it.
    * Repeating does no harm, and tells how much room is left. Waits up to 30 seconds for the answer.
    *
    * <p>The node can read and write an open database. Of a closed one it becomes a relay, which

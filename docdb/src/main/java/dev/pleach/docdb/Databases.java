@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Databases {
   private static final Logger LOG = LoggerFactory.getLogger(Databases.class);
 
-  /** So many are never unloaded. */
+  /** Databases in all up to which none is unloaded. */
   static final int FEW = 64;
 
   /** A database is unloaded when it has not moved from one look to the next. */

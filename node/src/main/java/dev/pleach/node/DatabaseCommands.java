@@ -127,8 +127,8 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "host",
       description = {
-        "Has a node keep this database that was started with --host-for, and keeps that node up to"
-            + " date from now on. Prints what the user has there.",
+        "Asks a node that was started with --host-for to keep this database, and keeps that"
+            + " node up to date from now on. Prints what the user has there.",
         "That node can read an open database; of a closed one it becomes a relay."
       })
   void host(

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * the engine's lane alone.
  */
 public final class MemberLogs {
-  /** So many are read at the start, and never leave memory. */
+  /** Logs in all up to which each is read at the start, and none leaves memory. */
   public static final int FEW = 64;
 
   private final ReplicaPorts ports;
