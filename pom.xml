@@ -34,6 +34,7 @@
 
   <!-- The order is the order of the arrows: what is named first knows nothing of what follows. -->
   <modules>
+    <module>build-support</module>
     <module>dag-core</module>
     <module>crdt</module>
     <module>ports</module>
@@ -915,6 +916,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A profile, because build-support cannot depend on itself and users must not see the dependency. -->
+      <id>module-with-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-build-support</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- What Maven Central asks for; CONTRIBUTING.md has the commands. -->
       <id>release</id>
