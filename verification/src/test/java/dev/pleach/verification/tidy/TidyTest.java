@@ -15,11 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Sizes and habits that no reviewer has to look for. What was too large when a rule came stands in
- * {@code tidy-ratchet.txt} with its size of that day: it may shrink and not grow, and leaves the
- * list once it is small enough.
- */
+/** Checks the size limits and the conventions of all Java sources. */
 class TidyTest {
   private static final int FILE_LINES_MAX = 600;
   private static final int METHOD_LINES_MAX = 70;
@@ -27,7 +23,6 @@ class TidyTest {
 
   private static final Map<String, SourceFile> FILES = new TreeMap<>();
   private static final Map<String, String> TEXTS = new TreeMap<>();
-  private static Map<String, Integer> ratchet = Map.of();
 
   @BeforeAll
   static void readTheSources() throws IOException {
@@ -36,7 +31,6 @@ class TidyTest {
       TEXTS.put(name, Files.readString(path));
     }
     FILES.putAll(SourceFile.all(TEXTS));
-    ratchet = readRatchet();
   }
 
   @Test
@@ -49,7 +43,7 @@ class TidyTest {
   void noFileIsTooLong() {
     List<String> faults = new ArrayList<>();
     for (SourceFile file : FILES.values()) {
-      judge(file.name(), file.lines(), FILE_LINES_MAX, faults);
+      checkSize(file.name(), file.lines(), FILE_LINES_MAX, faults);
     }
     assertThat(faults).isEmpty();
   }
@@ -59,7 +53,7 @@ class TidyTest {
     List<String> faults = new ArrayList<>();
     for (SourceFile file : FILES.values()) {
       for (SourceFile.Method method : file.methods()) {
-        judge(file.name() + "#" + method.name(), method.lines(), METHOD_LINES_MAX, faults);
+        checkSize(file.name() + "#" + method.name(), method.lines(), METHOD_LINES_MAX, faults);
       }
     }
     assertThat(faults).isEmpty();
@@ -91,7 +85,8 @@ class TidyTest {
     for (Path module : Repository.modules()) {
       Path base = module.resolve("src/main/java");
       // The benchmarks are not published, and reach into packages of modules that are marked.
-      if (module.endsWith("benchmarks")) {
+      // The sources of RE2/J are not ours.
+      if (module.endsWith("benchmarks") || module.endsWith("re2j")) {
         continue;
       }
       if (Files.isDirectory(base) && !marks(base.resolve("module-info.java"))) {
@@ -113,29 +108,9 @@ class TidyTest {
     return place.contains("/dev/pleach/browser/instead") || place.contains("/org/teavm/");
   }
 
-  /** An entry that is met no more hides the next offence. */
-  @Test
-  void theRatchetHoldsNothingSuperfluous() {
-    Map<String, Integer> sizes = new TreeMap<>();
-    for (SourceFile file : FILES.values()) {
-      sizes.put(file.name(), file.lines());
-      for (SourceFile.Method method : file.methods()) {
-        sizes.merge(file.name() + "#" + method.name(), method.lines(), Math::max);
-      }
-    }
-    for (Map.Entry<String, Integer> entry : ratchet.entrySet()) {
-      int max = entry.getKey().contains("#") ? METHOD_LINES_MAX : FILE_LINES_MAX;
-      assertThat(sizes).as(entry.getKey() + " is gone").containsKey(entry.getKey());
-      assertThat(sizes.get(entry.getKey()))
-          .as(entry.getKey() + " is small enough to leave the list")
-          .isGreaterThan(max);
-    }
-  }
-
-  private static void judge(String name, int size, int max, List<String> faults) {
-    int allowed = ratchet.getOrDefault(name, max);
-    if (size > allowed) {
-      faults.add(name + " has " + size + " lines, allowed are " + allowed);
+  private static void checkSize(String name, int size, int max, List<String> faults) {
+    if (size > max) {
+      faults.add(name + " has " + size + " lines; the limit is " + max);
     }
   }
 
@@ -153,17 +128,5 @@ class TidyTest {
     } catch (IOException e) {
       return false;
     }
-  }
-
-  private static Map<String, Integer> readRatchet() throws IOException {
-    Map<String, Integer> sizes = new TreeMap<>();
-    Path list = Repository.root().resolve("verification/src/test/resources/tidy-ratchet.txt");
-    for (String line : Files.readAllLines(list)) {
-      if (!line.isBlank() && !line.startsWith("#")) {
-        String[] words = line.trim().split("\\s+", -1);
-        sizes.put(words[0], Integer.valueOf(words[1]));
-      }
-    }
-    return sizes;
   }
 }
