@@ -52,6 +52,7 @@
     <module>adapters-file</module>
     <module>adapters-s3</module>
     <module>adapters-ipfs</module>
+    <module>re2j</module>
     <module>docdb</module>
     <module>files</module>
     <module>starter</module>
@@ -317,9 +318,9 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.google.re2j</groupId>
-        <artifactId>re2j</artifactId>
-        <version>${re2j.version}</version>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach-re2j</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -618,8 +619,8 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -99,6 +99,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-re2j</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-docdb</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -45,8 +45,8 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-re2j</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>

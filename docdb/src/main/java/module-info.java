@@ -10,7 +10,7 @@ module dev.pleach.docdb {
   requires transitive dev.pleach.crdt;
   requires com.fasterxml.jackson.core;
   requires org.slf4j;
-  requires re2j;
+  requires dev.pleach.re2j;
 
   exports dev.pleach.docdb;
 

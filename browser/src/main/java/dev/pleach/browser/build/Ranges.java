@@ -17,7 +17,7 @@ import org.teavm.model.instructions.StringConstantInstruction;
  * five times as much.
  */
 final class Ranges {
-  private static final String TABLES = "com.google.re2j.UnicodeTables";
+  private static final String TABLES = "dev.pleach.re2j.UnicodeTables";
 
   private Ranges() {}
 

@@ -10,6 +10,7 @@ import dev.pleach.verification.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The product keeps its own rules. */
 class ArchitectureTest {
+  /** The build's own tools, and the relocated classes of RE2/J. */
+  private static final Pattern NOT_OUR_PRODUCT = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
+
   private static JavaClasses product;
 
   @BeforeAll
@@ -25,6 +29,7 @@ class ArchitectureTest {
     product =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.matches(NOT_OUR_PRODUCT))
             .importPackages("dev.pleach");
   }
 

@@ -36,6 +36,7 @@ class ModulePathTest {
           "dev.pleach.port",
           "dev.pleach.mvds",
           "dev.pleach.replica",
+          "dev.pleach.re2j",
           "dev.pleach.docdb",
           "dev.pleach.simulator",
           "dev.pleach.testkit",
@@ -47,7 +48,7 @@ class ModulePathTest {
   private static final Pattern NEEDED =
       Pattern.compile(
           "(guava|failureaccess|jackson-(core|annotations|databind|dataformat-cbor)|bcprov-jdk18on"
-              + "|slf4j-api|re2j|jspecify|junit-(jupiter-api|platform-commons)|opentest4j|apiguardian-api"
+              + "|slf4j-api|jspecify|junit-(jupiter-api|platform-commons)|opentest4j|apiguardian-api"
               + "|netty-(buffer|codec-(base|compression|http)|common|handler|resolver"
               + "|transport|transport-native-unix-common)"
               + "|jqwik-api|assertj-core|byte-buddy)-[0-9].*\\.jar");

@@ -1,9 +1,9 @@
 package dev.pleach.docdb.internal.text;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.re2j.Pattern;
+import dev.pleach.re2j.PatternSyntaxException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;

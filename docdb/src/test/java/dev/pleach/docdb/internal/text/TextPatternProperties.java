@@ -2,10 +2,10 @@ package dev.pleach.docdb.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.re2j.Pattern;
+import dev.pleach.re2j.PatternSyntaxException;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
