@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -288,8 +289,7 @@ class AttachmentRoomTest {
       Collection there = bob.join(pleach.databases().get(0)).createCollection("todos");
       there.insertOne(Document.of("_id", "hedge", "photo", Document.of("front", his)));
       shareWith(bob);
-      Eventually.until(
-          todos(), here -> here.findById("hedge").orElseThrow().get("photo.front").isPresent());
+      await().until(() -> todos().findById("hedge").orElseThrow().get("photo.front").isPresent());
       run(DAY);
       assertThat(isHere(mine)).isTrue();
       todos().updateOne(HEDGE, Update.unset("photo"));
@@ -306,7 +306,7 @@ class AttachmentRoomTest {
       Collection there = shareWith(bob);
       List<Attachment> his = List.of(put(bob.pleach()), put(bob.pleach()), put(bob.pleach()));
       there.insertOne(Document.of("_id", "more", "photos", his));
-      Eventually.until(todos(), here -> here.findById("more").isPresent());
+      await().until(() -> todos().findById("more").isPresent());
       for (int i : new int[] {0, 1, 0, 2}) {
         try (InputStream in = pleach.attachments().open(his.get(i))) {
           assertThat(in.readAllBytes()).hasSize(LENGTH);

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -115,7 +116,7 @@ class AttachmentTest {
     hers.insertOne(Document.of("_id", "hedge", "photo", attachment));
     bob.follow(alice);
     Collection his = bob.join(database).awaitCollection("todos", PATIENCE);
-    Eventually.until(his, found -> found.findById("hedge").isPresent());
+    await().until(() -> his.findById("hedge").isPresent());
     return his;
   }
 
@@ -245,8 +246,7 @@ class AttachmentTest {
     Attachment first = put(alice, bytes(3 * PIECE));
     share(first);
     Attachments there = bob.restartKeepingAttachments().pleach().attachments();
-    Collection his = bob.pleach().databases().get(0).collection("todos");
-    Eventually.until(his, found -> there.isHere(first));
+    await().until(() -> there.isHere(first));
     Attachment second = put(alice, bytes(PIECE));
     alice
         .pleach()
@@ -254,7 +254,7 @@ class AttachmentTest {
         .get(0)
         .collection("todos")
         .updateOne(Filter.eq("_id", "hedge"), Update.push("more", Document.of("photo", second)));
-    Eventually.until(his, found -> there.isHere(second));
+    await().until(() -> there.isHere(second));
   }
 
   @Test

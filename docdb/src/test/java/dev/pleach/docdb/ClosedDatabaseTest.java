@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Cid;
@@ -131,9 +132,8 @@ class ClosedDatabaseTest {
   void inviteThatHasExpiredByTheClocksOfMembers_isNotTaken_andBothTimesAreNamed() {
     Optional<Duration> moment = Optional.of(Duration.ofMillis(1));
     Database there = join(node(), InviteTerms.of(Role.WRITE).withExpires(moment));
-    while (!there.members().trouble().orElse("").contains("it holds until 20")) {
-      Thread.onSpinWait();
-    }
+    await("the invite is refused")
+        .until(() -> there.members().trouble().orElse("").contains("it holds until 20"));
     assertThat(there.members().trouble()).get().asString().contains("the clock here says 20");
   }
 
@@ -177,9 +177,8 @@ class ClosedDatabaseTest {
     hers.members().revoke("Bob");
     todos.insertOne(json("{'_id':'news'}"));
     meet(alice, bob);
-    while (there.members().ownUncounted().getOrDefault("todos", List.of()).size() < 2) {
-      Thread.onSpinWait();
-    }
+    await("both writes are reported as not counted")
+        .until(() -> there.members().ownUncounted().getOrDefault("todos", List.of()).size() >= 2);
     assertThat(there.members().ownUncounted())
         .hasEntrySatisfying(
             "todos",
@@ -219,14 +218,12 @@ class ClosedDatabaseTest {
     his.updateOne(json("{'_id':'lawn'}"), json("{'$set':{'title':'let it grow'}}"));
     hers.members().grant("Bob", Role.READ, List.of());
     meet(alice, bob);
-    while (todos.history("lawn").size() < 2 || todos.history("hedge").size() < 2) {
-      Thread.onSpinWait();
-    }
+    await("the edits of Bob arrive")
+        .until(() -> todos.history("lawn").size() >= 2 && todos.history("hedge").size() >= 2);
     todos.updateOne(json("{'_id':'hedge'}"), json("{'$set':{'title':'burn'}}"));
     todos.deleteOne(json("{'_id':'lawn'}"));
-    while (his.history("hedge").size() < 3 || his.history("lawn").size() < 3) {
-      Thread.onSpinWait();
-    }
+    await("the edits of Alice arrive")
+        .until(() -> his.history("hedge").size() >= 3 && his.history("lawn").size() >= 3);
     Value text = Value.of("a long text of Bob");
     assertThat(his.conflicts("hedge", "title")).containsExactlyInAnyOrder(text, Value.of("burn"));
     assertThat(his.findById("lawn")).contains(json("{'_id':'lawn','title':'let it grow'}"));

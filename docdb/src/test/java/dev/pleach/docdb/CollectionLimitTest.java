@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
@@ -71,8 +72,7 @@ class CollectionLimitTest {
       Database joined = bob.join(mine());
       theirs.forEach(joined::createCollection);
       alice.follow(bob);
-      Eventually.until(
-          mine().collection("m"), any -> mine().collectionsLeftOut().size() == theirs.size());
+      await().until(() -> mine().collectionsLeftOut().size() == theirs.size());
     }
     for (int starts = 0; starts < 2; starts++) {
       assertMineAreHere();

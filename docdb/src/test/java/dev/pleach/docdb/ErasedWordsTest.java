@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -80,8 +81,8 @@ class ErasedWordsTest {
     }
 
     /** Waits until it has what another device has. */
-    void catchUp(Device other, Collection watched) {
-      Eventually.until(watched, any -> root().equals(other.root()));
+    void catchUp(Device other) {
+      await().until(() -> root().equals(other.root()));
       pleach.replica().erasures().obeyed().toCompletableFuture().join();
     }
 
@@ -144,7 +145,7 @@ class ErasedWordsTest {
     sync.sync().toCompletableFuture().join();
     for (Device other : List.of(bob, away)) {
       other.pleach.join(database.invite()).awaitCollection("people", PATIENCE);
-      other.catchUp(alice, people);
+      other.catchUp(alice);
     }
     byte[] before = away.export(database.id());
     away.stop();
@@ -157,8 +158,8 @@ class ErasedWordsTest {
     database.eraseCollection(planted.word("collection"));
     sync.sync().toCompletableFuture().join();
     away.start(); // with its collection unopened
-    bob.catchUp(alice, people);
-    away.catchUp(alice, people);
+    bob.catchUp(alice);
+    away.catchUp(alice);
     bob.pleach.close();
     PeerId self = new PeerId(bob.keys.peerKey().publicKey());
     var unused =
@@ -192,7 +193,7 @@ class ErasedWordsTest {
     Database his = writer.pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
     Collection written = his.awaitCollection("people", PATIENCE);
     Eventually.shows(written, Document.of("_id", "meier"));
-    Eventually.until(people, any -> held(relay, documents) == 2);
+    await().until(() -> held(relay, documents) == 2);
 
     assertThatThrownBy(() -> written.eraseById("meier")).isInstanceOf(NotAllowedException.class);
     assertThatThrownBy(() -> written.forgetHistory(Filter.all()))
@@ -201,7 +202,7 @@ class ErasedWordsTest {
     people.eraseById("meier");
     database.eraseCollection("whole");
 
-    Eventually.until(people, any -> held(relay, documents) + held(writer, documents) == 0);
+    await().until(() -> held(relay, documents) + held(writer, documents) == 0);
   }
 
   private static long held(Device device, List<DocumentId> documents) {

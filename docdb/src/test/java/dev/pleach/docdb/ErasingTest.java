@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
@@ -263,7 +264,7 @@ class ErasingTest {
     herDatabase.createCollection("c").insertOne(json("{'_id':'new'}"));
     pair.connectForGood();
 
-    Eventually.until(herDatabase.collection("c"), any -> isGone(pair.bob(), apart));
+    await().until(() -> isGone(pair.bob(), apart));
     Collection again = hisDatabase.awaitCollection("c", Duration.ofSeconds(60));
     Eventually.shows(again, json("{'_id':'new'}"));
     assertThat(again.countDocuments()).isEqualTo(1);

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.replica.ReplicaStatus;
@@ -23,9 +24,7 @@ class FindingPeersTest {
   }
 
   private static void awaitPeers(Node node, int count) {
-    for (long i = 0; status(node).peers().size() != count; i++) {
-      assertThat(i).as("looks at the status").isLessThan(3_000_000);
-    }
+    await().untilAsserted(() -> assertThat(status(node).peers()).hasSize(count));
   }
 
   private static ReplicaStatus status(Node node) {

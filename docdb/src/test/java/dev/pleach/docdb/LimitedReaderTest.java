@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,12 +67,7 @@ class LimitedReaderTest {
   }
 
   private static void shows(Database database, String collection, String id) {
-    Eventually.until(
-        database.awaitCollection(collection, PATIENCE), found -> found.findById(id).isPresent());
-  }
-
-  private void until(BooleanSupplier condition) {
-    Eventually.until(pay, any -> condition.getAsBoolean());
+    await().until(() -> database.awaitCollection(collection, PATIENCE).findById(id).isPresent());
   }
 
   private long jobsAt(Node node) {
@@ -178,7 +173,7 @@ class LimitedReaderTest {
     relay.pleach().join(invite(Role.RELAY, "relay"));
     final Invite link = invite(Role.READ, "Eve", "jobs");
     jobs.insertOne(document("last"));
-    until(() -> jobsAt(relay) == 2);
+    await().until(() -> jobsAt(relay) == 2);
     sync(relay);
     alice.pleach().close();
 
@@ -196,13 +191,14 @@ class LimitedReaderTest {
     Database his = bob.pleach().join(invite(Role.ADMIN, "Bob"));
     relay.pleach().join(invite(Role.RELAY, "relay"));
     invite(Role.READ, "Carol");
-    until(() -> firm.members().list().stream().filter(Member::isInvited).count() == 1);
-    until(
-        () ->
-            his.members().list().stream().filter(one -> !one.isInvited()).count() == 3
-                && his.members().list().size() == 4);
+    await().until(() -> firm.members().list().stream().filter(Member::isInvited).count() == 1);
+    await()
+        .until(
+            () ->
+                his.members().list().stream().filter(one -> !one.isInvited()).count() == 3
+                    && his.members().list().size() == 4);
     shows(his, "jobs", "first");
-    until(() -> jobsAt(relay) == 1);
+    await().until(() -> jobsAt(relay) == 1);
     network.cut(alice.peerId(), bob.peerId());
     network.cut(alice.peerId(), relay.peerId());
     network.cut(eve.peerId(), bob.peerId());
@@ -212,10 +208,10 @@ class LimitedReaderTest {
     his.members().revoke("Carol");
     his.collection("jobs").insertOne(document("apart"));
     meet(bob, relay);
-    until(() -> jobsAt(relay) == 2);
+    await().until(() -> jobsAt(relay) == 2);
     bob.pleach().close();
     meet(eve, relay);
-    until(() -> jobsAt(eve) == 2);
+    await().until(() -> jobsAt(eve) == 2);
     Database hers = eve.restart().database(firm.id());
     assertThat(hers.collection("jobs").find().toList()).containsExactly(document("first"));
 
@@ -235,7 +231,7 @@ class LimitedReaderTest {
     Eventually.shows(hers.collection("jobs"), document("second").with("n", 1));
 
     firm.eraseCollection("jobs");
-    until(() -> hers.collectionNames().isEmpty() && hers.collectionsHere().isEmpty());
+    await().until(() -> hers.collectionNames().isEmpty() && hers.collectionsHere().isEmpty());
   }
 
   @ParameterizedTest
@@ -247,14 +243,17 @@ class LimitedReaderTest {
     firm.members().grant("Eve", Role.READ, List.of("jobs"));
     firm.eraseCollection("jobs");
     firm.createCollection("jobs").insertOne(document("anew"));
-    until(
-        () -> !hers.collectionNames().contains("jobs") && !hers.collectionsHere().contains("jobs"));
+    await()
+        .until(
+            () ->
+                !hers.collectionNames().contains("jobs")
+                    && !hers.collectionsHere().contains("jobs"));
 
     firm.members().grant("Eve", Role.READ, List.of("jobs"));
     shows(hers, "jobs", "anew");
     assertThat(hers.collection("jobs").find().toList()).containsExactly(document("anew"));
     firm.members().grant("Eve", Role.WRITE, List.of());
-    until(() -> hers.members().self().orElseThrow().role().equals(Optional.of(Role.WRITE)));
+    await().until(() -> hers.members().self().orElseThrow().role().equals(Optional.of(Role.WRITE)));
     eve.restart().database(firm.id()).awaitCollection("jobs", PATIENCE).insertOne(document("hers"));
     shows(firm, "jobs", "hers");
   }
@@ -263,7 +262,7 @@ class LimitedReaderTest {
   void reader_choosesAndDropsAndLeaves_likeAnyOther() {
     Database hers = eve.pleach().join(invite(Role.READ, "Eve", "jobs", "pay"), "", List.of("jobs"));
     shows(hers, "jobs", "first");
-    until(() -> hers.collectionNames().size() == 2);
+    await().until(() -> hers.collectionNames().size() == 2);
     assertThat(hers.collectionsHere()).containsExactly("jobs");
     shows(hers, "pay", "first");
     hers.dropCollection("jobs");

@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
@@ -62,9 +63,8 @@ class LostDeviceTest {
     Eventually.shows(hisTodos, json("{'_id':'after'}"));
     network.mend(alice.peerId(), bob.peerId());
     alice.follow(bob);
-    while (hers.members().self().flatMap(Member::role).isPresent() && !isOut(alice)) {
-      Thread.onSpinWait();
-    }
+    await("the lost device learns of its removal")
+        .until(() -> hers.members().self().flatMap(Member::role).isEmpty() || isOut(alice));
     hisTodos.insertOne(json("{'_id':'later'}"));
     Eventually.shows(there, json("{'_id':'later'}"));
     assertThat(todos.findById("later")).isEmpty();

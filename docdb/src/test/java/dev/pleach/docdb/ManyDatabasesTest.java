@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 /** A node with more databases than it keeps in memory, and the users for whom it hosts them. */
 class ManyDatabasesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int LOOKS_MAX = 1_000_000;
   private static final long ROOM = 100_000;
 
   private final ExecutorService wires = Executors.newSingleThreadExecutor();
@@ -69,10 +69,16 @@ class ManyDatabasesTest {
   }
 
   private void passUntilLoadedAre(DatabaseId... left) {
-    for (int i = 0; !loaded().equals(List.of(left)); i++) {
-      assertThat(i).as("looks at what is loaded").isLessThan(LOOKS_MAX);
-      lane.passMinutes();
-    }
+    await("the other databases are unloaded")
+        .until(
+            () -> {
+              List<DatabaseId> current = loaded();
+              if (!current.equals(List.of(left))) {
+                lane.passMinutes();
+              }
+              return current;
+            },
+            List.of(left)::equals);
   }
 
   private static void insertSafely(Collection collection, Document document) {
@@ -236,9 +242,8 @@ class ManyDatabasesTest {
     assertThat(hostAs("alice", hers).bytes()).isBetween(60_000L, 61_000L);
 
     notes.insertOne(filler("b", 60_000));
-    for (int i = 0; !host.pleach().hostedUsers().get(0).isFull(); i++) {
-      assertThat(i).as("looks at the user").isLessThan(100 * LOOKS_MAX);
-    }
+    await("the quota of the user is exhausted")
+        .until(() -> host.pleach().hostedUsers().get(0).isFull());
     assertThat(notes.awaitPeers("b", 1, Duration.ZERO)).isFalse();
 
     notes.eraseById("a");

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.replica.PeerStatus;
@@ -12,7 +13,6 @@ import java.util.concurrent.Executors;
 
 /** Two nodes with one collection, who meet when told to. For one thread. */
 final class Pair implements AutoCloseable {
-  private static final int LOOKS_MAX = 30_000;
   private static final long SENT_AWAY_NANOS = 1_200_000_000L;
 
   private final ExecutorService wires = Executors.newSingleThreadExecutor();
@@ -89,15 +89,17 @@ final class Pair implements AutoCloseable {
 
   private void awaitEqualHistories() {
     // Roots read every document, so they are looked at once the nodes believe to be equal.
-    for (int i = 0; !(isInSync(alice) && isInSync(bob)); i++) {
-      assertThat(i)
-          .as(() -> "looks at the status: " + status(alice) + "; " + status(bob))
-          .isLessThan(100 * LOOKS_MAX);
-      connectAgainIfApart();
-    }
-    for (int i = 0; !roots(alice).stateRoot().equals(roots(bob).stateRoot()); i++) {
-      assertThat(i).as("looks at the roots").isLessThan(LOOKS_MAX);
-    }
+    await("both nodes are in sync")
+        .untilAsserted(
+            () -> {
+              boolean areInSync = isInSync(alice) && isInSync(bob);
+              if (!areInSync) {
+                connectAgainIfApart();
+              }
+              assertThat(areInSync).as(() -> status(alice) + "; " + status(bob)).isTrue();
+            });
+    await("the state roots are equal")
+        .until(() -> roots(alice).stateRoot().equals(roots(bob).stateRoot()));
   }
 
   private static ReplicaStatus status(Node node) {

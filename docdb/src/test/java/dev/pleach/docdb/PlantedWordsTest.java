@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemNetwork;
@@ -180,9 +181,8 @@ class PlantedWordsTest {
             planted.word("device"));
     String collection = closed.collectionNames().get(0);
     Collection there = his.awaitCollection(collection, PATIENCE);
-    Eventually.until(
-        there,
-        found -> found.find().toList().equals(closed.collection(collection).find().toList()));
+    await()
+        .until(() -> there.find().toList().equals(closed.collection(collection).find().toList()));
     Attachment attachment = there.find().first().orElseThrow().attachment("attachment").get();
     assertThat(bob.pleach.attachments().open(attachment).readAllBytes()).isNotEmpty();
     relay.awaitInSync();

@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.member.Role;
@@ -79,7 +80,7 @@ class SchemaVersionTest {
               .awaitCollection("jobs", Duration.ofSeconds(60));
       hers.setSchema(json("{'version':5}"));
       hers.watchNewerSchema(told::add);
-      Eventually.until(hers, found -> found.findById(1).isPresent());
+      await().until(() -> hers.findById(1).isPresent());
       assertThat(hers.as(Mapping.of(Document.class).withRenamed("name", "title")).findById(1))
           .hasValue(json("{'_id':1,'title':'tap'}"));
       assertThat(jobs.newestSchemaVersion()).isZero();

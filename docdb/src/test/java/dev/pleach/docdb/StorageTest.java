@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.NotAllowedException;
@@ -83,7 +84,7 @@ class StorageTest {
     via(bob);
     Collection collection =
         bob.join(database).awaitCollection(planted.word("collection"), PATIENCE);
-    Eventually.until(collection, c -> c.countDocuments(Filter.all()) == 1);
+    await().until(() -> collection.countDocuments(Filter.all()) == 1);
     assertThat(photo(bob, collection)).isEqualTo(planted.word("photo"));
     off(bob);
     assertThat(shown()).isEmpty();
@@ -124,16 +125,20 @@ class StorageTest {
     via(bobAgain).sync().toCompletableFuture().join();
     Collection collection =
         bobAgain.database(hers.id()).awaitCollection(planted.word("collection"), PATIENCE);
-    Eventually.until(collection, c -> c.countDocuments(Filter.all()) == 1);
+    await().until(() -> collection.countDocuments(Filter.all()) == 1);
     collection.insertOne(Document.of("_id", "bob's"));
     assertThat(photo(bobAgain, collection)).isEqualTo(planted.word("photo"));
     off(bobAgain);
 
     Node last = alice.restart();
     via(last);
-    Eventually.until(
-        last.database(hers.id()).collection(planted.word("collection")),
-        c -> c.countDocuments(Filter.all()) == 2);
+    await()
+        .until(
+            () ->
+                last.database(hers.id())
+                        .collection(planted.word("collection"))
+                        .countDocuments(Filter.all())
+                    == 2);
     off(last);
     assertThat(shown()).isEmpty();
   }

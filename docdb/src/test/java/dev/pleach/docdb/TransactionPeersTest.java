@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.Value;
@@ -49,8 +50,8 @@ class TransactionPeersTest {
         bob.pleach()
             .join(isClosed ? hers.members().invite(InviteTerms.of(Role.WRITE)) : hers.invite());
     Duration patience = Duration.ofMinutes(1);
-    Eventually.until(joined.awaitCollection("old", patience), all -> all.countDocuments() == COUNT);
-    Eventually.until(joined.awaitCollection("new", patience), all -> all.countDocuments() == 1);
+    await().until(() -> joined.awaitCollection("old", patience).countDocuments() == COUNT);
+    await().until(() -> joined.awaitCollection("new", patience).countDocuments() == 1);
     network.cut(alice.peerId(), bob.peerId());
     hers.commit(
         tx -> {
@@ -153,8 +154,7 @@ class TransactionPeersTest {
 
     Eventually.shows(his("new"), Document.of("_id", "moved").with("count", 2));
     for (String name : List.of("old", "new")) {
-      Eventually.until(
-          hers.collection(name), all -> all.find().toList().equals(his(name).find().toList()));
+      await().until(() -> hers.collection(name).find().toList().equals(his(name).find().toList()));
     }
     assertThat(his("new").countDocuments(Filter.eq("seen", true))).isEqualTo(COUNT);
   }
@@ -166,7 +166,7 @@ class TransactionPeersTest {
 
     meet();
 
-    Eventually.until(his("new"), all -> all.countDocuments() == COUNT + 1);
+    await().until(() -> his("new").countDocuments() == COUNT + 1);
   }
 
   @Test
@@ -176,7 +176,7 @@ class TransactionPeersTest {
 
     meet();
 
-    Eventually.until(his("new"), all -> all.countDocuments() == COUNT - 1);
-    Eventually.until(his("old"), all -> all.countDocuments() == 0);
+    await().until(() -> his("new").countDocuments() == COUNT - 1);
+    await().until(() -> his("old").countDocuments() == 0);
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.crdt.TreePlace;
@@ -65,7 +66,7 @@ class TwoPeersTest {
     Eventually.shows(hers, expected);
     Eventually.shows(his, expected);
     // Other documents may still be on their way.
-    Eventually.until(hers, c -> roots(alice).equals(roots(bob)));
+    await().until(() -> roots(alice).equals(roots(bob)));
   }
 
   private static ReplicaRoots roots(Node node) {
@@ -95,7 +96,7 @@ class TwoPeersTest {
     hers.updateOne(json("{'_id':'x'}"), json("{'$push':{'tags':'b'}}"));
     his.updateOne(json("{'_id':'x'}"), json("{'$push':{'tags':'c'}}"));
     meet();
-    Eventually.until(hers, c -> c.countDocuments(json("{'tags':{'$size':3}}")) == 1);
+    await().until(() -> hers.countDocuments(json("{'tags':{'$size':3}}")) == 1);
     Document merged = hers.findById("x").orElseThrow();
     assertThat(merged.list("tags").orElseThrow())
         .startsWith(Value.of("a"))
@@ -108,7 +109,7 @@ class TwoPeersTest {
     hers.updateOne(json("{'_id':'x'}"), json("{'$set':{'title':'tea'}}"));
     his.updateOne(json("{'_id':'x'}"), json("{'$set':{'title':'rum'}}"));
     meet();
-    Eventually.until(hers, c -> hers.conflicts("x", "title").size() == 2);
+    await().until(() -> hers.conflicts("x", "title").size() == 2);
     Document merged = hers.findById("x").orElseThrow();
     bothShow(merged.toJson());
     assertThat(hers.conflicts("x", "title"))
@@ -129,7 +130,7 @@ class TwoPeersTest {
     his.updateOne(
         json("{'_id':'x'}"), json("{'$set':{'title':'rum','tags.0':'c','to.city':'Graz','n':2}}"));
     meet();
-    Eventually.until(his, c -> c.conflicts("x", "title").size() == 2);
+    await().until(() -> his.conflicts("x", "title").size() == 2);
     List<Conflict> all = his.conflicts(Filter.all()).toList();
     assertThat(all).extracting(Conflict::path).containsExactly("to.city", "tags.0", "title");
     assertThat(all)
@@ -152,7 +153,7 @@ class TwoPeersTest {
     hers.updateOne(x, Update.set("cards.k7.title", "b"));
     his.updateOne(x, Update.set("cards.k7.title", "c"));
     meet();
-    Eventually.until(hers, c -> c.conflicts("x", "cards.k7.title").size() == 2);
+    await().until(() -> hers.conflicts("x", "cards.k7.title").size() == 2);
     assertThat(hers.conflicts(x)).extracting(Conflict::path).containsExactly("cards.k7.title");
   }
 

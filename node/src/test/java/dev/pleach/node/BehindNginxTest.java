@@ -1,9 +1,9 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.signal.SelfSigned;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -100,10 +101,9 @@ class BehindNginxTest {
             .redirectError(log.toFile())
             .start();
     running.add(() -> process.destroyForcibly().waitFor());
-    while (!isListening()) {
-      assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
-      Pause.millis(20);
-    }
+    await("nginx listens")
+        .failFast(() -> assertThat(process.isAlive()).as(Files.readString(log)).isTrue())
+        .until(this::isListening);
   }
 
   private boolean isListening() throws IOException {
@@ -193,9 +193,10 @@ class BehindNginxTest {
       "-o",
       seen.toString()
     };
-    while (Run.of(save).exitCode() != 0) {
-      Pause.millis(200);
-    }
+    await("the attachment is saved")
+        .atMost(Duration.ofMinutes(5))
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> Run.of(save).exitCode() == 0);
     assertThat(seen).hasBinaryContent(photo);
     assertThat(Watched.in(folder.resolve("node.log")).await("/metrics", "\npleach_peers 1\n"))
         .containsPattern("\npleach_sent_bytes_total \\d{7}")

@@ -1,9 +1,8 @@
 package dev.pleach.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.node.internal.process.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,11 +44,7 @@ final class Chromium implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("chromium.log").toFile())
             .start();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!Files.exists(port) || Files.size(port) == 0) {
-      assertThat(System.nanoTime()).as("Chromium is there").isLessThan(deadline);
-      Pause.millis(50);
-    }
+    await("Chromium listens").until(() -> Files.exists(port) && Files.size(port) > 0);
     return new Chromium(process, Integer.parseInt(Files.readAllLines(port).get(0)));
   }
 

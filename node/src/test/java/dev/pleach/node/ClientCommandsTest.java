@@ -1,11 +1,11 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,13 +68,7 @@ class ClientCommandsTest {
   }
 
   private static void awaitEqual() {
-    long from = System.nanoTime();
-    while (!root(alice).equals(root(bob))) {
-      assertThat(System.nanoTime() - from)
-          .as("the nodes become equal within a minute")
-          .isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
+    await("the nodes are equal").until(() -> root(alice).equals(root(bob)));
   }
 
   private static String root(NodeProcess node) {

@@ -1,11 +1,11 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -74,14 +72,6 @@ class ClosedDatabaseCommandsTest {
         .orElseThrow();
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long from = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - from).as(what).isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
-  }
-
   private static String invite(String... terms) {
     List<String> args = new ArrayList<>(List.of("database", "invite"));
     args.addAll(List.of(terms));
@@ -132,15 +122,17 @@ class ClosedDatabaseCommandsTest {
     String link = invite("--role", " Read", "--name", "Carol", "--expires", "30m");
     Path log = folder.resolve("carol.log");
     try (NodeProcess carol = NodeProcess.join(folder.resolve("carol"), log, link)) {
-      await("carol reads", () -> run(carol, "doc", "find", "todos").output().contains("hedge"));
+      await("carol reads")
+          .until(() -> run(carol, "doc", "find", "todos").output().contains("hedge"));
       String told = "this device is a member and may read";
-      await("she is told", () -> text(log).contains(told));
+      await("she is told").until(() -> text(log).contains(told));
       assertThat(refusal(carol, "doc", "insert", "todos", "{\"_id\": \"x\"}")).contains("'read'");
       assertThat(refusal(carol, "database", "invite", "--role", "read")).isNotEmpty();
       one(alice, "database", "grant", "Carol", "--role", "WRITE", "--collections", "todos");
       assertThat(member("Carol").path("collections"))
           .isEqualTo(Json.node("c", List.of("todos")).get("c"));
-      await("carol may write", () -> run(carol, "doc", "insert", "todos", "{}").exitCode() == 0);
+      await("carol may write")
+          .until(() -> run(carol, "doc", "insert", "todos", "{}").exitCode() == 0);
       one(alice, "database", "revoke", "--device", carol.peerId());
       assertThat(member("Carol").path("devices").path(0).path("out").asBoolean()).isTrue();
     }
@@ -165,7 +157,7 @@ class ClosedDatabaseCommandsTest {
               .asText();
       try (NodeProcess eve =
           NodeProcess.join(folder.resolve("eve"), folder.resolve("eve.log"), link)) {
-        await("eve reads", () -> run(eve, "doc", "find", "jobs").output().contains("roof"));
+        await("eve reads").until(() -> run(eve, "doc", "find", "jobs").output().contains("roof"));
         assertThat(run(eve, "collection", "list").output())
             .contains("jobs")
             .doesNotContain("salaries");
@@ -179,15 +171,15 @@ class ClosedDatabaseCommandsTest {
     String link = invite("--role", "write", "--name", "Dora");
     try (NodeProcess dora =
         NodeProcess.join(folder.resolve("dora"), folder.resolve("dora.log"), link)) {
-      await("dora reads", () -> run(dora, "doc", "find", "todos").output().contains("hedge"));
+      await("dora reads").until(() -> run(dora, "doc", "find", "todos").output().contains("hedge"));
       String duty = one(dora, "p2p", "replicator", "list").path("address").asText();
-      await("she writes", () -> run(dora, "doc", "insert", "todos", "{}").exitCode() == 0);
+      await("she writes").until(() -> run(dora, "doc", "insert", "todos", "{}").exitCode() == 0);
       one(dora, "p2p", "replicator", "pause", duty);
       one(dora, "doc", "insert", "todos", "{\"_id\": \"apart\"}");
       one(alice, "database", "revoke", "Dora");
       one(dora, "p2p", "replicator", "resume", duty);
       String status = "1 document of 'todos' with changes of this device that nobody else accepts";
-      await("it is told", () -> run(dora, "status", "--text").output().contains(status));
+      await("it is told").until(() -> run(dora, "status", "--text").output().contains(status));
       Path file = folder.resolve("apart.jsonl");
       one(dora, "doc", "export", "todos", file.toString(), "--uncounted");
       assertThat(file).hasContent("{\"_id\":\"apart\"}");
@@ -201,7 +193,7 @@ class ClosedDatabaseCommandsTest {
     try (NodeProcess node =
         NodeProcess.start(folder.resolve("relay"), folder.resolve("relay.log"), listen)) {
       one(node, "database", "join", invite("--role", "relay"));
-      await("it is a relay", () -> role(node).equals("relay"));
+      await("it is a relay").until(() -> role(node).equals("relay"));
       assertThat(refusal(node, "doc", "find", "todos")).contains("cannot read the database");
       assertThat(one(node, "status").path("closedDatabases").path(0).path("role").asText())
           .isEqualTo("relay");
@@ -209,7 +201,7 @@ class ClosedDatabaseCommandsTest {
     try (NodeProcess phone =
         NodeProcess.start(folder.resolve("phone"), folder.resolve("phone.log"), listen)) {
       one(phone, "database", "join", invite("--own-device", "--expires", "never"));
-      await("it is the owner's", () -> role(phone).equals("owner"));
+      await("it is the owner's").until(() -> role(phone).equals("owner"));
       assertThat(member("Alice").path("devices")).hasSize(2);
     }
   }

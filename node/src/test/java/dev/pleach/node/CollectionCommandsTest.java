@@ -2,16 +2,14 @@ package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,14 +27,6 @@ class CollectionCommandsTest {
     Run run = tried(node, args);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long from = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - from).as(what).isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
   }
 
   private static List<String> states(NodeProcess node) {
@@ -64,12 +54,13 @@ class CollectionCommandsTest {
               folder.resolve("phone.log"),
               link,
               List.of("--collection", "h5/*"))) {
-        await("the names come", () -> states(phone).size() == 3);
+        await("the names come").until(() -> states(phone).size() == 3);
         assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
         assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);
-        await(
-            "the server is known to have it",
-            () -> run(phone, "collection", "status", "jobs").output().contains(server.peerId()));
+        await("the server is known to have it")
+            .until(
+                () ->
+                    run(phone, "collection", "status", "jobs").output().contains(server.peerId()));
         assertThat(run(phone, "collection", "drop", "jobs").messages())
             .contains("deleted 1 document");
       }

@@ -1,22 +1,22 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,14 +110,17 @@ class DamagedBlockTest {
   }
 
   private static void awaitEqual(NodeProcess first, NodeProcess second) {
-    long from = System.nanoTime();
-    while (roots(status(first)).contains("none")
-        || !roots(status(first)).equals(roots(status(second)))) {
-      assertThat(System.nanoTime() - from)
-          .as("equal within two minutes: %s and %s", status(first), status(second))
-          .isLessThan(TimeUnit.MINUTES.toNanos(2));
-      Pause.millis(50);
-    }
+    await("the nodes are equal")
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              JsonNode one = status(first);
+              JsonNode other = status(second);
+              assertThat(roots(one))
+                  .as("%s and %s", one, other)
+                  .doesNotContain("none")
+                  .isEqualTo(roots(other));
+            });
   }
 
   /**

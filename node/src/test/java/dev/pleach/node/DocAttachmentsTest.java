@@ -1,10 +1,10 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,12 +16,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -235,13 +235,20 @@ class DocAttachmentsTest {
     try (NodeProcess bob = NodeProcess.join(data, folder.resolve("nodes.log"), link)) {
       awaitPhoto(bob, "oak");
     }
-    long from = System.nanoTime();
-    while (save(data, "oak", seen, "--no-p2p").exitCode() != 0) { // it ended before it had it
-      assertThat(System.nanoTime() - from).isLessThan(TimeUnit.MINUTES.toNanos(2));
-      try (NodeProcess bob = NodeProcess.start(data, folder.resolve("nodes.log"), List.of())) {
-        awaitPhoto(bob, "oak");
-      }
-    }
+    await("the peer has stored the photo")
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> {
+              if (save(data, "oak", seen, "--no-p2p").exitCode() == 0) {
+                return true;
+              }
+              // The node stopped before the attachment arrived, so the node runs once more.
+              try (NodeProcess bob =
+                  NodeProcess.start(data, folder.resolve("nodes.log"), List.of())) {
+                awaitPhoto(bob, "oak");
+              }
+              return false;
+            });
     assertThat(seen).hasSameBinaryContentAs(photo);
   }
 
@@ -268,11 +275,8 @@ class DocAttachmentsTest {
   }
 
   private static void awaitPhoto(NodeProcess node, String id) {
-    long from = System.nanoTime();
-    while (!client(node, "doc", "find", "todos", id).output().contains("photo")) {
-      assertThat(System.nanoTime() - from).isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
+    await("the document has a photo")
+        .until(() -> client(node, "doc", "find", "todos", id).output().contains("photo"));
   }
 
   private static HttpResponse<byte[]> post(String path, String type, byte[] body)

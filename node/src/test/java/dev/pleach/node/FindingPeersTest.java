@@ -1,15 +1,14 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,13 +37,7 @@ class FindingPeersTest {
   }
 
   private static void awaitPeers(NodeProcess node, int count) {
-    long from = System.nanoTime();
-    while (peers(node) != count) {
-      assertThat(System.nanoTime() - from)
-          .as("%s peers in a minute, there are %s", count, peers(node))
-          .isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(50);
-    }
+    await("the number of peers").untilAsserted(() -> assertThat(peers(node)).isEqualTo(count));
   }
 
   private static int peers(NodeProcess node) {

@@ -1,15 +1,16 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -50,15 +51,16 @@ final class Firefox implements AutoCloseable {
   }
 
   private String awaitAddress(Path log) throws Exception {
-    while (true) {
-      String said = Files.readString(log);
-      Matcher listening = LISTENING.matcher(said);
-      if (listening.find()) {
-        return listening.group(1);
-      }
-      assertThat(process.isAlive()).as("Firefox runs: %s", said).isTrue();
-      Pause.millis(50);
-    }
+    Matcher listening = LISTENING.matcher("");
+    await("Firefox listens")
+        .atMost(Duration.ofMinutes(5))
+        .failFast(
+            () ->
+                assertThat(process.isAlive())
+                    .as("Firefox runs: %s", Files.readString(log))
+                    .isTrue())
+        .until(() -> listening.reset(Files.readString(log)).find());
+    return listening.group(1);
   }
 
   private static ObjectNode with(ObjectNode object, String name, JsonNode value) {

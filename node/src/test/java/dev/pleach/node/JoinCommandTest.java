@@ -1,10 +1,10 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -54,14 +53,8 @@ class JoinCommandTest {
   }
 
   private static void awaitHedge(NodeProcess node) {
-    long from = System.nanoTime();
     String[] find = {"client", "--http", node.http(), "doc", "find", "todos"};
-    while (!Run.of(find).output().contains("hedge")) {
-      assertThat(System.nanoTime() - from)
-          .as("the document comes within a minute")
-          .isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
+    await("the document arrives").until(() -> Run.of(find).output().contains("hedge"));
   }
 
   @Test
@@ -74,11 +67,8 @@ class JoinCommandTest {
     assertThat(Files.readString(log)).contains("joined", "up to date; collections: todos");
     client(alice, "doc", "insert", "todos", "{\"_id\": \"later\"}");
     try (NodeProcess bob = NodeProcess.start(data, log, List.of())) {
-      long from = System.nanoTime();
-      while (!client(bob, "doc", "find", "todos").output().contains("later")) {
-        assertThat(System.nanoTime() - from).isLessThan(TimeUnit.MINUTES.toNanos(1));
-        Pause.millis(20);
-      }
+      await("the later document arrives")
+          .until(() -> client(bob, "doc", "find", "todos").output().contains("later"));
     }
   }
 

@@ -1,17 +1,18 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -175,13 +176,9 @@ class KillTest {
   }
 
   private static void awaitEqual(NodeProcess first, NodeProcess second) {
-    long from = System.nanoTime();
-    while (!root(first).equals(root(second))) {
-      assertThat(System.nanoTime() - from)
-          .as("the nodes become equal within two minutes")
-          .isLessThan(TimeUnit.MINUTES.toNanos(2));
-      Pause.millis(50);
-    }
+    await("the nodes are equal")
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> root(first).equals(root(second)));
   }
 
   private static String root(NodeProcess node) {

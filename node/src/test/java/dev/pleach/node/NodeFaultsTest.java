@@ -1,14 +1,15 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -204,16 +204,11 @@ class NodeFaultsTest {
   }
 
   private static void awaitInsert(NodeProcess node) {
-    long from = System.nanoTime();
-    while (true) {
-      try {
-        insert(node, "afterwards", "small");
-        return;
-      } catch (Failures.FailedException e) {
-        assertThat(System.nanoTime() - from).as("%s", e).isLessThan(TimeUnit.MINUTES.toNanos(1));
-        Pause.millis(100);
-      }
-    }
+    await("the node accepts a write")
+        .untilAsserted(
+            () ->
+                assertThatCode(() -> insert(node, "afterwards", "small"))
+                    .doesNotThrowAnyException());
   }
 
   private static void limitFiles(NodeProcess node) throws Exception {

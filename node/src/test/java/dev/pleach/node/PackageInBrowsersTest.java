@@ -1,11 +1,12 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.docdb.Document;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +35,9 @@ class PackageInBrowsersTest {
   @TempDir private Path folder;
 
   private static void awaitAtNode(Site site, long documents) {
-    while (site.todos().countDocuments() < documents) {
-      Pause.millis(20);
-    }
+    await("the documents arrive at the node")
+        .atMost(Duration.ofMinutes(5))
+        .until(() -> site.todos().countDocuments() >= documents);
   }
 
   private static void limit(Tab tab, Site site, int bytes) throws Exception {

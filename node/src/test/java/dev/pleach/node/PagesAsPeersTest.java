@@ -1,10 +1,10 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.node.internal.demo.PageDemo;
-import dev.pleach.node.internal.process.Pause;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,9 +76,7 @@ class PagesAsPeersTest {
         ann.awaitSeen(TITLES, "eggs,hedge,milk");
 
         bob.see("(() => { " + WRITE + " })()");
-        while (written(bob) < 20) {
-          Pause.millis(5);
-        }
+        await("the page has written 20 documents").until(() -> written(bob) >= 20);
         last = written(bob);
         other.kill();
       }

@@ -2,11 +2,11 @@ package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -103,9 +103,7 @@ class PostgresAwayTest {
 
       server.close();
       CompletableFuture<Void> lost = insertLater(node, "never");
-      while (!status(node).has("writesRefused")) {
-        Pause.millis(50);
-      }
+      await("the node refuses writes").until(() -> status(node).has("writesRefused"));
       assertThat(node.end()).contains(0);
       assertThatThrownBy(lost::join)
           .isInstanceOf(CompletionException.class)

@@ -1,11 +1,11 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,10 +82,8 @@ class PostgresNodesTest {
         }
       }
     }
-    long from = System.nanoTime();
-    while (nodes.stream().anyMatch(PostgresNodesTest::hasNoCollection)) {
-      pause(from);
-    }
+    await("every node has the collection")
+        .until(() -> nodes.stream().noneMatch(PostgresNodesTest::hasNoCollection));
   }
 
   private static boolean hasNoCollection(NodeProcess node) {
@@ -110,10 +107,7 @@ class PostgresNodesTest {
   }
 
   private static void awaitIds(NodeProcess node, TreeSet<String> expected) {
-    long from = System.nanoTime();
-    while (!ids(node).equals(expected)) {
-      pause(from);
-    }
+    await("the node has all writes").untilAsserted(() -> assertThat(ids(node)).isEqualTo(expected));
   }
 
   private static TreeSet<String> ids(NodeProcess node) {
@@ -123,12 +117,5 @@ class PostgresNodesTest {
         Json.node("collection", "things", "filter", Json.node()),
         document -> ids.add(document.path("_id").asText()));
     return ids;
-  }
-
-  private static void pause(long from) {
-    assertThat(System.nanoTime() - from)
-        .as("the nodes find each other's writes within a minute")
-        .isLessThan(TimeUnit.MINUTES.toNanos(1));
-    Pause.millis(50);
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +13,6 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
@@ -39,7 +39,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,14 +106,6 @@ class PostgresStandbyTest {
           : 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void await(String what, BooleanSupplier isSo) {
-    long from = System.nanoTime();
-    while (!isSo.getAsBoolean()) {
-      assertThat(System.nanoTime() - from).as(what).isLessThan(PATIENCE.toNanos());
-      Pause.millis(20);
     }
   }
 
@@ -189,7 +180,7 @@ class PostgresStandbyTest {
     }
     Future<NodeProcess> standby =
         threads.submit(() -> start("standby", schema, "--listen", listen));
-    await("the standby waits", () -> waitsOf("standby") > 0);
+    await("the standby waits").atMost(PATIENCE).until(() -> waitsOf("standby") > 0);
     return standby;
   }
 
@@ -209,7 +200,9 @@ class PostgresStandbyTest {
       List<Future<?>> devices =
           List.of(write(ann, link(north, ofAnn), byAnn), write(ben, link(south, ofBen), byBen));
       Future<?> calls = call(north, ofCalls, byCalls);
-      await("all write", () -> Stream.of(byAnn, byBen, byCalls).allMatch(by -> by.size() > WRITES));
+      await("all write")
+          .atMost(PATIENCE)
+          .until(() -> Stream.of(byAnn, byBen, byCalls).allMatch(by -> by.size() > WRITES));
       assertThat(standby).isNotDone();
 
       long killed = System.nanoTime();
@@ -218,11 +211,11 @@ class PostgresStandbyTest {
       int ofBenBefore = byBen.size();
       NodeProcess next = standby.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       say("killed: the standby serves", killed);
-      await("the device is back", () -> byAnn.size() > ofAnnBefore);
+      await("the device is back").atMost(PATIENCE).until(() -> byAnn.size() > ofAnnBefore);
       say("killed: it confirms a device's write", killed);
-      await(
-          "all write on",
-          () -> byAnn.size() > ofAnnBefore + WRITES && byBen.size() > ofBenBefore + WRITES);
+      await("all write on")
+          .atMost(PATIENCE)
+          .until(() -> byAnn.size() > ofAnnBefore + WRITES && byBen.size() > ofBenBefore + WRITES);
       isOver.set(true);
       for (Future<?> device : devices) {
         device.get();
@@ -244,7 +237,9 @@ class PostgresStandbyTest {
         .isInstanceOf(RuntimeException.class);
     node.client().call("database/join", Json.node("address", link));
     node.client().call("collection/create", things(database));
-    await("the other shard has it all", () -> ids(node, database).containsAll(all));
+    await("the other shard has it all")
+        .atMost(PATIENCE)
+        .until(() -> ids(node, database).containsAll(all));
   }
 
   private static void say(String what, long sinceNanos) {
@@ -265,17 +260,19 @@ class PostgresStandbyTest {
     say("frozen: the lock is taken", frozen);
     signal("CONT", node);
     assertThatThrownBy(late::get).isInstanceOf(ExecutionException.class);
-    await("the node waits", () -> waitsOf("node") == 1);
+    await("the node waits").atMost(PATIENCE).until(() -> waitsOf("node") == 1);
     other.close();
 
-    await("the node is back", () -> isAnswering(node));
+    await("the node is back").atMost(PATIENCE).until(() -> isAnswering(node));
     insert(node, database, "after");
     assertThat(ids(node, database)).containsExactly("after", "before");
 
     signal("STOP", node);
     other = takeOver("north");
     signal("CONT", node);
-    await("the node waits again, though nothing was written", () -> waitsOf("node") == 2);
+    await("the node waits again, though nothing was written")
+        .atMost(PATIENCE)
+        .until(() -> waitsOf("node") == 2);
     assertThat(node.end()).as("told to stop while it waits").contains(0);
     other.close();
   }

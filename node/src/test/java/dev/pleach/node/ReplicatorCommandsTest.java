@@ -1,15 +1,13 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.process.Pause;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,14 +46,6 @@ class ReplicatorCommandsTest {
     return run;
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long from = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - from).as(what).isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(20);
-    }
-  }
-
   private boolean isAtBob(String collection) {
     boolean isListed =
         run(bob, "collection", "list").values().stream()
@@ -71,8 +61,8 @@ class ReplicatorCommandsTest {
   void collection_isReplicatedAlone_pausedAndResumed() {
     String there = bob.address();
     run(alice, "p2p", "replicator", "add", there, "--collection", "todos");
-    await("the todos arrive", () -> isAtBob("todos"));
-    await("the two agree", () -> run(alice, "status", "--text").output().contains("in sync"));
+    await("the todos arrive").until(() -> isAtBob("todos"));
+    await("the two agree").until(() -> run(alice, "status", "--text").output().contains("in sync"));
     assertThat(isAtBob("photos")).isFalse();
     assertThat(replicator().path("collections")).hasToString("[\"todos\"]");
     assertThat(run(alice, "status", "--text").output())
@@ -83,13 +73,13 @@ class ReplicatorCommandsTest {
     assertThat(replicator().path("paused").asBoolean()).isTrue();
     assertThat(replicator().path("behind").asInt()).isEqualTo(1);
     run(alice, "p2p", "replicator", "resume", there);
-    await("the pause ends", () -> run(bob, "doc", "find", "todos").values().size() == 2);
+    await("the pause ends").until(() -> run(bob, "doc", "find", "todos").values().size() == 2);
     assertThat(isAtBob("photos")).isFalse();
 
     run(alice, "p2p", "replicator", "add", there, "--collection", "todos", "--pull-only");
     run(alice, "doc", "insert", "todos", "{\"_id\": 3}");
     run(bob, "doc", "insert", "todos", "{\"_id\": 4}");
-    await("it is pulled", () -> run(alice, "doc", "find", "todos").values().size() == 4);
+    await("it is pulled").until(() -> run(alice, "doc", "find", "todos").values().size() == 4);
     assertThat(run(bob, "doc", "find", "todos").values()).hasSize(3);
     assertThat(replicator().path("direction").asText()).isEqualTo("pull");
     assertThat(run(alice, "status", "--text").output()).contains("only todos, pull-only");

@@ -1,6 +1,7 @@
 package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,11 +18,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(900)
 class RoomTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final String TOPIC = "the hedge behind the house";
   private static final String THINGS = "things";
   private static final int LONG_CHARS = 250_000;
@@ -121,14 +123,6 @@ class RoomTest {
     return node(name, options.toArray(new String[0]));
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long from = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - from).as(what).isLessThan(TimeUnit.MINUTES.toNanos(4));
-      Pause.millis(50);
-    }
-  }
-
   private static JsonNode status(NodeProcess node) {
     return node.client().call("status", Json.node());
   }
@@ -139,7 +133,7 @@ class RoomTest {
 
   private static void awaitEqual(NodeProcess... nodes) {
     for (NodeProcess node : nodes) {
-      await("all in sync", () -> root(node).equals(root(nodes[0])));
+      await("all in sync").atMost(PATIENCE).until(() -> root(node).equals(root(nodes[0])));
     }
   }
 
@@ -181,7 +175,9 @@ class RoomTest {
     Path key = Files.write(folder.resolve("signal.key"), new byte[32]);
     Signalling signal = new Signalling("--key", key.toString());
     inRoom("alice", signal.url);
-    await("it is said", () -> log("alice").matches("(?s).*of --topic no. 1: [^\\n]*token.*"));
+    await("it is said")
+        .atMost(PATIENCE)
+        .until(() -> log("alice").matches("(?s).*of --topic no. 1: [^\\n]*token.*"));
     assertThat(log("alice")).doesNotContain(TOPIC);
   }
 
@@ -216,7 +212,7 @@ class RoomTest {
     NodeProcess bob = inRoom("bob", first.url);
     NodeProcess carol = inRoom("carol", first.url);
     join(create(alice), bob, carol);
-    await("a full mesh", () -> connected(alice) == 2 && connected(bob) == 2);
+    await("a full mesh").atMost(PATIENCE).until(() -> connected(alice) == 2 && connected(bob) == 2);
     insert(alice, "a", "short");
     insert(alice, "long", "x".repeat(LONG_CHARS));
     awaitEqual(alice, bob, carol);
@@ -236,7 +232,7 @@ class RoomTest {
 
     Signalling second = new Signalling("--listen", "127.0.0.1:" + first.port());
     NodeProcess back = inRoom("carol", second.url);
-    await("carol has found both again", () -> connected(back) == 2);
+    await("carol has found both again").atMost(PATIENCE).until(() -> connected(back) == 2);
     awaitEqual(alice, bob, back);
     for (NodeProcess node : List.of(alice, bob, back)) {
       assertThat(ids(node))

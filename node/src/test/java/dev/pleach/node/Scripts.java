@@ -2,8 +2,8 @@ package dev.pleach.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.node.internal.process.Pause;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 
 /** A page in any browser, as far as it runs scripts. */
 interface Scripts {
@@ -22,14 +22,8 @@ interface Scripts {
 
   /** Waits until an expression, which may await, gives this text. */
   default void await(String expression, String expected) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    String last = run("return " + expression);
-    while (!last.equals(expected)) {
-      assertThat(System.nanoTime())
-          .as("%s is '%s', not '%s'", expression, last, expected)
-          .isLessThan(deadline);
-      Pause.millis(20);
-      last = run("return " + expression);
-    }
+    Awaitility.await(expression + " is '" + expected + "'")
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> run("return " + expression), expected::equals);
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.text.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 
 /** A tab of a running Chromium, by its debugging protocol. */
 final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
@@ -74,15 +74,8 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
 
   /** Waits until an expression gives this text. */
   void awaitSeen(String expression, String expected) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    String last = see(expression);
-    while (!last.equals(expected)) {
-      assertThat(System.nanoTime())
-          .as("%s is '%s', not '%s'", expression, last, expected)
-          .isLessThan(deadline);
-      Pause.millis(50);
-      last = see(expression);
-    }
+    Awaitility.await()
+        .untilAsserted(() -> assertThat(see(expression)).as(expression).isEqualTo(expected));
   }
 
   /** Writes what is to be seen into a file, to be looked at. */

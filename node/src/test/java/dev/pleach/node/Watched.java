@@ -3,7 +3,6 @@ package dev.pleach.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.node.internal.process.Pause;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** A node as its operator sees it: at the address of {@code --metrics}, which its log names. */
 record Watched(String address) {
@@ -41,16 +40,8 @@ record Watched(String address) {
 
   /** Waits until an answer has this text, and returns it. */
   String await(String path, String text) throws IOException {
-    long from = System.nanoTime();
-    String answer = get(path);
-    while (!answer.contains(text)) {
-      assertThat(System.nanoTime() - from)
-          .as("%s in %s", text, answer)
-          .isLessThan(TimeUnit.MINUTES.toNanos(1));
-      Pause.millis(50);
-      answer = get(path);
-    }
-    return answer;
+    return Awaitility.await(path + " contains " + text)
+        .until(() -> get(path), answer -> answer.contains(text));
   }
 
   /** Returns a file of the documents; tests run in the module or above it. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,10 +130,9 @@ class SerialSchedulerTest {
     assertThat(began.await(30, TimeUnit.SECONDS)).isTrue();
     Thread closing = new Thread(scheduler::close);
     closing.start();
-    while (closing.getState() != Thread.State.WAITING) {
-      assertThat(closing.isAlive()).as("close waits").isTrue();
-      Thread.onSpinWait();
-    }
+    Awaitility.await("close waits")
+        .failFast("close returned early", () -> !closing.isAlive())
+        .until(() -> closing.getState() == Thread.State.WAITING);
     mayEnd.countDown();
     closing.join();
     assertThat(ended).isTrue();

@@ -2,6 +2,7 @@ package dev.pleach.adapter.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.jdbc.CutConnections.Moment;
 import dev.pleach.dag.Cid;
@@ -111,9 +112,7 @@ class LostConnectionTest {
   }
 
   private static void awaitServer(Store store) {
-    while (store.trouble().isPresent()) {
-      Thread.onSpinWait();
-    }
+    await("the server is reachable").untilAsserted(() -> assertThat(store.trouble()).isEmpty());
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package dev.pleach.adapter.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.Batch;
 import dev.pleach.port.CommitResult;
@@ -56,9 +57,7 @@ class StandbyTest {
             connection.prepareStatement(
                 "SELECT 1 FROM pg_stat_activity WHERE application_name = ? AND query LIKE '%try%'")) {
       waits.setString(1, "pleach standby " + schema);
-      while (!opened.isDone() && !hasRow(waits)) {
-        Thread.onSpinWait();
-      }
+      await("the standby waits").until(() -> opened.isDone() || hasRow(waits));
     }
     assertThat(opened).isNotDone();
     return opened;

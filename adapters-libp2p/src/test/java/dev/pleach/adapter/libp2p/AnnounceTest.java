@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.port.PeerAddress;
@@ -58,7 +59,7 @@ class AnnounceTest {
       Multiaddr socket = alice.host.listeningHere().get(0);
       assertThat(Node.get(bob.transport.dial(new PeerAddress(socket.toString()))))
           .isEqualTo(alice.id());
-      Node.until(() -> bob.host.identified(alice.id()).isPresent());
+      await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().listenAddresses())
           .containsExactly(Multiaddr.parse(PUBLIC));
       assertThat(alice.transport.canFollow(bob.address())).as("a hint at its machine").isFalse();

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
@@ -54,8 +55,8 @@ class BadInputTest {
   void honestPeersGoOn() throws Exception {
     try (Node first = alice;
         Node second = bob) {
-      Node.until(() -> second.host.connectionsBeingSetUp() == 0);
-      Node.until(() -> second.host.connections() == 1);
+      await().until(() -> second.host.connectionsBeingSetUp() == 0);
+      await().until(() -> second.host.connections() == 1);
       atAlice.connection.send(new byte[] {1});
       assertThat(atBob.nextFrame()).containsExactly(1);
       assertThat(first.open).hasSize(1);
@@ -128,7 +129,7 @@ class BadInputTest {
       for (int i = 1; i <= 4; i++) {
         strangers.add(stranger(host));
         int there = i;
-        Node.until(() -> host.host.connectionsBeingSetUp() == there);
+        await().until(() -> host.host.connectionsBeingSetUp() == there);
       }
       strangers.add(stranger(host));
       assertEnds(strangers.get(0));
@@ -213,7 +214,7 @@ class BadInputTest {
       onStream(link, SyncStream.ID, prefix); // 65,534 + 3
       assertThat(Node.await(bob.faultQueue))
           .contains("frame size 65537 is above the limit of 65536");
-      Node.until(() -> mallory.host.connections() == 0);
+      await().until(() -> mallory.host.connections() == 0);
     }
   }
 
@@ -230,7 +231,7 @@ class BadInputTest {
     try (Node mallory = mallory()) {
       Link link = link(mallory);
       Collector none = onStream(link, "/none/1", new byte[10]);
-      Node.until(() -> none.ended.isPresent());
+      await().until(() -> none.ended.isPresent());
       assertThat(none.ended).contains("the peer does not support /none/1");
       assertThat(Node.get(mallory.ping(bob.id()))).isPositive();
     }
@@ -259,7 +260,7 @@ class BadInputTest {
       for (int i = 0; i < 40; i++) {
         flood.add(onStream(link, Ping.ID, new byte[0]));
       }
-      Node.until(() -> flood.stream().filter(c -> c.ended.isPresent()).count() >= 38);
+      await().until(() -> flood.stream().filter(c -> c.ended.isPresent()).count() >= 38);
       assertThat(bob.host.link(mallory.id()).orElseThrow().openStreams()).isLessThanOrEqualTo(16);
     }
   }

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
@@ -50,9 +51,9 @@ class DirectLinksTest {
     try (Node relay = Node.started(1, USUAL.asRelay());
         Node bob = node(2, atRelay(relay), ANY);
         Node alice = Node.started(3)) {
-      Node.until(bob.host::isReserved);
+      await().until(bob.host::isReserved);
       Node.Heard first = alice.dial(bob);
-      Node.until(() -> isDirect(alice, bob) && isDirect(bob, alice));
+      await().until(() -> isDirect(alice, bob) && isDirect(bob, alice));
       Node.await(first.closed);
       Node.await(alice.connected).connection.send(new byte[] {7});
       Node.await(Node.await(bob.connected).closed);
@@ -72,10 +73,10 @@ class DirectLinksTest {
     try (Node relay = Node.started(1, USUAL.asRelay());
         Node bob = node(2, atRelay(relay), usual);
         Node alice = Node.started(3)) {
-      Node.until(bob.host::isReserved);
+      await().until(bob.host::isReserved);
       judged.clear();
       Node.Heard first = alice.dial(bob);
-      Node.until(() -> judged.contains(InetAddress.getLoopbackAddress()));
+      await().until(() -> judged.contains(InetAddress.getLoopbackAddress()));
       first.connection.send(new byte[] {7});
       assertThat(Node.await(bob.connected).nextFrame()).containsExactly(7);
       assertThat(isDirect(alice, bob)).isFalse();
@@ -105,7 +106,7 @@ class DirectLinksTest {
                 List.of(AutoNat.ID),
                 false,
                 stream -> answer.holding(stream, Varint.prefixed(message))));
-    Node.until(() -> answer.remoteClosed);
+    await().until(() -> answer.remoteClosed);
     return HexFormat.of().formatHex(answer.received()).substring(2);
   }
 

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.port.Broadcaster;
@@ -37,11 +38,12 @@ class GoGossipInteropTest {
       String id = out.readLine().replaceAll(".*/p2p/", "");
       tell(in, "dial " + ours.address());
       for (int size : new int[] {1, 600, Broadcaster.MESSAGE_BYTES_MAX}) {
-        Node.until(
-            () -> {
-              tell(in, "publish " + size);
-              return heard.contains(id + " " + size);
-            });
+        await()
+            .until(
+                () -> {
+                  tell(in, "publish " + size);
+                  return heard.contains(id + " " + size);
+                });
         String line;
         do {
           broadcaster.publish(TOPIC, new byte[size]);

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
@@ -45,11 +46,12 @@ class GossipTest {
   /** Says it until it is heard: who has just met does not know yet what the other listens to. */
   private static void assertHeard(Node from, String text, Ear... ears) {
     String expected = from.id() + ": " + text;
-    Node.until(
-        () -> {
-          broadcaster(from).publish(TOPIC, text.getBytes(StandardCharsets.UTF_8));
-          return Arrays.stream(ears).allMatch(ear -> ear.heard.contains(expected));
-        });
+    await()
+        .until(
+            () -> {
+              broadcaster(from).publish(TOPIC, text.getBytes(StandardCharsets.UTF_8));
+              return Arrays.stream(ears).allMatch(ear -> ear.heard.contains(expected));
+            });
   }
 
   @Test
@@ -59,13 +61,13 @@ class GossipTest {
         Node alice = Node.started(3)) {
       Ear atBob = new Ear(bob);
       Ear atAlice = new Ear(alice);
-      Node.until(bob.host::isReserved);
+      await().until(bob.host::isReserved);
       Node.Heard connection = alice.dial(bob);
       assertThat(alice.host.link(bob.id()).orElseThrow().isRelayed()).isTrue();
       assertHeard(alice, "hello", atBob);
       assertHeard(bob, "hello to you", atAlice);
       connection.connection.close("enough");
-      Node.until(() -> alice.host.connections() == 0); // that to the relay too
+      await().until(() -> alice.host.connections() == 0); // that to the relay too
     }
   }
 
@@ -117,11 +119,12 @@ class GossipTest {
           link,
           Varint.prefixed(new byte[] {0x0a, 0x0a, 8, 1, 0x12, 6, 'h', 'e', 'd', 'g', 'e', 's'}));
       byte[] large = new byte[Broadcaster.MESSAGE_BYTES_MAX];
-      Node.until(
-          () -> {
-            broadcaster(alice).publish(TOPIC, large);
-            return stopped.received.size() > 200_000;
-          });
+      await()
+          .until(
+              () -> {
+                broadcaster(alice).publish(TOPIC, large);
+                return stopped.received.size() > 200_000;
+              });
       for (int i = 0; i < 300; i++) {
         broadcaster(alice).publish(TOPIC, large);
         Node.await(ear.heard);
@@ -138,7 +141,7 @@ class GossipTest {
       Link link = link(mallory, alice);
       Collector stream = say(link, Varint.prefixed(new byte[] {0x0b, 0x0c}));
       assertThat(Node.await(alice.faultQueue)).contains("protobuf group");
-      Node.until(() -> stream.ended.isPresent());
+      await().until(() -> stream.ended.isPresent());
       assertThat(Node.get(mallory.ping(alice.id()))).isPositive();
     }
   }

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.Broadcaster;
 import dev.pleach.port.PeerAddress;
@@ -58,21 +59,23 @@ class JsGossipInteropTest {
   private static void assertJsHears(JsPeer js, Node author, int size) {
     byte[] message = new byte[size];
     String expected = "message " + author.id() + " " + TOPIC + " " + size + " " + sha256(message);
-    Node.until(
-        () -> {
-          broadcaster(author).publish(TOPIC, message);
-          return js.events.contains(expected);
-        });
+    await()
+        .until(
+            () -> {
+              broadcaster(author).publish(TOPIC, message);
+              return js.events.contains(expected);
+            });
   }
 
   /** Has js publish until we have heard it. */
   private void assertWeHear(JsPeer js, int size) {
-    Node.until(
-        () -> {
-          String hash =
-              run(js, "publish", "topic", NAMED, "size", "" + size).get("sha256").toString();
-          return heard.contains(js.id() + " " + hash);
-        });
+    await()
+        .until(
+            () -> {
+              String hash =
+                  run(js, "publish", "topic", NAMED, "size", "" + size).get("sha256").toString();
+              return heard.contains(js.id() + " " + hash);
+            });
   }
 
   private static Map<String, Object> run(JsPeer js, String command, String... arguments) {
@@ -117,7 +120,7 @@ class JsGossipInteropTest {
       }
       assertThat(run(js, "gossip", "topic", NAMED).get("mesh")).asList().isEmpty();
       double later = number(js, "beats") + 5; // js waits three seconds for what was offered
-      Node.until(() -> number(js, "beats") >= later);
+      await().until(() -> number(js, "beats") >= later);
       assertThat(number(js, "lowestScore")).isZero();
     }
   }

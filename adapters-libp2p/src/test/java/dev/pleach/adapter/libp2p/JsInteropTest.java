@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
@@ -87,15 +88,15 @@ class JsInteropTest {
   }
 
   private void pingAndIdentify() throws Exception {
-    Node.until(() -> ours.host.link(them()).isPresent());
+    await().until(() -> ours.host.link(them()).isPresent());
     assertThat(Node.get(ours.ping(them()))).isPositive();
     js.run("ping", "peer", us());
-    Node.until(() -> ours.host.identified(them()).isPresent());
+    await().until(() -> ours.host.identified(them()).isPresent());
     Identify said = ours.host.identified(them()).orElseThrow();
     assertThat(said.protocols()).contains(Ping.ID, Identify.ID, Echo.ID, SyncStream.ID);
     assertThat(said.agentVersion().orElseThrow()).contains("js-libp2p");
     assertThat(said.listenAddresses()).contains(parse(js.address().replaceAll("/p2p/.*", "")));
-    Node.until(() -> known().contains("pleach"));
+    await().until(() -> known().contains("pleach"));
     assertThat(known()).contains(Ping.ID, Identify.ID, Identify.PUSH_ID, Echo.ID);
     boolean weDialled = ours.host.link(them()).orElseThrow().isDialer();
     assertThat(known().contains(SyncStream.ID)).isNotEqualTo(weDialled);
@@ -128,7 +129,7 @@ class JsInteropTest {
     for (int size : new int[] {64, 8 * 1024, BULK}) {
       assertOurEcho(link, size);
     }
-    Node.until(() -> link.openStreams() == 1); // the sync stream, which js answers too
+    await().until(() -> link.openStreams() == 1); // the sync stream, which js answers too
   }
 
   @Test
@@ -150,7 +151,7 @@ class JsInteropTest {
   @Test
   void t19_jsDials_andWeEchoOverIt_64BytesAnd16MiB() throws Exception {
     dialOurs();
-    Node.until(() -> ours.host.link(them()).isPresent());
+    await().until(() -> ours.host.link(them()).isPresent());
     for (int size : new int[] {64, BULK}) {
       assertOurEcho(ours.host.link(them()).orElseThrow(), size);
     }
@@ -164,7 +165,7 @@ class JsInteropTest {
         () ->
             assertThat(link.open(List.of(Echo.ID), false, s -> echo.asking(s, bytes.clone())))
                 .isTrue());
-    Node.until(() -> echo.remoteClosed || echo.ended.isPresent());
+    await().until(() -> echo.remoteClosed || echo.ended.isPresent());
     assertThat(echo.ended).isEmpty();
     assertThat(Arrays.equals(echo.received(), bytes)).isTrue();
   }
@@ -179,8 +180,8 @@ class JsInteropTest {
   void t14_manyStreamsInTurn_leaveNone() throws Exception {
     dialOurs();
     js.run("openClose", "peer", us(), "count", "300");
-    Node.until(() -> ours.host.link(them()).orElseThrow().openStreams() == 0);
-    Node.until(() -> streamsAtJs().equals("[]"));
+    await().until(() -> ours.host.link(them()).orElseThrow().openStreams() == 0);
+    await().until(() -> streamsAtJs().equals("[]"));
   }
 
   private String streamsAtJs() {
@@ -204,10 +205,11 @@ class JsInteropTest {
             link.open(List.of(Echo.ID), false, s -> echo.asking(s, new byte[100]));
           }
         });
-    Node.until(
-        () ->
-            Arrays.stream(echoes)
-                .allMatch(e -> e != null && (e.remoteClosed || e.ended.isPresent())));
+    await()
+        .until(
+            () ->
+                Arrays.stream(echoes)
+                    .allMatch(e -> e != null && (e.remoteClosed || e.ended.isPresent())));
     assertThat(echoes).allMatch(e -> e.ended.isEmpty() && e.received().length == 100);
   }
 
@@ -222,7 +224,7 @@ class JsInteropTest {
         js.begin("echo", "peer", us(), "size", "" + BULK, "piece", "65536");
     int negotiated = 20 + Echo.ID.length() + 2;
     int window = Yamux.WINDOW_BYTES - negotiated;
-    Node.until(() -> deaf.received.size() >= window);
+    await().until(() -> deaf.received.size() >= window);
     js.run("ping", "peer", us()); // the connection goes on, and nothing more has come
     assertThat(deaf.received.size()).isEqualTo(window);
     assertThat(echo).isNotDone();
@@ -286,7 +288,7 @@ class JsInteropTest {
   void jsHangsUp_andWeHearIt() throws Exception {
     Link link = dialJs();
     js.run("hangUp", "peer", us());
-    Node.until(() -> ours.host.connections() == 0);
+    await().until(() -> ours.host.connections() == 0);
     assertThat(link.isSecured()).isTrue();
   }
 

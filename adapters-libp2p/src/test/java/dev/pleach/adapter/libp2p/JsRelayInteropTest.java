@@ -1,6 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.PeerAddress;
@@ -30,7 +31,7 @@ class JsRelayInteropTest {
         JsPeer js = JsPeer.start(relay.address().text() + CIRCUIT);
         Node ours = Node.started(2)) {
       PeerAddress address = new PeerAddress(relay.address().text() + CIRCUIT + "/p2p/" + js.id());
-      Node.until(() -> reaches(ours, address));
+      await().until(() -> reaches(ours, address));
       Node.Heard heard = Node.await(ours.connected);
       for (int i = 0; i < 64; i++) {
         assertEchoed(heard, 65_533);
@@ -52,7 +53,7 @@ class JsRelayInteropTest {
         Node ours = Node.listening(2, USUAL, relay.address().text() + CIRCUIT);
         JsPeer js = JsPeer.start()) {
       ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
-      Node.until(ours.host::isReserved);
+      await().until(ours.host::isReserved);
       assertThat(js.run("dial", "addr", JsPeer.quoted(ours.address())))
           .containsEntry("peer", ours.id().toString());
       String us = JsPeer.quoted(ours.id());
@@ -67,7 +68,7 @@ class JsRelayInteropTest {
     try (JsPeer relay = JsPeer.start();
         Node bob = Node.listening(1, USUAL, relay.address() + CIRCUIT);
         Node alice = Node.started(2)) {
-      Node.until(() -> bob.host.isReserved() || !bob.faults.isEmpty());
+      await().until(() -> bob.host.isReserved() || !bob.faults.isEmpty());
       assertThat(bob.faults).isEmpty();
       Node.Heard atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[50_000]);

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
@@ -306,7 +307,7 @@ class Libp2pTransportTest {
         // The dials are done, so the one that stays is reported; the other may still be closing,
         // and
         // for a moment each side may hold another one.
-        Node.until(() -> holdTheSame(alice, bob));
+        await().until(() -> holdTheSame(alice, bob));
         Node.Heard atAlice = alice.open.get(0);
         Node.Heard atBob = bob.open.get(0);
         atAlice.connection.send(new byte[] {1});
@@ -443,7 +444,7 @@ class Libp2pTransportTest {
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID, SyncStream.ID)
           .hasSize(6);
       assertThat(said.agentVersion()).contains("pleach");
-      Node.until(() -> bob.host.identified(alice.id()).isPresent());
+      await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().protocols())
           .describedAs("who dials opens the sync stream, so the dialler offers none")
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID)

@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.PeerAddress;
 import java.net.InetAddress;
@@ -42,7 +43,7 @@ class NamesTest {
         Node bob = Node.listening(2, Libp2pOptions.defaults(), listens + "/tcp/0")) {
       String named = bob.address().text().replace(listens, "/" + kind + "/node.test");
       assertThat(Node.get(alice.transport.dial(new PeerAddress(named)))).isEqualTo(bob.id());
-      Node.until(() -> alice.host.connections() == 1 && bob.host.connections() == 1);
+      await().until(() -> alice.host.connections() == 1 && bob.host.connections() == 1);
     }
   }
 

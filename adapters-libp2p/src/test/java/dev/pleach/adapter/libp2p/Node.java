@@ -25,8 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -187,15 +185,6 @@ final class Node implements TransportListener, AutoCloseable {
     T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(next).describedAs("something within %s s", PATIENCE_SECONDS).isNotNull();
     return next;
-  }
-
-  /** Waits until something has come true. */
-  static void until(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).describedAs("patience").isLessThan(deadline);
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   static <T> T get(CompletionStage<T> stage) throws Exception {

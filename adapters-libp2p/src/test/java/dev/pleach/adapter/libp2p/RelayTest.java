@@ -3,6 +3,7 @@ package dev.pleach.adapter.libp2p;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
@@ -33,10 +34,11 @@ class RelayTest {
   /** A node that listens at the relay alone. */
   private static Node hidden(int seed, Node relay) {
     Node node = Node.listening(seed, USUAL, relay.address().text() + "/p2p-circuit");
-    Node.until(
-        () ->
-            node.host.isReserved()
-                || node.faults.stream().anyMatch(line -> line.startsWith("not reachable")));
+    await()
+        .until(
+            () ->
+                node.host.isReserved()
+                    || node.faults.stream().anyMatch(line -> line.startsWith("not reachable")));
     return node;
   }
 
@@ -66,7 +68,7 @@ class RelayTest {
       Node.await(atBob.closed);
       assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
       Node.await(alice.connected).connection.close("enough");
-      Node.until(() -> alice.host.connections() == 0); // that to the relay too
+      await().until(() -> alice.host.connections() == 0); // that to the relay too
       assertThat(bob.host.isReserved()).isTrue();
     }
   }
@@ -155,10 +157,10 @@ class RelayTest {
     try (Node bob = hidden(2, relay);
         Node alice = Node.started(3)) {
       relay.close();
-      Node.until(() -> !bob.host.isReserved());
+      await().until(() -> !bob.host.isReserved());
       try (Node again = Node.listening(1, USUAL.asRelay(), socket)) {
         assertThat(again.address()).isEqualTo(relay.address());
-        Node.until(bob.host::isReserved);
+        await().until(bob.host::isReserved);
         assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
       }
     }
@@ -212,7 +214,7 @@ class RelayTest {
       assertThatThrownBy(() -> Node.get(diallers.get(2).transport.dial(bob.address())))
           .hasMessageContaining("it carries too many connections already");
       first.connection.close("enough");
-      Node.until(() -> reaches(diallers.get(2), bob));
+      await().until(() -> reaches(diallers.get(2), bob));
     } finally {
       diallers.forEach(Node::close);
     }

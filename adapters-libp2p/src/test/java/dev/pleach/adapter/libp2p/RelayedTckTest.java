@@ -1,5 +1,7 @@
 package dev.pleach.adapter.libp2p;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -43,7 +45,7 @@ class RelayedTckTest extends TransportTck {
     @Override
     public void start(TransportListener listener) {
       node.transport.start(listener);
-      Node.until(node.host::isReserved);
+      await().until(node.host::isReserved);
     }
 
     @Override

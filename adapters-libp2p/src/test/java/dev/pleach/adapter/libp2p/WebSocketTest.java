@@ -2,6 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
@@ -224,7 +225,7 @@ class WebSocketTest {
   }
 
   private static void assertEmptied(Node node) {
-    Node.until(() -> node.host.connections() == 0 && node.host.connectionsBeingSetUp() == 0);
+    await().until(() -> node.host.connections() == 0 && node.host.connectionsBeingSetUp() == 0);
   }
 
   /** Hears the end of a WebSocket. */

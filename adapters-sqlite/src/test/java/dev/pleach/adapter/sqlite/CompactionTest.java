@@ -1,6 +1,7 @@
 package dev.pleach.adapter.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
@@ -77,7 +78,7 @@ class CompactionTest {
     }
     long before = Files.size(file);
     try (Store store = SqliteStore.open(file, new Upkeep.Pace(1, 1))) {
-      Eventually.holds(() -> store.bytes().orElseThrow() < before / 2);
+      await().until(() -> store.bytes().orElseThrow() < before / 2);
       assertThat(Image.of(file).holds("secret")).isFalse();
     }
   }
@@ -97,10 +98,11 @@ class CompactionTest {
     Sessions sessions = Sessions.open(file);
     Upkeep upkeep = Upkeep.start(sessions, new Writer(file, sessions), new Upkeep.Pace(1, 1));
     try {
-      Eventually.holds(
-          () ->
-              sessions.attempt(
-                  session -> session.number("SELECT dropped_at IS NULL FROM store") == 1));
+      await()
+          .until(
+              () ->
+                  sessions.attempt(
+                      session -> session.number("SELECT dropped_at IS NULL FROM store") == 1));
     } finally {
       upkeep.stop();
       sessions.close();
@@ -120,7 +122,7 @@ class CompactionTest {
           .forEach(
               (document, heads) -> {
                 compacting.add(CompletableFuture.runAsync(store::compact));
-                Eventually.holds(() -> store.liveBytes().orElseThrow() < live);
+                await().until(() -> store.liveBytes().orElseThrow() < live);
                 Story.tell(store, 1);
                 assertThat(compacting.get(0)).isNotDone();
               });

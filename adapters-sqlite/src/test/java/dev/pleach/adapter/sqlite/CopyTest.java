@@ -2,6 +2,7 @@ package dev.pleach.adapter.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -55,7 +56,7 @@ class CopyTest {
     try (Store store = SqliteStore.open(file, new Upkeep.Pace(1, Long.MAX_VALUE))) {
       Story.tell(store, 1);
       store.heads().forEach((document, heads) -> Story.tell(store, 20));
-      Eventually.holds(() -> Files.size(Log.of(file)) == 0);
+      await().until(() -> Files.size(Log.of(file)) == 0);
       assertThat(Story.held(Files.copy(file, folder.resolve("mailed")))).isEqualTo(21);
     }
   }

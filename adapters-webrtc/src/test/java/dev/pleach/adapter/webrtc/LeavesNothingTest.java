@@ -1,6 +1,7 @@
 package dev.pleach.adapter.webrtc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.webrtc.internal.jvm.Natives;
@@ -67,13 +68,9 @@ class LeavesNothingTest {
   }
 
   private static void awaitAtMost(int most, Path folder) {
-    long deadline = System.nanoTime() + Party.PATIENCE.toNanos();
-    int now = count(folder);
-    while (now > most && System.nanoTime() < deadline) {
-      Thread.onSpinWait();
-      now = count(folder);
-    }
-    assertThat(now).as(folder.toString()).isLessThanOrEqualTo(most);
+    await()
+        .untilAsserted(
+            () -> assertThat(count(folder)).as(folder.toString()).isLessThanOrEqualTo(most));
   }
 
   private static int count(Path folder) {

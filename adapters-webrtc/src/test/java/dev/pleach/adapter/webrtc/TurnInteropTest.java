@@ -2,6 +2,7 @@ package dev.pleach.adapter.webrtc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
@@ -71,11 +72,9 @@ class TurnInteropTest {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("turn.log").toFile()))
             .start();
     server = Optional.of(process);
-    long deadline = System.nanoTime() + Party.PATIENCE.toNanos();
-    while (!Stun.answers(new InetSocketAddress("127.0.0.1", port))) {
-      assertThat(process.isAlive()).as("coturn runs").isTrue();
-      assertThat(System.nanoTime()).as("coturn answers").isLessThan(deadline);
-    }
+    await("coturn answers")
+        .failFast("coturn has exited", () -> !process.isAlive())
+        .until(() -> Stun.answers(new InetSocketAddress("127.0.0.1", port)));
   }
 
   private void kill() throws InterruptedException {

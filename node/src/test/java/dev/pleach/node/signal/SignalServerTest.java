@@ -2,6 +2,7 @@ package dev.pleach.node.signal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions;
@@ -232,9 +233,9 @@ class SignalServerTest {
     try (SignalServer server = start(withSlowClosedIn(100));
         Socket mute = mute(server)) {
       makeSlow(server, mute);
-      while (!metrics(server).contains("pleach_signal_connections 1\n")) {
-        Thread.onSpinWait();
-      }
+      await("the slow client is disconnected")
+          .untilAsserted(
+              () -> assertThat(metrics(server)).contains("pleach_signal_connections 1\n"));
       assertThat(rest(mute)).doesNotEndWith("slow");
     }
   }
@@ -381,14 +382,11 @@ class SignalServerTest {
 
   /** Dials until it works: what is down must come back by itself. */
   private static PeerId dial(Transport from, Transport to) {
-    long deadline = System.nanoTime() + 60_000_000_000L;
-    while (true) {
-      try {
-        return from.dial(to.listenAddresses().get(0)).toCompletableFuture().join();
-      } catch (CompletionException e) {
-        assertThat(System.nanoTime()).as(String.valueOf(e.getCause())).isLessThan(deadline);
-      }
-    }
+    return await("the dial succeeds")
+        .ignoreExceptionsInstanceOf(CompletionException.class)
+        .until(
+            () -> from.dial(to.listenAddresses().get(0)).toCompletableFuture().join(),
+            peer -> true);
   }
 
   @Test

@@ -317,7 +317,7 @@ final class HouseRules {
 
   /** Rule 8, third part, held against the test classes: a test waits for an event, not a while. */
   ArchRule testsDoNotSleep() {
-    return noClasses().should().callMethodWhere(PureJdk.sleep()).as("8. no test sleeps");
+    return noClasses().should().accessTargetWhere(Sleeps.forbiddenAccess()).as("8. no test sleeps");
   }
 
   private String in(String module) {

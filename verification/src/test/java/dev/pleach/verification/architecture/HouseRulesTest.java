@@ -43,7 +43,11 @@ class HouseRulesTest {
         broken("staticmutable", HouseRules::noStaticMutableTypes, "Remembers"),
         broken("deserialise", HouseRules::noOpenDeserialisation, "ReadsObjects"),
         broken("testlibrary", HouseRules::noTestLibraryInTheProduct, "Mocks"),
-        broken("sleeps", HouseRules::testsDoNotSleep, "Naps"));
+        broken("sleeps", HouseRules::testsDoNotSleep, "Naps"),
+        broken("sleeps", HouseRules::testsDoNotSleep, "SleepsInOtherWays.callsTimeUnit"),
+        broken("sleeps", HouseRules::testsDoNotSleep, "SleepsInOtherWays.callsLockSupport"),
+        broken("sleeps", HouseRules::testsDoNotSleep, "SleepsInOtherWays.callsPause"),
+        broken("sleeps", HouseRules::testsDoNotSleep, "SleepsInOtherWays.refersToPause"));
   }
 
   private static Arguments broken(

@@ -83,15 +83,6 @@ final class PureJdk {
     return describe("asks a clock, chance or the environment", PureJdk::isImpure);
   }
 
-  static DescribedPredicate<JavaMethodCall> sleep() {
-    return describe(
-        "sleeps",
-        call ->
-            call.getName().equals("sleep")
-                && ownerName(call)
-                    .matches("java\\.lang\\.Thread|java\\.util\\.concurrent\\.TimeUnit"));
-  }
-
   private static boolean isAllowed(JavaClass type) {
     JavaClass element = type.getBaseComponentType();
     if (element.isPrimitive() || STREAMS_CODECS_EXCEPTIONS.contains(element.getName())) {

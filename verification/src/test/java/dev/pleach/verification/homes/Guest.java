@@ -1,6 +1,7 @@
 package dev.pleach.verification.homes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /** A {@link Resident} on a host, or a program like it, in a process of its own. */
 final class Guest implements AutoCloseable {
@@ -76,11 +76,8 @@ final class Guest implements AutoCloseable {
 
   /** Waits until the node has written a line with this text to its log. */
   void awaitLog(String text) throws IOException {
-    long deadline = System.nanoTime() + Resident.PATIENCE.toNanos();
-    while (!Files.readString(log).contains(text)) {
-      assertThat(System.nanoTime()).as("%s in %s", text, log).isLessThan(deadline);
-      LockSupport.parkNanos(10_000_000);
-    }
+    await()
+        .untilAsserted(() -> assertThat(Files.readString(log)).as(log.toString()).contains(text));
   }
 
   @Override

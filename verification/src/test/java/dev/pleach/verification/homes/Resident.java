@@ -1,5 +1,7 @@
 package dev.pleach.verification.homes;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
@@ -28,8 +30,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A node that the tests start on a host of the {@link Internet}: {@code Resident
@@ -174,18 +177,22 @@ final class Resident {
     return "done";
   }
 
-  interface Condition {
-    boolean holds();
-  }
-
-  static boolean until(Condition condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.holds()) {
-      if (System.nanoTime() > deadline) {
-        return false;
-      }
-      LockSupport.parkNanos(1_000_000);
+  /**
+   * Returns whether the condition became true in time. This program runs outside JUnit, so the
+   * defaults that the tests share do not apply.
+   */
+  static boolean until(Callable<Boolean> condition) {
+    try {
+      await()
+          .atMost(PATIENCE)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(1))
+          .pollInSameThread()
+          .dontCatchUncaughtExceptions()
+          .until(condition);
+      return true;
+    } catch (ConditionTimeoutException e) {
+      return false;
     }
-    return true;
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.node.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.inmem.InMemStore;
@@ -54,9 +55,7 @@ class WatchedStoreTest {
     try (WatchedStore store = new WatchedStore(closed, folder)) {
       Files.createDirectory(folder.resolve("keys"));
       assertThatThrownBy(() -> store.commit(NOTHING)).isInstanceOf(StoreException.class);
-      while (!store.isWatchingForRoom()) {
-        Thread.onSpinWait();
-      }
+      await("the store watches the free space").until(store::isWatchingForRoom);
       assertThat(store.roomAgain().toCompletableFuture()).isNotDone();
       assertThat(run("mount", "-o", "remount,size=400m", folder.toString())).isTrue();
       store.roomAgain().toCompletableFuture().get(1, TimeUnit.MINUTES);

@@ -1,0 +1,24 @@
+package dev.pleach.verification.architecture.broken.sleeps.simulator;
+
+import dev.pleach.node.internal.process.Pause;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+
+final class SleepsInOtherWays {
+  void callsTimeUnit() throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(1);
+  }
+
+  void callsLockSupport() {
+    LockSupport.parkNanos(1);
+  }
+
+  void callsPause() {
+    Pause.millis(1);
+  }
+
+  LongConsumer refersToPause() {
+    return Pause::millis;
+  }
+}
