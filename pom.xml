@@ -32,7 +32,7 @@
     <url>${pleach.repository}</url>
   </scm>
 
-  <!-- The order is the order of the arrows: what is named first knows nothing of what follows. -->
+  <!-- A module depends only on modules that are listed before it. -->
   <modules>
     <module>build-support</module>
     <module>dag-core</module>
@@ -42,7 +42,6 @@
     <module>adapters-inmem</module>
     <module>mvds</module>
     <module>replica</module>
-    <!-- the longest tests begin first: the build runs some modules at a time -->
     <module>simulator</module>
     <module>adapters-webrtc</module>
     <module>adapters-libp2p</module>
@@ -102,7 +101,6 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <lincheck.version>3.7</lincheck.version>
     <jmh.version>1.37</jmh.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -128,29 +126,37 @@
     <!-- More options of NullAway, for a module that needs them. -->
     <nullaway.more/>
 
-    <!-- Whoever compiles no tests only wants the modules: no examples, no look at the format. -->
     <maven.test.skip>false</maven.test.skip>
-    <invoker.skip>${maven.test.skip}</invoker.skip>
-    <!-- Which of the examples run: all do with the long tests. -->
-    <pleach.examples>first</pleach.examples>
-    <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
-    <!-- Tests: empty where JaCoCo's agent does not fill it in. -->
-    <argLine/>
-    <!-- Coverage: -Djacoco.skip=false; reports in target/site/jacoco. -->
+    <!-- "true" in the modules that are not published. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- "false" runs the examples. pleach.examples is the folder name of one example, or "*" for all. -->
+    <invoker.skip>true</invoker.skip>
+    <pleach.examples>*</pleach.examples>
+    <!-- "false" installs the other programs that the interoperability tests need. -->
+    <pleach.interop.skip>true</pleach.interop.skip>
+    <!-- "browser" builds the npm package; see browser/pom.xml. -->
+    <pleach.npm/>
+
+    <!-- Coverage: -Djacoco.skip=false; reports in target/site/jacoco. JaCoCo sets argLine. -->
     <jacoco.skip>true</jacoco.skip>
-    <pleach.test.groups/>
-    <pleach.test.excludedGroups>interop,long,soak,fuzz</pleach.test.excludedGroups>
-    <!-- What the coverage report of a module is about: to instrument more takes time for nothing. -->
+    <argLine/>
+    <!-- The classes that the coverage report of a module includes. -->
     <pleach.coverage.includes>dev.pleach.*</pleach.coverage.includes>
-    <!-- "false" where the profiles below find a JDK 25 beside the one that runs Maven. -->
-    <pleach.java25.absent>true</pleach.java25.absent>
-    <!-- The tests run there with the long ones; -Dpleach.java25.skip=false for a run of one's own. -->
-    <pleach.java25.skip>true</pleach.java25.skip>
-    <!-- how many JVMs share the test classes of a module -->
+
+    <!-- The tags of the tests that run; CONTRIBUTING.md explains the tags. -->
+    <pleach.test.groups/>
+    <pleach.test.excludedGroups>integration &amp; !smoke,interop,long,soak,fuzz</pleach.test.excludedGroups>
+    <!-- The share of its declared tries that a jqwik property runs. -->
+    <pleach.test.triesPercent>10</pleach.test.triesPercent>
+    <!-- The size of the cache of verified signatures. Production has no such cache, which is size 0. -->
+    <pleach.signatures.remembered>20000</pleach.signatures.remembered>
+    <!-- The number of JVMs that share the test classes of a module. Each JVM costs seconds to warm up. -->
     <pleach.test.forks>1</pleach.test.forks>
-    <!-- The JVMs of tests live for a minute or two: C2 would take up to half of that, and not pay it back. -->
+    <!-- The value of pleach.test.forks in modules whose integration tests mostly wait. -->
+    <pleach.test.forksWhileWaiting>1</pleach.test.forksWhileWaiting>
+    <!-- A test JVM lives for a minute or two, which is too short for the C2 compiler to pay off. -->
     <pleach.test.shortLife>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pleach.test.shortLife>
-    <pleach.test.jvmArgs>-Xmx2g -Dpleach.signatures.remembered=20000 ${pleach.test.shortLife} -XX:+IgnoreUnrecognizedVMOptions -XX:+EnableDynamicAgentLoading</pleach.test.jvmArgs>
+    <pleach.test.jvmArgs>-Xmx2g -Dpleach.signatures.remembered=${pleach.signatures.remembered} ${pleach.test.shortLife} --enable-native-access=ALL-UNNAMED</pleach.test.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -259,6 +265,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pleach</groupId>
+        <artifactId>pleach-re2j</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
         <artifactId>pleach-docdb</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -316,11 +327,6 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.pleach</groupId>
-        <artifactId>pleach-re2j</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -395,11 +401,6 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
@@ -407,11 +408,6 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.jetbrains.lincheck</groupId>
-        <artifactId>lincheck</artifactId>
-        <version>${lincheck.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -524,30 +520,14 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
               <id>default-compile</id>
               <configuration>
                 <compilerArgs>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xlint:cast,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs</arg>
                   <arg>-Werror</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings ${errorprone.promoted} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true ${nullaway.more}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -557,11 +537,7 @@
                 <!-- Tests run on the class path; the module path has its own smoke test. -->
                 <useModulePath>false</useModulePath>
                 <compilerArgs>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xlint:dep-ann,divzero,empty,fallthrough,finally,rawtypes,removal,static,unchecked</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings ${errorprone.promoted}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -571,25 +547,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
-          <executions>
-            <!-- The same tests once more on JDK 25; a module takes part by giving this execution the phase "test". -->
-            <execution>
-              <id>java-25</id>
-              <phase>none</phase>
-              <goals>
-                <goal>test</goal>
-              </goals>
-              <configuration>
-                <skip>${pleach.java25.skip}</skip>
-                <jvm>${pleach.java25.home}/bin/java</jvm>
-                <!-- What "verify" runs, whatever the groups of the first run; "once" takes long, and shows nothing about the JDK. -->
-                <groups>any() | none()</groups>
-                <excludedGroups>interop,long,soak,fuzz,once</excludedGroups>
-                <argLine>${pleach.test.jvmArgs} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
-                <reportsDirectory>${project.build.directory}/surefire-reports-java25</reportsDirectory>
-              </configuration>
-            </execution>
-          </executions>
           <configuration>
             <argLine>@{argLine} ${pleach.test.jvmArgs}</argLine>
             <!-- Surefire's usual names, and those of the classes of properties. -->
@@ -606,6 +563,7 @@
             <excludedGroups>${pleach.test.excludedGroups}</excludedGroups>
             <systemPropertyVariables>
               <pleach.root>${maven.multiModuleProjectDirectory}</pleach.root>
+              <pleach.test.triesPercent>${pleach.test.triesPercent}</pleach.test.triesPercent>
               <!-- Tests stay off the local network. -->
               <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
             </systemPropertyVariables>
@@ -621,6 +579,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -703,6 +666,7 @@
           <configuration>
             <java>
               <googleJavaFormat>
+                <!-- The last version that runs on JDK 17. -->
                 <version>1.28.0</version>
               </googleJavaFormat>
               <removeUnusedImports/>
@@ -729,6 +693,7 @@
               <param>dev.pleach.*</param>
             </targetClasses>
             <excludedGroups>
+              <param>integration</param>
               <param>interop</param>
               <param>long</param>
               <param>soak</param>
@@ -784,35 +749,21 @@
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
-        <artifactId>animal-sniffer-maven-plugin</artifactId>
-        <!-- Later ones need Maven 3.9. -->
-        <version>1.28</version>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
         <executions>
           <execution>
-            <id>android</id>
-            <phase>process-classes</phase>
+            <id>install-peers</id>
+            <phase>initialize</phase>
             <goals>
-              <goal>check</goal>
+              <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${pleach.android.skip}</skip>
-              <signature>
-                <groupId>com.toasttab.android</groupId>
-                <artifactId>gummy-bears-api-${android.level}</artifactId>
-                <version>${gummy-bears.version}</version>
-              </signature>
-              <ignores>
-                <!-- Android's build rewrites records. -->
-                <ignore>java.lang.Record</ignore>
-                <!-- Its methods take any signature, which the check does not know. -->
-                <ignore>java.lang.invoke.VarHandle</ignore>
-                <!-- The signatures lack toList, and flip and the like that return a ByteBuffer; AndroidTest checks these two. -->
-                <ignore>java.util.stream.Stream</ignore>
-                <ignore>java.nio.ByteBuffer</ignore>
-              </ignores>
-              <annotations>
-                <annotation>dev.pleach.docdb.RecordFields$NotOnAndroid</annotation>
-              </annotations>
+              <skip>${pleach.interop.skip}</skip>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${maven.multiModuleProjectDirectory}/.ci/interop-setup</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -937,6 +888,9 @@
     <profile>
       <!-- What Maven Central asks for; CONTRIBUTING.md has the commands. -->
       <id>release</id>
+      <properties>
+        <pleach.npm>browser</pleach.npm>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -945,6 +899,7 @@
             <executions>
               <execution>
                 <id>release-has-an-address</id>
+                <phase>deploy</phase>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
@@ -1005,35 +960,132 @@
             <configuration>
               <!-- Uploads and checks; a person presses the button that publishes. -->
               <publishingServerId>central</publishingServerId>
-              <excludeArtifacts>
-                <excludeArtifact>pleach-verification</excludeArtifact>
-                <excludeArtifact>pleach-benchmarks</excludeArtifact>
-                <excludeArtifact>pleach-examples</excludeArtifact>
-                <excludeArtifact>pleach-dist</excludeArtifact>
-              </excludeArtifacts>
+              <skipPublishing>${maven.deploy.skip}</skipPublishing>
+              <!-- Maven Central limits the number of files. It requires only MD5 and SHA-1. -->
+              <checksums>required</checksums>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- google-java-format 1.28.0 is the one that runs on 17; one JDK checks for all. -->
-      <id>format</id>
-      <activation>
-        <jdk>17</jdk>
-      </activation>
+      <!-- The static checks: format, Error Prone, NullAway and Android's API. They take more than twice as long as compiling. -->
+      <id>lint</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler checks only what it compiles, and it would not compile classes that are up to date. -->
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**/*.class</include>
+                        <include>test-classes/**/*.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>format</id>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings ${errorprone.promoted} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CheckOptionalEmptiness=true ${nullaway.more}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings ${errorprone.promoted}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>animal-sniffer-maven-plugin</artifactId>
+            <!-- Later ones need Maven 3.9. -->
+            <version>1.28</version>
+            <executions>
+              <execution>
+                <id>android</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${pleach.android.skip}</skip>
+                  <signature>
+                    <groupId>com.toasttab.android</groupId>
+                    <artifactId>gummy-bears-api-${android.level}</artifactId>
+                    <version>${gummy-bears.version}</version>
+                  </signature>
+                  <ignores>
+                    <!-- Android's build rewrites records. -->
+                    <ignore>java.lang.Record</ignore>
+                    <!-- Its methods take any signature, which the check does not know. -->
+                    <ignore>java.lang.invoke.VarHandle</ignore>
+                    <!-- The signatures lack toList, and flip and the like that return a ByteBuffer; AndroidTest checks these two. -->
+                    <ignore>java.util.stream.Stream</ignore>
+                    <ignore>java.nio.ByteBuffer</ignore>
+                  </ignores>
+                  <annotations>
+                    <annotation>dev.pleach.docdb.RecordFields$NotOnAndroid</annotation>
+                  </annotations>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -1050,167 +1102,85 @@
       </properties>
     </profile>
 
-    <!-- A JDK 25 for the second run of the tests: usual places first, what the environment names last, since later profiles win. -->
     <profile>
-      <id>java25-debian-amd64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-25-openjdk-amd64/bin/java</exists>
-        </file>
-      </activation>
+      <!-- All tests except "soak" and "fuzz", all tries, all examples, the npm package and the files to install. -->
+      <id>all</id>
+      <modules>
+        <module>dist</module>
+      </modules>
       <properties>
-        <pleach.java25.home>/usr/lib/jvm/java-25-openjdk-amd64</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
+        <pleach.test.excludedGroups>soak,fuzz</pleach.test.excludedGroups>
+        <pleach.test.forksWhileWaiting>2</pleach.test.forksWhileWaiting>
+        <pleach.test.triesPercent>100</pleach.test.triesPercent>
+        <invoker.skip>false</invoker.skip>
+        <pleach.interop.skip>false</pleach.interop.skip>
+        <pleach.npm>browser</pleach.npm>
       </properties>
     </profile>
     <profile>
-      <id>java25-debian-arm64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-25-openjdk-arm64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>/usr/lib/jvm/java-25-openjdk-arm64</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <id>java25-fedora</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/java-25-openjdk/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>/usr/lib/jvm/java-25-openjdk</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <id>java25-temurin-amd64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/temurin-25-jdk-amd64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>/usr/lib/jvm/temurin-25-jdk-amd64</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <id>java25-temurin-arm64</id>
-      <activation>
-        <file>
-          <exists>/usr/lib/jvm/temurin-25-jdk-arm64/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>/usr/lib/jvm/temurin-25-jdk-arm64</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <id>java25-macos</id>
-      <activation>
-        <file>
-          <exists>/Library/Java/JavaVirtualMachines/temurin-25.jdk/Contents/Home/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>/Library/Java/JavaVirtualMachines/temurin-25.jdk/Contents/Home</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <id>java25-named</id>
-      <activation>
-        <file>
-          <exists>${env.JAVA25_HOME}/bin/java</exists>
-        </file>
-      </activation>
-      <properties>
-        <pleach.java25.home>${env.JAVA25_HOME}</pleach.java25.home>
-        <pleach.java25.absent>false</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Maven itself runs on 25 or newer: once is enough. -->
-      <id>java25-is-this</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <pleach.java25.absent>true</pleach.java25.absent>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A run of chosen tests (-Dtest=...) wants an answer soon. -->
-      <id>java25-not-for-one-test</id>
+      <!-- A test that -Dtest names runs unless its tag is "soak" or "fuzz". With -am, most modules do not have that test. -->
+      <id>named-test</id>
       <activation>
         <property>
           <name>test</name>
         </property>
       </activation>
       <properties>
-        <pleach.java25.absent>true</pleach.java25.absent>
+        <pleach.test.excludedGroups>soak,fuzz</pleach.test.excludedGroups>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-
     <profile>
-      <!-- What operators install, in dist/target, and only the tests that start it; beside a profile below, the tests of that one too. -->
+      <!-- Runs the examples. -->
+      <id>examples</id>
+      <properties>
+        <invoker.skip>false</invoker.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds the npm package. -->
+      <id>browser</id>
+      <properties>
+        <pleach.npm>browser</pleach.npm>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Builds the files to install in dist/target, and runs only the tests that start them. -->
       <id>dist</id>
       <modules>
         <module>dist</module>
       </modules>
       <properties>
         <pleach.test.groups>dist</pleach.test.groups>
-        <invoker.skip>true</invoker.skip>
       </properties>
     </profile>
     <profile>
-      <!-- Only what is tagged "interop": other people's programs (Node with js-libp2p, Chromium). Installs them first. -->
+      <!-- Runs the default tests and the tests tagged "integration". -->
+      <id>integration</id>
+      <properties>
+        <pleach.test.excludedGroups>interop,long,soak,fuzz</pleach.test.excludedGroups>
+        <pleach.test.forksWhileWaiting>2</pleach.test.forksWhileWaiting>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Installs other people's programs (Node with js-libp2p, Chromium), and runs only the tests tagged "interop". -->
       <id>interop</id>
       <properties>
         <pleach.test.groups>interop</pleach.test.groups>
         <pleach.test.excludedGroups/>
-        <pleach.java25.skip>true</pleach.java25.skip>
-        <invoker.skip>true</invoker.skip>
+        <pleach.interop.skip>false</pleach.interop.skip>
+        <pleach.npm>browser</pleach.npm>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>install-peers</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>bash</executable>
-                  <arguments>
-                    <argument>${maven.multiModuleProjectDirectory}/.ci/interop-setup</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
-      <!-- Only what is tagged "long": what a build of some minutes has no room for; the continuous integration runs it. The tests on JDK 25 come with it. -->
+      <!-- Runs only the tests tagged "long", and all examples. -->
       <id>long</id>
       <properties>
         <pleach.test.groups>long</pleach.test.groups>
+        <pleach.test.forksWhileWaiting>2</pleach.test.forksWhileWaiting>
         <pleach.test.excludedGroups>soak</pleach.test.excludedGroups>
-        <pleach.java25.skip>${pleach.java25.absent}</pleach.java25.skip>
-        <pleach.examples>*</pleach.examples>
+        <pleach.test.triesPercent>100</pleach.test.triesPercent>
+        <invoker.skip>false</invoker.skip>
       </properties>
     </profile>
     <profile>
@@ -1221,8 +1191,7 @@
         <!-- Much garbage, little that lives: a quarter less processor time than with G1. -->
         <pleach.test.shortLife>-XX:+UseSerialGC -Xmn1g</pleach.test.shortLife>
         <pleach.test.excludedGroups/>
-        <pleach.java25.skip>true</pleach.java25.skip>
-        <invoker.skip>true</invoker.skip>
+        <pleach.test.triesPercent>100</pleach.test.triesPercent>
       </properties>
     </profile>
     <profile>
@@ -1232,16 +1201,12 @@
         <pleach.test.groups>fuzz</pleach.test.groups>
         <pleach.test.shortLife/>
         <pleach.test.excludedGroups/>
-        <pleach.java25.skip>true</pleach.java25.skip>
-        <invoker.skip>true</invoker.skip>
+        <pleach.test.triesPercent>100</pleach.test.triesPercent>
       </properties>
     </profile>
     <profile>
       <!-- Mutation tests: ./mvnw -Ppit -pl crdt -am verify; report in target/pit-reports. -->
       <id>pit</id>
-      <properties>
-        <pleach.java25.skip>true</pleach.java25.skip>
-      </properties>
       <build>
         <plugins>
           <plugin>

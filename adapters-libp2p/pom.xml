@@ -16,7 +16,7 @@
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
-    <pleach.test.forks>2</pleach.test.forks>
+    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.adapter.libp2p.*</pleach.coverage.includes>
   </properties>
 
@@ -52,19 +52,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>java-25</id>
-            <phase>test</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -15,7 +15,7 @@
   <description>The WebRTC transport: data channels between peers that meet in rooms of a signalling server.</description>
 
   <properties>
-    <pleach.test.forks>2</pleach.test.forks>
+    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.adapter.webrtc.*</pleach.coverage.includes>
   </properties>
 
@@ -59,16 +59,6 @@
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>java-25</id>
-            <phase>test</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -174,5 +174,17 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- The same dependency as in the profile "long". -->
+      <id>all</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-node</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

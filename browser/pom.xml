@@ -76,6 +76,29 @@
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!--
+              Compiling to WebAssembly takes minutes, so the npm package is built only if a profile sets
+              pleach.npm or "-pl" names this module. The expression selects "false" then, and otherwise "true".
+            -->
+            <id>npm-package-requested</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>exec.skip</name>
+              <value>requested ${pleach.npm} ${session.request.selectedProjects} false true</value>
+              <regex>.*browser.* (false) true|.* (true)</regex>
+              <replacement>$1$2</replacement>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
@@ -152,6 +175,7 @@
               <goal>single</goal>
             </goals>
             <configuration>
+              <skipAssembly>${exec.skip}</skipAssembly>
               <descriptors>
                 <descriptor>src/main/assembly/npm.xml</descriptor>
               </descriptors>

@@ -16,8 +16,6 @@
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
-    <!-- while it is built all others wait: its classes take both processors -->
-    <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.crdt.*</pleach.coverage.includes>
   </properties>
 
@@ -31,19 +29,4 @@
       <artifactId>guava</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>java-25</id>
-            <phase>test</phase>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -60,54 +60,40 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-invoker-plugin</artifactId>
+        <configuration>
+          <projectsDirectory>${project.basedir}</projectsDirectory>
+          <pomIncludes>
+            <pomInclude>${pleach.examples}/pom.xml</pomInclude>
+          </pomIncludes>
+          <cloneProjectsTo>${project.build.directory}/run</cloneProjectsTo>
+          <cloneClean>true</cloneClean>
+          <!-- The modules go into a repository of this build; all else is read where Maven keeps it. -->
+          <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
+          <properties>
+            <maven.repo.local.tail>${settings.localRepository}</maven.repo.local.tail>
+            <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
+          </properties>
+          <!-- An example that wants others has a file invoker.properties. -->
+          <goals>
+            <goal>compile</goal>
+            <goal>exec:java</goal>
+          </goals>
+          <streamLogsOnFailures>true</streamLogsOnFailures>
+        </configuration>
+        <executions>
+          <execution>
+            <id>run</id>
+            <goals>
+              <goal>install</goal>
+              <goal>run</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- On its own wherever tests run; named, without them too. -->
-      <id>examples</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-invoker-plugin</artifactId>
-            <configuration>
-              <projectsDirectory>${project.basedir}</projectsDirectory>
-              <pomIncludes>
-                <pomInclude>${pleach.examples}/pom.xml</pomInclude>
-              </pomIncludes>
-              <cloneProjectsTo>${project.build.directory}/run</cloneProjectsTo>
-              <cloneClean>true</cloneClean>
-              <!-- The modules go into a repository of this build; all else is read where Maven keeps it. -->
-              <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
-              <properties>
-                <maven.repo.local.tail>${settings.localRepository}</maven.repo.local.tail>
-                <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
-              </properties>
-              <!-- An example that wants others has a file invoker.properties. -->
-              <goals>
-                <goal>compile</goal>
-                <goal>exec:java</goal>
-              </goals>
-              <streamLogsOnFailures>true</streamLogsOnFailures>
-            </configuration>
-            <executions>
-              <execution>
-                <id>run</id>
-                <goals>
-                  <goal>install</goal>
-                  <goal>run</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

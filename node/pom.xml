@@ -15,8 +15,7 @@
   <description>The pleach command.</description>
 
   <properties>
-    <!-- more than there are processors: its classes wait for processes and single threads -->
-    <pleach.test.forks>3</pleach.test.forks>
+    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.node.*</pleach.coverage.includes>
   </properties>
 
@@ -199,6 +198,25 @@
     <profile>
       <!-- These tests open pages that are peers: the npm package is built before. -->
       <id>interop</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pleach</groupId>
+          <artifactId>pleach-browser</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The same dependency as in the profile "interop". -->
+      <id>all</id>
       <dependencies>
         <dependency>
           <groupId>dev.pleach</groupId>

@@ -16,7 +16,6 @@
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
-    <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.replica.*</pleach.coverage.includes>
   </properties>
 

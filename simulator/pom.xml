@@ -15,8 +15,7 @@
   <description>A whole network in one thread from one seed.</description>
 
   <properties>
-    <!-- its classes wait for processes and single threads: two at a time -->
-    <pleach.test.forks>2</pleach.test.forks>
+    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.simulator.*</pleach.coverage.includes>
   </properties>
 
@@ -43,19 +42,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables combine.children="append">
-            <!-- The other JDK on which the same seed must give the same trace. -->
-            <pleach.java25.home>${pleach.java25.home}</pleach.java25.home>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -20,8 +20,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- its classes wait for processes and single threads: two at a time -->
-    <pleach.test.forks>2</pleach.test.forks>
+    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <!-- nothing of its own to be covered -->
     <jacoco.skip>true</jacoco.skip>
   </properties>
@@ -158,25 +157,6 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>java-25</id>
-            <phase>test</phase>
-            <configuration>
-              <!-- These read sources and classes; the runtime does not matter to them. -->
-              <excludes>
-                <exclude>dev/pleach/verification/api/**</exclude>
-                <exclude>dev/pleach/verification/architecture/**</exclude>
-                <exclude>dev/pleach/verification/docs/**</exclude>
-                <exclude>dev/pleach/verification/tidy/**</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

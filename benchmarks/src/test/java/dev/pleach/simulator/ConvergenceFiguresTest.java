@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.StringReader;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
 
 class ConvergenceFiguresTest {
   @Test
+  @Tag("long")
   void rowOverGoodWire_takesWholeRoundTrips() {
     ConvergenceFigures.Row row = new ConvergenceFigures(3).row(200, 100);
     assertThat(row.cells()).hasSize(3);

@@ -3,8 +3,10 @@ package dev.pleach.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class FloodFiguresTest {
   @Test
   void meetingBesideFlooders_isCompleteAndBounded() {

@@ -11,10 +11,8 @@ import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 
 /** What is typed letter by letter and merged at once is what it is block by block. */
-@Tag("once")
 class StreakTest {
   private static final ContainerRef FIELD = ContainerRef.ROOT.child("body", ContainerType.TEXT);
   private static final List<String> LETTERS = List.of("a", "b", "c", "d", "e", "é", "😀", "xy");

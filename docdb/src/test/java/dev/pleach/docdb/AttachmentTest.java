@@ -180,6 +180,7 @@ class AttachmentTest {
   }
 
   @Test
+  @Tag("long")
   void whileNobodyWaits_allOfItIsBrought_orWhatIsMissingIsSaid() throws IOException {
     byte[] bytes = bytes(40 * PIECE + 5);
     Collection his = share(put(alice, bytes));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class BackupsTest {
 
   /** More than is held in memory; each commit moves one from a document to another. */
   @Test
+  @Tag("long")
   void backup_whileSomebodyWrites_isOfOneMoment() throws IOException {
     Database database = pleach.createDatabase();
     Collection accounts = database.createCollection("accounts");

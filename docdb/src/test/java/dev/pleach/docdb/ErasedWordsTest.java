@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three devices on RocksDB and a shared folder, which is written for all eyes. Each word is long
  * and random and stands beside others of its kind, so compression cannot hide it.
  */
+@Tag("integration")
 class ErasedWordsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

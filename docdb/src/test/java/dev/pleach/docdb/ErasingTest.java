@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two devices with one collection; one of them erases. */
@@ -138,6 +139,7 @@ class ErasingTest {
   }
 
   @Test
+  @Tag("long")
   void moreDocumentsThanOneCommitTakes_areErasedAndForgotten() {
     hers.insertMany(
         IntStream.range(0, 300).mapToObj(i -> Document.of("_id", i).with("n", i)).toList());

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ class TransactionPeersTest {
   }
 
   @Test
+  @Tag("long")
   void documentsThatAreWrittenHere_showAllTheyHave() {
     begin(false);
     bringAPart();
@@ -170,6 +172,7 @@ class TransactionPeersTest {
   }
 
   @Test
+  @Tag("long")
   void partThatIsErased_isNotWaitedFor() {
     begin(false);
     hers.collection("new").eraseByIds(List.of(0, COUNT / 2));

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -215,6 +216,7 @@ class MessengerTest {
   }
 
   @Test
+  @Tag("long")
   void theLongestMessage_withAllItsParents_arrives() {
     PeerId[] all = new PeerId[70];
     List<VirtualPeer> writers = new ArrayList<>();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * other, write to their group while they are there or not. What they send is compared with what a
  * network without faults would need: every message once to everybody, and one acknowledgement.
  */
+@Tag("long")
 class RarelyOnlineTest {
   private static final double ONLINE_MINUTES = 3;
   private static final double AWAY_MINUTES = 27;

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The settings and the configuration of nginx in OPERATING.md, with ports and files of our own. */
 @Tag("long")
-@Tag("once")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BehindNginxTest {
   private static final String TOKEN = "YOUR-TOKEN";

@@ -19,10 +19,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the README shows of two nodes and a shell, with each command of {@code pleach client}. */
+@Tag("integration")
 class ClientCommandsTest {
   /** A peer id of a key that nobody here has. */
   static final String NOBODY = "12D3KooWE2SvmZkfBCzcx58pAwcUxDQs5MGoiWHgKDQ5VQ5UKzpR";

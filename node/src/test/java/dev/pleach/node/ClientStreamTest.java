@@ -8,9 +8,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the client prints of answers that go on until somebody ends them. */
+@Tag("integration")
 class ClientStreamTest {
   private static final String CHANGE = "{\"change\":\"added\"}\n";
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code pleach client database} does with a closed database, and {@code pleach join}. */
+@Tag("integration")
 class ClosedDatabaseCommandsTest {
   @TempDir private static Path folder;
   private static NodeProcess alice;

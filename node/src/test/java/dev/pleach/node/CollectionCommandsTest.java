@@ -10,10 +10,12 @@ import dev.pleach.node.internal.text.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keeping a part of a database and dropping collections, from the shell. */
+@Tag("integration")
 class CollectionCommandsTest {
   @TempDir private Path folder;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real nodes, one of whose disks has rotted in the middle of a block. */
+@Tag("integration")
 class DamagedBlockTest {
   private static final int DOCUMENTS = 80;
   private static final String THINGS = "things";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Photos and other long files in documents, as people type it and as programs ask for it. */
+@Tag("integration")
 class DocAttachmentsTest {
   @TempDir private static Path folder;
   private static NodeProcess alice;

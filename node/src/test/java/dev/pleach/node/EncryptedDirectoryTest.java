@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A data directory under a password, by the commands that open one. */
+@Tag("integration")
 class EncryptedDirectoryTest {
   private static final String WORD = "geheimnis";
   private static final String THINGS = WORD + "-things";

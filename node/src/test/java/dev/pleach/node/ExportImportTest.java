@@ -21,10 +21,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands export and import on real data directories. */
+@Tag("integration")
 class ExportImportTest {
   @TempDir private Path folder;
   private String address = "";

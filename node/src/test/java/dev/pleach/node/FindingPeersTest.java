@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes over libp2p that were told the address of one of them. */
+@Tag("integration")
 class FindingPeersTest {
   @TempDir private Path folder;
   private final List<NodeProcess> nodes = new ArrayList<>();

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class FormerFormatsTest {
   }
 
   @Test
+  @Tag("long")
   void longDocumentOfFormat2_showsTheSame_andTakesLessRoomOnceItWasRead() {
     Document diary = Document.of("_id", "diary").with("last", "entry 199");
     for (int start = 0; start < 3; start++) {

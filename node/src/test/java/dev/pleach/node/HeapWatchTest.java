@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes whose memory is full: they end, and say why and what to do. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class HeapWatchTest {
   private static final String LAST_WORDS =
       "pleach: out of memory: \\d+ MiB are not enough\\..* PLEACH_OPTS=-Xmx\\d+m .*";

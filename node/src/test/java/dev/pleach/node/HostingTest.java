@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code --host-for}, from the shell. */
+@Tag("integration")
 class HostingTest {
   private static final String SECRET = "0123456789abcdef0123456789abcdef";
   private static final PeerId PEER = new PeerId(PublicKey.of(new byte[32]));
@@ -50,7 +51,6 @@ class HostingTest {
   }
 
   @Test
-  @Tag("once")
   void userWithAToken_hasADatabaseHosted() {
     String token = Run.of("host-token", "alice", "--host-for", SECRET).output().strip();
     List<String> hosting =

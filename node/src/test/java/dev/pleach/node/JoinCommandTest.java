@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One link is all that the other side needs. */
+@Tag("integration")
 class JoinCommandTest {
   @TempDir private static Path folder;
   private static NodeProcess alice;

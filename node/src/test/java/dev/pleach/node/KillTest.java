@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dpleach.kills=50 -Dpleach.kill.documents=10000} for the whole of it, {@code
  * -Dpleach.seed=N} to repeat a run's choices.
  */
+@Tag("integration")
 class KillTest {
   private static final int KILLS = Integer.getInteger("pleach.kills", 4);
   private static final int DOCUMENTS = Integer.getInteger("pleach.kill.documents", 600);

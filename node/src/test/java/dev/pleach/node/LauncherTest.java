@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The options that {@code ./pleach} gives, in a tree that seems built, to a Java that says them.
  */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("integration")
 class LauncherTest {
   private static final String SERIAL = "-XX:+UseSerialGC";
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * refused. The scripts write them in octal, so nothing here depends on the locale of the tests.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("integration")
 class LettersTest {
   private static final String ZOE = "$(printf 'Zo\\303\\253')";
   private static final String ZOUE = "$(printf 'Zo\\303\\274')";

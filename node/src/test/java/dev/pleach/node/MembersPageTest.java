@@ -19,9 +19,11 @@ import dev.pleach.port.KeyStore;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The example in docs/MEMBERS.md is the one below, word by word. */
+@Tag("integration")
 class MembersPageTest {
   @Test
   void invitedDevice_writes_andTheOwnerReadsIt() throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node whose machine fails it: told to end, disk full, files damaged, no place to write. */
+@Tag("integration")
 class NodeFaultsTest {
   /** Longest file that the node of the full disk may write. */
   private static final int FILE_BYTES_MAX = 1 << 18;

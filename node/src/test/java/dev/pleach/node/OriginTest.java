@@ -12,10 +12,12 @@ import java.net.http.WebSocketHandshakeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that says from where web pages may come. */
+@Tag("integration")
 class OriginTest {
   @TempDir private Path folder;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose PostgreSQL server is stopped, and started again. */
-@Tag("once")
+@Tag("integration")
 class PostgresAwayTest {
   @TempDir private Path folder;
   private int port;

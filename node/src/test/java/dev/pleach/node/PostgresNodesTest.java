@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes that keep their documents in one PostgreSQL database, and one that has a disk. */
-@Tag("once")
+@Tag("integration")
 class PostgresNodesTest {
   private static final List<String> NAMES = List.of("alice", "bob", "carol");
   private static final int ROUNDS = 2;

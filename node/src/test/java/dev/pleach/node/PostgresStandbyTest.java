@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards on one PostgreSQL server, and nodes that take turns at them. */
-@Tag("once")
 @Tag("long")
 class PostgresStandbyTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code client p2p replicator} and {@code client status}, between two nodes. */
+@Tag("integration")
 class ReplicatorCommandsTest {
   @TempDir private static Path folder;
   private static NodeProcess alice;

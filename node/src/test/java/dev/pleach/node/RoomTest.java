@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * WebRTC.
  */
 @Timeout(900)
+@Tag("integration")
 class RoomTest {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final String TOPIC = "the hedge behind the house";

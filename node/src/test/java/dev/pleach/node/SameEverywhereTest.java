@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every operator and type does the same in memory, in RocksDB, and at a node, as the shell asks it.
  */
+@Tag("integration")
 class SameEverywhereTest {
   private static final List<String> BASES =
       List.of(

@@ -16,12 +16,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node with what an operator sets: an announced address, metrics, and a log of JSON. */
+@Tag("integration")
 class WatchedNodeTest {
   private static final Pattern METRIC = Pattern.compile("\\b(pleach|process)_[a-z_]+");
 

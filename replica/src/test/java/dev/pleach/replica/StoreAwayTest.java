@@ -39,7 +39,7 @@ class StoreAwayTest {
   }
 
   @Test
-  @Tag("once")
+  @Tag("long")
   void closingWhileTheLaneWaits_ends_andWhatWasNotWrittenNeverIs() {
     CompletionStage<EditResult> edit =
         alice

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -184,6 +185,7 @@ public class StoresMeetTest {
   // ---- any parts of any history
 
   @Test
+  @Tag("long")
   void partsOfForkedHistories_becomeEqualAtOnce() {
     for (int seed = FROM; seed < FROM + COUNT; seed++) {
       Random random = new Random(seed);

@@ -51,6 +51,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void tenThousandSharedBlocksAndAThousandEditsEachSide_takeLessThanThirtyKilobytesInAll() {
     CaseResult result = document(12_000, 2_000, 2, Behind.BOTH);
     assertComplete(result, 2_000);
@@ -59,6 +60,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void documentOfManyAuthors_costsByTheTipsThatDiffer() {
     CaseResult result = document(4_000, 400, 100, Behind.BOTH);
     assertComplete(result, 400);
@@ -137,6 +139,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void largeCollection_costsByWhatChanged() {
     assertCheap(new CollectionRuns(20_000, 0, COLD).run(1), 1, 174);
     assertCheap(new CollectionRuns(20_000, 10, COLD).run(1), 2, 2_000);
@@ -144,6 +147,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void largeCollectionOfPeersThatHaveMet_isSketchedWithTheGreeting() {
     CaseConditions warm = new CaseConditions(Duration.ofMillis(100), 0, 0, true);
     assertCheap(new CollectionRuns(20_000, 10, warm).run(1), 1.5, 2_000);
@@ -182,6 +186,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void report_countsPacksAndComparesThemWithTheBar() {
     CaseReport report = new DocumentCase(1, 9_000, 8_999, 5, 5, Behind.ONE, 0, COLD).measure();
     assertThat(report.packs()).isGreaterThan(1);
@@ -218,6 +223,7 @@ class CasesTest {
   }
 
   @Test
+  @Tag("long")
   void lossyNetwork_convergesTheSameForTheSameSeed() {
     CaseConditions lossy = new CaseConditions(Duration.ofMillis(100), 0.2, 0.1, false);
     long faults = 0;

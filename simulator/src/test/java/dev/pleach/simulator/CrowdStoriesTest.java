@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -122,6 +123,7 @@ class CrowdStoriesTest {
 
   /** Ten writers at a hub, a hundred writes a second each. */
   @Test
+  @Tag("long")
   void amclassic367_simultaneousWriters() {
     List<SimulatedHost> all = hosts(11);
     all.subList(1, 11).forEach(writer -> writer.follow(all.get(0)));

@@ -45,6 +45,7 @@ class EngineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void storiesThatWentWrongOnce_goRight() {
     StorySums sums = new StorySums();
     DrawnStories.runAll(LongStream.of(FOUND), seed -> 2, sums::add);

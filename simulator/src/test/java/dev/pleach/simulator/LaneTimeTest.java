@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whoever asks for it, no task holds an engine's lane for longer than 10 ms of work, which is
  * counted: so no call waits long for another's work.
  */
+@Tag("long")
 class LaneTimeTest {
   private static final long TASK_MAX = 10_000_000L;
   private static final int DOCUMENTS = 40;

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -170,6 +171,7 @@ class PairStoriesTest {
 
   /** The connection breaks at each frame of a fetch of several packs. */
   @Test
+  @Tag("long")
   void defra2721_partialFetchResumes() {
     SimulatedDisk full = diskWith(1_500);
     for (int frame = 1; frame <= 16; frame++) {
@@ -210,6 +212,7 @@ class PairStoriesTest {
 
   /** The power goes at each commit of a fetch, before and after it is durable. */
   @Test
+  @Tag("long")
   void gods279_crashLeavesNoHole() {
     SimulatedDisk full = diskWith(2_500);
     begin(1, full.copy(), SimulatedDisk.empty());

@@ -17,6 +17,7 @@ import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +34,7 @@ class PoolMembersTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STRANGERS") // it breaks no rule
+  @Tag("long")
   void awaitInSync_besideAHostileMember_ends(HostileScript script) {
     SimulatedHost alice = world.host("alice", SETTING.engine());
     SimulatedHost bob = world.host("bob", SETTING.engine());

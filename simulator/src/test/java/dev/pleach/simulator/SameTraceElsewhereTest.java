@@ -72,8 +72,8 @@ class SameTraceElsewhereTest {
 
   @Test
   void java25_hasTheSameTrace() throws IOException {
-    Path java = Path.of(System.getProperty("pleach.java25.home", "none"), "bin", "java");
-    assumeTrue(Files.isExecutable(java), "no JDK 25 beside the one that runs the tests");
+    Path java = Path.of(System.getenv().getOrDefault("JAVA25_HOME", "none"), "bin", "java");
+    assumeTrue(Files.isExecutable(java), "JAVA25_HOME does not name a JDK");
     assertThat(hashesOf(java)).isEqualTo(Here.HASHES);
   }
 }

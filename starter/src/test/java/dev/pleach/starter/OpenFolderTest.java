@@ -35,12 +35,15 @@ import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@link Pleach#open(Path)} makes, keeps and refuses. */
 @Timeout(120)
+@Tag("integration")
+@net.jqwik.api.Tag("integration")
 class OpenFolderTest {
   @TempDir private Path devices;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys under a password. */
+@Tag("long")
 class EncryptedKeyStoreTest {
   private static final byte[] PASSWORD = "water the hedge".getBytes(StandardCharsets.UTF_8);
   private static final byte[] OTHER = "cut the hedge".getBytes(StandardCharsets.UTF_8);

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Folders on a disk of their own that is full or write-protected; skipped without root. */
+@Tag("integration")
 class FolderOnDiskTest {
   private static final int CONTENT_BYTES = 100_000;
 

@@ -5,9 +5,11 @@ import dev.pleach.testkit.tck.ContentStoreTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class IpfsContentStoreContractTest extends ContentStoreTck {
   private IpfsNode node;
 

@@ -5,10 +5,12 @@ import dev.pleach.testkit.tck.NameSystemTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /** Devices that share a node and its key. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class IpfsNameSystemContractTest extends NameSystemTck {
   private IpfsNode node;
 

@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Devices that read each other by their names. */
+@Tag("integration")
 class IpfsStorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
   private static IpfsNode node;
@@ -80,6 +82,7 @@ class IpfsStorageTest {
   }
 
   @Test
+  @Tag("smoke")
   void contentsAreRawBlocksOfTheSameName() {
     Digest name = node.open("frank").contents().put(BYTES);
 

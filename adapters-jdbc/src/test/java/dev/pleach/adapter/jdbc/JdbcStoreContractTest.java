@@ -4,7 +4,9 @@ import dev.pleach.port.Store;
 import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class JdbcStoreContractTest extends StoreTck {
   @BeforeAll
   static void requireServer() {

@@ -32,8 +32,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class JdbcStoreTest {
   private static final int ROWS = 500;
 
@@ -52,6 +54,7 @@ class JdbcStoreTest {
   }
 
   @Test
+  @Tag("smoke")
   void severalStoresShareADatabase_eachHasItsOwn() {
     try (Store alice = provider.open(settings("alice"));
         Store bob = provider.open(settings("bob"))) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores that take turns at one schema. */
+@Tag("integration")
 class StandbyTest {
   private static final Standby STANDBY = new Standby(Standby.SILENCE_SECONDS);
 

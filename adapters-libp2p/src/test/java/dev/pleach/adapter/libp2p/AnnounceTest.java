@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.port.PeerAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Addresses that are named instead of the sockets; none of them is dialled here. */
+@Tag("integration")
 class AnnounceTest {
   private static final String PUBLIC = "/dns/node.example/tcp/443/wss";
 

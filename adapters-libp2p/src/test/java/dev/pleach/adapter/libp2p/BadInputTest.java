@@ -28,11 +28,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What strangers do to a listening node while two honest peers go on talking. */
 @Timeout(120)
+@Tag("integration")
 class BadInputTest {
   private static final Libp2pOptions QUICK =
       Libp2pOptions.defaults().withLimit(Limit.SET_UP_MILLIS_MAX, 1_000);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * where a test says so. Real routers stand in {@code HomesTest} of verification.
  */
 @Timeout(180)
+@Tag("integration")
 class DirectLinksTest {
   private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
   private static final Predicate<InetAddress> ANY = ip -> true;

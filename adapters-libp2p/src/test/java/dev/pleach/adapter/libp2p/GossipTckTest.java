@@ -3,8 +3,10 @@ package dev.pleach.adapter.libp2p;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.BroadcasterTck;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of broadcasters, on loopback. */
+@Tag("integration")
 class GossipTckTest extends BroadcasterTck {
   @Override
   protected Transport create(SigningKey key) {

@@ -16,11 +16,13 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Short messages between transports, beyond what the contract asks for; all on loopback. */
 @Timeout(180)
+@Tag("integration")
 class GossipTest {
   private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
   private static final Topic TOPIC = new Topic("hedges");

@@ -5,8 +5,10 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.TransportTck;
 import java.security.SecureRandom;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of transports, on loopback. */
+@Tag("integration")
 class Libp2pTransportTckTest extends TransportTck {
   @Override
   protected Transport create(SigningKey key) {

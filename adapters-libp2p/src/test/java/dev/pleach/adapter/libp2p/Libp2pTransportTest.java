@@ -30,12 +30,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two transports on loopback. */
 @Timeout(120)
-@Tag("once")
+@Tag("integration")
 class Libp2pTransportTest {
   private static final Libp2pOptions LOOPBACK =
       Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
 
   @Test
+  @Tag("smoke")
   void frames_arriveWholeAndInOrder_bothWays() throws Exception {
     try (Node alice = Node.started(1);
         Node bob = Node.started(2)) {

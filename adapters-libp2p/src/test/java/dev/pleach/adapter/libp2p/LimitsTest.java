@@ -31,9 +31,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of the smaller parts, at n and n + 1. */
+@Tag("integration")
+@net.jqwik.api.Tag("integration")
 class LimitsTest {
   // ---- connections
 

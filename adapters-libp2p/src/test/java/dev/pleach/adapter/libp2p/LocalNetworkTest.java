@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Peers on one local network find each other without a word about where they are. */
 @Tag("long")
-@Tag("once")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LocalNetworkTest {
   private static LocalNetwork network;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pleach.port.PeerAddress;
 import java.net.InetAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Dials of names, which a table instead of a name server leads to loopback. */
 @Timeout(120)
+@Tag("integration")
 class NamesTest {
   private static final InetAddress[] BOTH = {ip("127.0.0.1"), ip("::1")};
 

@@ -16,11 +16,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A peer that nobody can dial, a relay, and others who want to reach it; all on loopback. */
 @Timeout(180)
+@Tag("integration")
 class RelayTest {
   private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
 

@@ -3,8 +3,10 @@ package dev.pleach.adapter.libp2p;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.TransportTck;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of transports, in WebSockets on loopback. */
+@Tag("integration")
 class WebSocketTckTest extends TransportTck {
   @Override
   protected Transport create(SigningKey key) {

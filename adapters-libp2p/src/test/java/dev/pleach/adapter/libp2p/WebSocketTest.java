@@ -23,12 +23,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is particular to WebSockets; what they share with TCP is in the contract suite. */
 @Timeout(120)
+@Tag("integration")
 class WebSocketTest {
   private static final Libp2pOptions QUICK =
       Libp2pOptions.defaults().withLimit(Limit.SET_UP_MILLIS_MAX, 1_000);

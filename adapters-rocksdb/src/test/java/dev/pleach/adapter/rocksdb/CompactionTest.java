@@ -28,10 +28,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The words are random bytes, each in one place, so compression cannot hide them. */
+@Tag("integration")
 class CompactionTest {
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<Runnable> timers = new ArrayList<>();

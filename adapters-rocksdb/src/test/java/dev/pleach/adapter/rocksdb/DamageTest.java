@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * damaged. Nothing is missing in silence, nothing is invented, and the process lives. More damage:
  * {@code -Dpleach.damages=N}; other damage: {@code -Dpleach.seed=N}.
  */
+@Tag("integration")
 class DamageTest {
   private static final int DAMAGES = Integer.getInteger("pleach.damages", 30);
   private static final long SEED = Long.getLong("pleach.seed", 1);

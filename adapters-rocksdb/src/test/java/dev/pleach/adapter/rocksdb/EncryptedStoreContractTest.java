@@ -4,7 +4,9 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreKey;
 import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class EncryptedStoreContractTest extends StoreTck {
   static final StoreKey KEY = StoreKey.of(new byte[32]);
 

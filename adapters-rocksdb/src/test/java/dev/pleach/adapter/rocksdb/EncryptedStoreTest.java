@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What encryption adds; the contract is checked by the suite. */
 @Timeout(120)
+@Tag("integration")
 class EncryptedStoreTest {
   private static final StoreKey KEY = StoreKey.of(new byte[32]);
   private static final int UPDATES = 300;

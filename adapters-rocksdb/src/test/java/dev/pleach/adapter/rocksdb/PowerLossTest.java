@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reached the disk and read as zeros, and the witness may be an old one. Of what was acknowledged
  * all is there, or the store is refused and left as it was.
  */
+@Tag("integration")
 class PowerLossTest {
   private static final int PAGE_BYTES = 4096;
   private static final int UPDATES = 8;

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.rocksdb.RocksDBException;
 
 /** What is this store's own; its contract is checked by the suite. */
 @Timeout(120)
+@Tag("integration")
 class RocksStoreTest {
   @TempDir private Path place;
 
@@ -198,6 +200,7 @@ class RocksStoreTest {
   }
 
   @Test
+  @Tag("smoke")
   void commitOfAnInterruptedThread_isDoneAndTheInterruptKept() {
     try (Store store = open(place)) {
       for (int i = 0; i < 3; i++) {

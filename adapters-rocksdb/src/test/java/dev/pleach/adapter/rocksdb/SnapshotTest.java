@@ -13,12 +13,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store that is opened beside who writes it. */
 @Timeout(120)
+@Tag("integration")
 class SnapshotTest {
   private static final int PAYLOAD_BYTES_MAX = 60_000;
   private static final int SNAPSHOTS = 3;

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Buckets as servers and other tools treat them. */
+@Tag("integration")
 class S3StorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
   private static final Reply LOST = new Reply(0, Map.of(), "");
@@ -56,6 +58,7 @@ class S3StorageTest {
   }
 
   @Test
+  @Tag("smoke")
   void recordsThatOtherToolsHavePut_areListedReadAndDeleted() throws Exception {
     try (S3Server server = new S3Server();
         RemoteStorage storage = server.open("a")) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Of what was written since the last sync any sectors may be missing after a loss of power, and the
  * file may have its old length or its new one.
  */
+@Tag("integration")
 class PowerLossTest {
   private static final int LOG_HEADER_BYTES = 32;
 

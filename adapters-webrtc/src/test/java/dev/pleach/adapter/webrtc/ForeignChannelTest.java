@@ -17,11 +17,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The side that offers makes the one channel; whoever makes another is refused. */
 @Timeout(120)
+@Tag("integration")
 class ForeignChannelTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final BlockingQueue<String> ends = new LinkedBlockingQueue<>();

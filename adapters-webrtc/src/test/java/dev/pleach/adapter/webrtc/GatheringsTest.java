@@ -13,11 +13,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a gathering hears about servers. */
 @Timeout(60)
+@Tag("integration")
 class GatheringsTest implements PeerDiscovery.Listener {
   private static final int FOR_EVER = Integer.MAX_VALUE;
   private static final Topic TOPIC = new Topic("hedge");

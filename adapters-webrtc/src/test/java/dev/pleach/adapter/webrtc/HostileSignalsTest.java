@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Whoever carries the signals may change, repeat and forge them; nobody gets in by that. */
 @Timeout(120)
-@Tag("once")
+@Tag("integration")
 class HostileSignalsTest {
   private static final WebRtcOptions SOON =
       WebRtcOptions.defaults()

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * What is chosen about paths is what is done, as the candidates show that peers tell each other.
  */
 @Timeout(120)
+@Tag("integration")
 class IcePathsTest {
   /** Where nobody listens, and no candidate of a peer's own is. */
   private static final int TOLD_PORT = 4_444;
@@ -67,6 +69,7 @@ class IcePathsTest {
   }
 
   @Test
+  @Tag("smoke")
   void portRange_isKept() {
     WebRtcOptions narrow = WebRtcOptions.defaults().withPorts(new PortRange(42_100, 42_163));
     try (Party alice = new Party(1, List.of(hub), narrow);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A hundred joins and leaves leave no thread, no file descriptor and no live connection behind. */
 @Timeout(600)
+@Tag("integration")
 class LeavesNothingTest {
   private static final int ROUNDS = 100;
   private static final List<String> KINDS = List.of("unused", "bare", "port");

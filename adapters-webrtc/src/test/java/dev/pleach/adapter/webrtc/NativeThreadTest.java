@@ -13,11 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Listeners are called on the library's own thread, and nobody who sends has to wait for them. */
 @Timeout(120)
+@Tag("integration")
 class NativeThreadTest {
   private static final int FRAMES = 3_000;
 

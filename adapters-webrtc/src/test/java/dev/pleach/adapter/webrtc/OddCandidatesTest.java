@@ -7,11 +7,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Candidates that the native library cannot read. */
 @Timeout(120)
+@Tag("integration")
 class OddCandidatesTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final CountDownLatch open = new CountDownLatch(1);

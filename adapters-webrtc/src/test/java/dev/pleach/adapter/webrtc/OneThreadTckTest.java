@@ -10,11 +10,13 @@ import java.net.URI;
 import java.security.SecureRandom;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The contract of transports as a web page has them: one thread for each, also for its listeners,
  * and neither the native library nor a network.
  */
+@Tag("integration")
 class OneThreadTckTest extends TransportTck {
   private final MemoryServer server = new MemoryServer();
 

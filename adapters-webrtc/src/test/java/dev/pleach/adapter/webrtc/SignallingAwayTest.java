@@ -14,11 +14,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Servers come and go; connections stay, and a new path is found for one that has lost its own. */
 @Timeout(120)
+@Tag("integration")
 class SignallingAwayTest {
   /** Another path is offered soon after one is lost. */
   private static final WebRtcOptions HASTY =

@@ -6,8 +6,10 @@ import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.DiscoveryTck;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of discovery, over a signalling server inside the process. */
+@Tag("integration")
 class WebRtcDiscoveryTckTest extends DiscoveryTck {
   private final SignalHub hub = new SignalHub();
 

@@ -6,8 +6,10 @@ import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.TransportTck;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of transports, over a signalling server inside the process. */
+@Tag("integration")
 class WebRtcTransportTckTest extends TransportTck {
   /** What cannot be set up is given up soon: dials that must fail wait for that. */
   private static final WebRtcOptions SOON =

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdFiguresTest {
   @Test
   @Tag("long")
-  @Tag("once")
   void smallCrowd_comesAndGoesAndIsBackAfterAKill_andNoWriteIsLost(@TempDir Path folder)
       throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--folder", folder.toString(), "--restart"));

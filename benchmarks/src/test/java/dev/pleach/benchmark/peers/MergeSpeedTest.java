@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * PlainWork}, which is done in turns with it, so neither the machine nor what else it does matters
  * much. What C2 makes of the two differs more: the usual ratios are those of C1, which tests have.
  */
+@Tag("long")
 class MergeSpeedTest {
   private static final String C1 = "-XX:TieredStopAtLevel=1";
   private static final int EDITS = 10_000;

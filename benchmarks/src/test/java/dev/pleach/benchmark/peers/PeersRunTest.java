@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class PeersRunTest {
 
   /** A program of its own does the task; nothing else needs to be installed for that. */
   @Test
+  @Tag("long")
   void pleachAloneIsMeasuredAndSaysWhatIsMissing() throws IOException {
     Path trace = folder.resolve("trace.json");
     Typing.together(200).write(trace);

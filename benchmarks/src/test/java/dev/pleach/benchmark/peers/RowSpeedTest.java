@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * time in that of {@link PlainWork}, the least of some rounds in turns, since a busy machine only
  * ever adds to a time. The usual ratios are those of C1, which tests have.
  */
+@Tag("long")
 class RowSpeedTest {
   private static final String C1 = "-XX:TieredStopAtLevel=1";
   private static final int EDITS = 10_000;
@@ -41,19 +42,16 @@ class RowSpeedTest {
   }
 
   @Test
-  @Tag("long")
   void opened() {
     judge(Workload.OPENED, Typing.alone(5 * EDITS), 0.3, SLOWER_MAX_WITH_DISK);
   }
 
   @Test
-  @Tag("long")
   void filled() {
     judge(Workload.FILLED, TwoNodes.notes(200), 45, SLOWER_MAX_WITH_DISK);
   }
 
   @Test
-  @Tag("long")
   void followed() {
     judge(Workload.FOLLOWED, TwoNodes.notes(50), 57, SLOWER_MAX_WITH_DISK);
   }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The room that a document takes at rest, in percent of what was put in as UTF-8 or JSON: its
  * signed history, and all of it with what it shows. Each bound is a tenth above the usual figure.
  */
-@Tag("once")
+@Tag("long")
 class StoredSizeTest {
   private static final DocumentName DOCUMENT = LoneReplica.document("stored");
   private static final Path TEXT = Path.of("text");

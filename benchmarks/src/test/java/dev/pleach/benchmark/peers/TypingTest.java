@@ -8,6 +8,7 @@ import dev.pleach.benchmark.peers.History.Patch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class TypingTest {
   }
 
   @Test
+  @Tag("long")
   void aTraceMayStartWithTextAndPasteMoreThanABlockHolds() throws IOException {
     String start = "\u4e2d".repeat(70_000);
     String pasted = "0123456789".repeat(100_000);

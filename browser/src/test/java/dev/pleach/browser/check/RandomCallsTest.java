@@ -7,8 +7,10 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.browser.engine.Engine;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class RandomCallsTest {
   private static String make(int seed) {
     PleachOptions options =

@@ -2,8 +2,10 @@ package dev.pleach.browser.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class RandomDocumentsTest {
   @Test
   void oneSeed_givesTheSameDocuments_andAnotherOthers() {

@@ -3,7 +3,9 @@ package dev.pleach.browser.store;
 import dev.pleach.port.Store;
 import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class PageStoreContractTest extends StoreTck {
   @Override
   protected Store open(Path place) {

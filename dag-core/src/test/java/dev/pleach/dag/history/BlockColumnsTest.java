@@ -16,11 +16,9 @@ import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Blocks as columns: what is written comes back, and damage is never taken for blocks. */
-@Tag("once")
 class BlockColumnsTest {
 
   // ---- goldens ----

@@ -20,13 +20,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
 /**
  * Laws over random histories: members invite, join, decide and make keys, and meet now and then.
  */
-@Tag("once")
 @PropertyDefaults(tries = 15, shrinking = ShrinkingMode.OFF)
 class MemberHistoryTest {
   private static final ScopeId NOTES = TestDevice.scope("notes");

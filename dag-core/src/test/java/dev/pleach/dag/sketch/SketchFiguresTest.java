@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The figures that sizes and costs are planned with. Fixed seeds: each run sees the same. */
-@Tag("once")
 class SketchFiguresTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 

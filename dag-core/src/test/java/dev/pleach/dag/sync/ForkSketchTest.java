@@ -21,11 +21,9 @@ import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An author with forked chains of more blocks than a list holds. */
-@Tag("once")
 class ForkSketchTest {
   private static final SigningKey FORKER = TestReplica.keyOf("forker");
   private static final int LONG = 2_400;

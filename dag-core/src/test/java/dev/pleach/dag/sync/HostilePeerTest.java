@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One honest session, and a peer that says what it likes. */
-@Tag("once")
 class HostilePeerTest {
   private static final long SECOND = SyncWorld.SECOND;
   private static final Sum128 NONCE = new Sum128(11, 12);
@@ -317,6 +316,7 @@ class HostilePeerTest {
 
   /** Each state that is not known might be an older one, which takes a walk to find out. */
   @Test
+  @Tag("long")
   void manyWrongStates_costNoWalkEach() {
     int documents = 300;
     Map<Long, DocumentName> byDoc8 = new TreeMap<>(Long::compareUnsigned);

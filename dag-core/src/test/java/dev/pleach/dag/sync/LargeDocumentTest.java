@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
  * Documents that are long or wide. Run under {@code -Xmx512m} they show that a transfer holds no
  * bodies and that a hundred thousand heads are no harm.
  */
-@Tag("once")
 class LargeDocumentTest {
   private static final ScopeSecret SECRET = TestReplica.secretOf("large");
   private static final ScopeId SCOPE = SECRET.scopeId(TestReplica.POLICY);

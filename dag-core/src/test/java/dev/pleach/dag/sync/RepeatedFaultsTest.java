@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is counted against a peer, and what is not. */
-@Tag("once")
 class RepeatedFaultsTest {
   private final SyncWorld world = new SyncWorld(7);
   private final TestReplica alice = world.replica("alice");
@@ -27,6 +26,7 @@ class RepeatedFaultsTest {
   }
 
   @Test
+  @Tag("long")
   void honestPeers_ofWhoseFramesAThirdIsLost_areNotNamed() {
     world.loss = 0.3;
     world.duplication = 0.1;

@@ -20,11 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is sent can be taken in by whoever has room for a few MiB of what is not proven yet. */
-@Tag("once")
 class SendPlanTest {
   private static final int AUTHORS = 100;
   private static final int BLOCKS = 60;

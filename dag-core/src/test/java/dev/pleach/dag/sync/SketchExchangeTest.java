@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Level 2: scopes that are compared by sketches. */
-@Tag("once")
 class SketchExchangeTest {
   private static final int SKETCH = 8;
   private static final int MORE = 9;
@@ -177,6 +176,7 @@ class SketchExchangeTest {
   }
 
   @Test
+  @Tag("long")
   void writing_whileManyDifferencesAreCompared_doesNotSpoilTheSketch() {
     share("tasks", 20_000);
     change("alice", "tasks", 0, 1_700); // more symbols than a first flight has

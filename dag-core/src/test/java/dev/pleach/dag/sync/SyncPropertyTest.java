@@ -14,10 +14,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-@Tag("once")
 @PropertyDefaults(tries = 25, shrinking = ShrinkingMode.OFF)
 class SyncPropertyTest {
   private static final String[] NAMES = {"alice", "bob", "carol"};

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A document whose blocks cannot be read at one side: it alone is left out. */
-@Tag("once")
 class UnreadableDocumentTest {
   private static final long HOUR = 3_600 * SyncWorld.SECOND;
 
@@ -65,6 +64,7 @@ class UnreadableDocumentTest {
 
   @ParameterizedTest
   @ValueSource(ints = {6, 120})
+  @Tag("long")
   void whereNobodyCanMendIt_theTwoDoNotTryForEver(int documents) {
     diverge(documents);
     atAlice.damage(name(documents / 2).documentId());

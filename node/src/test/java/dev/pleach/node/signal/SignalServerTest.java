@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The server with sockets, and the WebRTC transport over it. */
 @Timeout(120)
+@Tag("integration")
 class SignalServerTest {
   private static final InetSocketAddress ANY = new InetSocketAddress("127.0.0.1", 0);
   private static final SignalOptions COUNTED = SignalOptions.on(ANY).withMetrics(ANY);

@@ -30,9 +30,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the server of the todo page answers, without a browser. */
+@Tag("integration")
 class TodoPageAnswersTest {
   private static final Topic TOPIC = new Topic("hedge");
 

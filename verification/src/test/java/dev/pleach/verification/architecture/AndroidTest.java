@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The build checks signatures by whole classes, and must leave out two that are checked here. */
@@ -25,6 +26,7 @@ class AndroidTest {
               + "|java.nio.ByteBuffer.(slice\\(int|(get|put)\\(int, (\\[B|java)|mismatch|align).*");
 
   @Test
+  @Tag("long")
   void theModulesForAndroid_callNothingOfStreamsAndBuffersThatItLacks() throws IOException {
     List<String> calls = new ArrayList<>();
     for (Path module : Repository.modules()) {

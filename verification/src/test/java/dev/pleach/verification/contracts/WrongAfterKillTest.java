@@ -11,9 +11,11 @@ import dev.pleach.port.Store;
 import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stores whose fault shows when their process is killed; each is made anew in that process. */
+@Tag("integration")
 class WrongAfterKillTest {
   static final class Forgets extends StoreTck {
     @Override

@@ -87,6 +87,7 @@ class WrongTransportsTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource({"wrongTransports", "dev.pleach.verification.contracts.WrongConnections#all"})
+  @Tag("long")
   void wrongTransport_isToldWhichRuleItBreaks(
       String rule, String what, UnaryOperator<Transport> wrong) {
     making = wrong;

@@ -3,6 +3,7 @@ package dev.pleach.verification.fuzz;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -20,6 +21,7 @@ class FuzzCorpusTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void inputsNearThem_areTakenOrRefused(FuzzTarget target) {
     Random random = new Random(SEED);
     List<byte[]> corpus = FuzzCorpus.of(target);

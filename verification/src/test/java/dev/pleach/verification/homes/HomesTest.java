@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two people, each at home behind a router, share a database through a relay. */
 @Tag("long")
-@Tag("once")
 @Timeout(600)
 class HomesTest {
   private static final String CIRCUIT = "/p2p-circuit";

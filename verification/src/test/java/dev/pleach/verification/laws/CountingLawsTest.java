@@ -14,9 +14,7 @@ import dev.pleach.testkit.laws.CounterLaws;
 import java.math.BigInteger;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Tag;
 
-@Tag("once")
 class CountingLawsTest extends CounterLaws<DocumentState, Payload> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {

@@ -9,10 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Tag;
 
 /** A state-based type of somebody else's, here a grow-only set, comes in by its join. */
-@Tag("once")
 class JoinLawsTest extends JoinLaws<SortedSet<Integer>, Integer> {
   private static <T> SortedSet<T> with(SortedSet<T> set, Iterable<T> more) {
     SortedSet<T> union = new TreeSet<>(set);

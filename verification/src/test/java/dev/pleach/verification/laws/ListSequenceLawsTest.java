@@ -11,9 +11,7 @@ import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Value;
 import dev.pleach.testkit.laws.SequenceLaws;
 import java.util.List;
-import net.jqwik.api.Tag;
 
-@Tag("once")
 class ListSequenceLawsTest extends SequenceLaws<DocumentState, Payload> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {

@@ -25,11 +25,9 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** Documents of which some events do not count. */
-@Tag("once")
 class SkippedLawsTest {
   private static final int TRIES = 400;
 

@@ -31,10 +31,12 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A device has a database and a messenger on one encrypted store, under one key, over libp2p. */
+@Tag("integration")
 class MessengerBesideDatabaseTest {
   private static final long SECONDS_MAX = 60;
   private static final Digest GROUP = Digest.sha256("notices".getBytes(UTF_8));

@@ -302,7 +302,10 @@ public final class NodeRuntime implements AutoCloseable {
     return counters;
   }
 
-  /** Completes if a standby may have taken the store over; see {@link Store#givenUp}. */
+  /**
+   * Completes if a standby may have taken the store over; see {@link
+   * dev.pleach.port.Store#givenUp}.
+   */
   public CompletionStage<String> storeGivenUp() {
     return store.givenUp();
   }

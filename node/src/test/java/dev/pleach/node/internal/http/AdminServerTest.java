@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP face, spoken to byte by byte: what is not a program of this machine's is refused. */
+@Tag("integration")
 class AdminServerTest {
   private static final String TYPE = "Content-Type: application/json\r\n";
   private static final String HOST = "Host: 127.0.0.1\r\n";

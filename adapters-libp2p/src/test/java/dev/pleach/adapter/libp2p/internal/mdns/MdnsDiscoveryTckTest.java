@@ -12,8 +12,10 @@ import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.DiscoveryTck;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of discovery, between transports on loopback and a network without sockets. */
+@Tag("integration")
 class MdnsDiscoveryTckTest extends DiscoveryTck {
   private final List<FakeLan> network = FakeLan.network();
 

@@ -20,9 +20,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The parts of mDNS that need no network. */
+@Tag("integration")
 class MdnsTest {
   private static final PeerId ALICE = peer(1);
   private static final PeerId BOB = peer(2);

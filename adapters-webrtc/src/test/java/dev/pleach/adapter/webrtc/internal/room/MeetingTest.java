@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which offers belong to a connection, without a network: nothing that is asked for happens. */
+@Tag("integration")
 class MeetingTest implements Meeting.Host {
   private static final byte[] NONCE = new byte[32];
   private String sdp = "";

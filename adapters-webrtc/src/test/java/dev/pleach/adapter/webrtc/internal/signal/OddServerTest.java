@@ -207,7 +207,6 @@ class OddServerTest implements Signals.Listener {
   }
 
   @Test
-  @Tag("once")
   void serverThatWelcomesTwice_isPingedAsOftenAsOthers() throws Exception {
     hear(WELCOME, "up 0");
     hear(WELCOME, "up 0");

@@ -8,6 +8,7 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ZipStandInsTest {
@@ -73,6 +74,7 @@ class ZipStandInsTest {
   }
 
   @Test
+  @Tag("long")
   void inflater_judgesSoundAndDamagedBytes_asTheJdk() {
     for (int i = 0; i < 1_000; i++) {
       byte[] raw = raw();

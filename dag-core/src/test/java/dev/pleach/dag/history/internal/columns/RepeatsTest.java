@@ -11,10 +11,8 @@ import java.util.Random;
 import java.util.zip.Deflater;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("once")
 class RepeatsTest {
   /** The example of docs/spec/columns.md. */
   private static final byte[] EXAMPLE = HexFormat.of().parseHex("0d02020102050402040c61622d21");

@@ -28,11 +28,9 @@ import java.util.Random;
 import java.util.zip.Deflater;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compact and deflated bodies of packs. */
-@Tag("once")
 class PackBodyTest {
   private static final DocumentId DOC = Samples.DOC;
 

@@ -1,0 +1,80 @@
+package dev.pleach.build;
+
+import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.util.Optional;
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyAttributes;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/**
+ * Applies two system properties to every jqwik property, and prints the command that repeats a
+ * failure.
+ *
+ * <ul>
+ *   <li>{@value #TRIES_PERCENT} is the share of its declared tries that a property runs. The
+ *       default is 100. No property is reduced below {@value #FEWEST_TRIES} tries.
+ *   <li>{@value #SEED} is the seed of every property. By default each property draws a seed.
+ * </ul>
+ *
+ * <p>Properties in static nested classes are left unchanged. Such a class is a fixture that a test
+ * runs itself, and that test may need all tries to find a planted fault.
+ */
+public final class PropertySettings implements AroundPropertyHook {
+  private static final String TRIES_PERCENT = "pleach.test.triesPercent";
+  private static final String SEED = "pleach.test.seed";
+  private static final int FEWEST_TRIES = 5;
+  private static final int JQWIK_DEFAULT_TRIES = 1000;
+
+  /** Returns the number of tries that a property runs when it declares {@code declared} tries. */
+  public static int scaledTries(int declared, int percent) {
+    int scaled = Math.toIntExact((long) declared * percent / 100);
+    return Math.max(scaled, Math.min(declared, FEWEST_TRIES));
+  }
+
+  @Override
+  public PropagationMode propagateTo() {
+    return PropagationMode.ALL_DESCENDANTS;
+  }
+
+  /** Runs this hook after the hook that applies {@code @PropertyDefaults}. */
+  @Override
+  public int aroundPropertyProximity() {
+    return 90;
+  }
+
+  @Override
+  public PropertyExecutionResult aroundProperty(
+      PropertyLifecycleContext context, PropertyExecutor property) {
+    if (Modifier.isStatic(context.containerClass().getModifiers())) {
+      return property.execute();
+    }
+    PropertyAttributes attributes = context.attributes();
+    int percent = Integer.getInteger(TRIES_PERCENT, 100);
+    attributes.setTries(scaledTries(attributes.tries().orElse(JQWIK_DEFAULT_TRIES), percent));
+    Optional.ofNullable(System.getProperty(SEED)).ifPresent(attributes::setSeed);
+
+    PropertyExecutionResult result = property.execute();
+    if (result.status() == PropertyExecutionResult.Status.FAILED) {
+      result.seed().ifPresent(seed -> System.err.println(repeatCommand(context, percent, seed)));
+    }
+    return result;
+  }
+
+  /** The command names the share of tries because jqwik derives the size of values from it. */
+  private static String repeatCommand(PropertyLifecycleContext context, int percent, String seed) {
+    return String.join(
+        " ",
+        "To repeat this failure: ./mvnw -pl " + Path.of("").toAbsolutePath().getFileName(),
+        "-am test -Dtest='"
+            + context.containerClass().getName()
+            + "#"
+            + context.targetMethod().getName()
+            + "'",
+        "-D" + SEED + "=" + seed,
+        "-D" + TRIES_PERCENT + "=" + percent);
+  }
+}
