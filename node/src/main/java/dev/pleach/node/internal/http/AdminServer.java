@@ -515,6 +515,8 @@ public final class AdminServer implements AutoCloseable {
         counters.add(Count.CALL_ERRORS, begun ? 1 : 0); // else the status tells
       }
       if (isBytes) {
+        // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete answer.
+        exchange.getResponseBody().flush();
         throw new IOException(message); // closes the connection, so that nobody takes it for whole
       }
       if (begun) {
