@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,9 @@ class AdminServerTest {
 
   private static final Gate OPEN = new Gate(Optional.empty(), List.of());
   private static final Duration FOR_EVER = Duration.ofDays(1);
+
+  /** On JDK 25 the default executor is the common pool, which has one thread on two cores. */
+  private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
   private AdminServer server = start(Optional.empty());
 
@@ -366,7 +370,8 @@ class AdminServerTest {
           } catch (IOException e) {
             return "cut";
           }
-        });
+        },
+        NEW_THREAD);
   }
 
   @Test
@@ -375,7 +380,8 @@ class AdminServerTest {
     serve(slow);
     CompletableFuture<String> begun = ask();
     slow.asked.await();
-    CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> server.close(FOR_EVER));
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(() -> server.close(FOR_EVER), NEW_THREAD);
     String other = "";
     while (!other.startsWith("HTTP/1.1 503 ")) { // else it has not begun to close
       other = send("GET / HTTP/1.1\r\n" + HOST + "\r\n");
