@@ -2,12 +2,18 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CommitResult;
+import dev.pleach.port.ForwardingStore;
+import dev.pleach.port.KeyStore;
 import dev.pleach.port.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -97,22 +103,44 @@ class IndexTest {
     return rows.get();
   }
 
+  /** Copies each commit to a snapshot until the snapshot has more view rows than a limit. */
+  private record SnapshottingStore(Store inner, Store snapshot, int rowsMax)
+      implements ForwardingStore {
+    @Override
+    public CommitResult commit(Batch batch) {
+      if (rowsOfViews(snapshot) <= rowsMax) {
+        var unused = snapshot.commit(batch);
+      }
+      return inner.commit(batch);
+    }
+  }
+
+  /**
+   * The build may or may not finish before the database is closed. The snapshot ends at about half
+   * of the index or earlier, so the snapshot always contains an unfinished build.
+   */
   @Test
   void indexThatWasBegun_isMadeAfterAStart_alsoWhileNobodyAsks() {
-    Store store = InMemStore.create();
-    PleachOptions options = PleachOptions.builder(store, InMemKeyStore.create()).build();
     int documents = 3_000;
-    try (Pleach before = Pleach.open(options)) {
+    KeyStore keys = InMemKeyStore.create();
+    SnapshottingStore store =
+        new SnapshottingStore(InMemStore.create(), InMemStore.create(), documents + documents / 2);
+    try (Hurried lane = new Hurried();
+        Pleach before = Pleach.open(PleachOptions.builder(store, keys).scheduler(lane).build())) {
       Collection many = before.createDatabase().createCollection("many");
       many.insertMany(
           IntStream.range(0, documents).mapToObj(i -> Document.of("_id", i, "n", i)).toList());
-      var unused = many.createIndexAsync(Index.ascending("n"));
+      // On the engine's thread, the definition is queued before the build can make progress.
+      var unused =
+          CompletableFuture.supplyAsync(
+                  () -> many.createIndexAsync(Index.ascending("n")), lane::run)
+              .join();
     }
-    assertThat(rowsOfViews(store)).isLessThan(2 * documents);
-    try (Pleach after = Pleach.open(options)) {
-      for (int looks = 0; rowsOfViews(store) < 2 * documents; looks++) {
-        assertThat(looks).as("looks at the index").isLessThan(100_000);
-        after.replica().status().toCompletableFuture().join();
+    assertThat(rowsOfViews(store.snapshot())).isLessThan(2 * documents);
+
+    for (Store reopened : List.of(store.snapshot(), store.inner())) {
+      try (Pleach after = Pleach.open(PleachOptions.builder(reopened, keys).build())) {
+        await("the index is complete").until(() -> rowsOfViews(reopened) >= 2 * documents);
       }
     }
   }
