@@ -6,6 +6,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.jvm.JdkSockets;
 import dev.pleach.adapter.webrtc.internal.jvm.LoopThread;
+import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -41,12 +43,36 @@ import org.junit.jupiter.api.Timeout;
 class OddServerTest implements Signals.Listener {
   private static final String WELCOME = "{\"type\":\"welcome\",\"version\":1,\"id\":\"me\"}";
   private static final Pattern KEY = Pattern.compile("(?i)sec-websocket-key: *(\\S+)");
+  private static final int PING_MILLIS = 5_000;
 
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
   private final LoopThread loop = new LoopThread();
+  private final TimerRecorder timers = new TimerRecorder();
   private ServerSocket listening;
   private WebSocketSignals signals;
   private Socket client;
+
+  /** Records the timers of the client, and lets a test decide when the ping timers expire. */
+  private final class TimerRecorder implements Loop {
+    final List<Integer> delays = new CopyOnWriteArrayList<>();
+    final BlockingQueue<Runnable> pings = new LinkedBlockingQueue<>();
+    volatile boolean arePingsManual;
+
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(task);
+    }
+
+    @Override
+    public void after(int millis, Runnable task) {
+      delays.add(millis);
+      if (arePingsManual && millis == PING_MILLIS) {
+        pings.add(task);
+      } else {
+        loop.after(millis, task);
+      }
+    }
+  }
 
   @BeforeEach
   void connect() throws IOException {
@@ -54,9 +80,9 @@ class OddServerTest implements Signals.Listener {
     WebRtcOptions options =
         WebRtcOptions.defaults()
             .withLimit(WebRtcOptions.Limit.SIGNAL_REDIAL_MILLIS_MAX, 2_000)
-            .withLimit(WebRtcOptions.Limit.SIGNAL_PING_MILLIS, 5_000);
+            .withLimit(WebRtcOptions.Limit.SIGNAL_PING_MILLIS, PING_MILLIS);
     signals =
-        new WebSocketSignals(uri(), options, loop, new JdkSockets(options, loop), bytes -> {});
+        new WebSocketSignals(uri(), options, timers, new JdkSockets(options, loop), bytes -> {});
     loop.execute(() -> signals.start(this));
     loop.execute(() -> signals.join("the-room", Optional.empty()));
     client = accept();
@@ -179,13 +205,15 @@ class OddServerTest implements Signals.Listener {
   /** As fast as the network goes, if its word alone counted. */
   @Test
   void serverThatSaysComeBackAtOnceEachTime_isDialledWithGrowingWaits() throws Exception {
-    long began = System.nanoTime();
     for (int i = 0; i < 3; i++) {
       say("{\"type\":\"bye\",\"reconnectMillis\":0}");
       client.close();
       client = accept();
     }
-    assertThat(System.nanoTime() - began).isGreaterThan(3_000_000_000L); // 0.5, 1 and 2 s
+    int setUpMillis = WebRtcOptions.defaults().limit(WebRtcOptions.Limit.SIGNAL_SET_UP_MILLIS_MAX);
+    assertThat(timers.delays)
+        .filteredOn(millis -> millis != setUpMillis)
+        .startsWith(500, 1_000, 2_000);
   }
 
   /** Such as the page of a network that wants a password first. */
@@ -208,13 +236,15 @@ class OddServerTest implements Signals.Listener {
 
   @Test
   void serverThatWelcomesTwice_isPingedAsOftenAsOthers() throws Exception {
+    timers.arePingsManual = true;
     hear(WELCOME, "up 0");
     hear(WELCOME, "up 0");
+    assertThat(timers.pings).hasSize(1);
+
+    loop.execute(timers.pings.remove());
     saidUntil("\"ping\"");
-    long first = System.nanoTime();
     hear("{\"type\":\"peer-joined\",\"room\":\"the-room\",\"id\":\"x\"}", "came x");
-    saidUntil("\"ping\"");
-    assertThat(System.nanoTime() - first).isGreaterThan(2_000_000_000L);
+    assertThat(timers.pings).hasSize(1);
   }
 
   @Test
