@@ -10,6 +10,7 @@ class Connection {
   #tell
   #pc
   #channel
+  #isOpen = false
   #left = 0
   #sent = 0
   #draining = false
@@ -26,22 +27,32 @@ class Connection {
       else if (state === 'disconnected' || state === 'failed') tell('disconnected')
       else if (state === 'closed') tell('ended', 'the connection has closed')
     }
-    if (offers) this.#take(this.#pc.createDataChannel(LABEL, { ordered: true, protocol: PROTOCOL }))
-    else this.#pc.ondatachannel = ({ channel }) => this.#take(channel)
+    if (offers) this.#take(this.#pc.createDataChannel(LABEL, { ordered: true, protocol: PROTOCOL }), true)
+    else this.#pc.ondatachannel = ({ channel }) => this.#take(channel, false)
   }
 
-  #take (channel) {
+  #take (channel, offers) {
     if (this.#channel || channel.label !== LABEL || channel.protocol !== PROTOCOL) {
       this.#tell('ended', `a channel '${channel.label}' came that is none of ours`)
       return
     }
     this.#channel = channel
     channel.binaryType = 'arraybuffer'
-    channel.onmessage = ({ data }) => this.#tell('message', data)
+    channel.onmessage = ({ data }) => {
+      this.#reportOpen()
+      this.#tell('message', data)
+    }
     channel.onclose = () => this.#tell('ended', 'the channel has closed')
-    const open = () => this.#tell('open')
-    if (channel.readyState === 'open') open()
-    else channel.onopen = open
+    // Chromium announces the other side's channel as open slightly before the channel can send, and
+    // drops messages in between. The answering side therefore waits for the first message, which
+    // the offering side sends as soon as its own channel is open.
+    if (offers) channel.onopen = () => this.#reportOpen()
+  }
+
+  #reportOpen () {
+    if (this.#isOpen) return
+    this.#isOpen = true
+    this.#tell('open')
   }
 
   async offer (restart) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,13 +21,23 @@ class PackageUnderNodeTest {
   @Test
   @Timeout(300)
   void testsInJavaScript_pass(@TempDir Path folder) throws Exception {
+    assertScriptPasses("package.mjs", folder.toString());
+  }
+
+  @Test
+  @Timeout(300)
+  void webRtcTestsInJavaScript_pass() throws Exception {
+    assertScriptPasses("webrtc.mjs");
+  }
+
+  private static void assertScriptPasses(String script, String... arguments) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node").toAbsolutePath();
     assumeTrue(Files.exists(node), "skipped: .ci/interop-setup installs the Node that it needs");
+    List<String> command =
+        new ArrayList<>(List.of(node.toString(), "browser/src/test/js/" + script));
+    command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(node.toString(), "browser/src/test/js/package.mjs", folder.toString())
-            .directory(ROOT.toFile())
-            .redirectErrorStream(true)
-            .start();
+        new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(said).isZero();
   }
