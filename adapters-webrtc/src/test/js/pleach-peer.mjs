@@ -170,7 +170,7 @@ export class PleachPeer {
   }
 
   attempt(peer, member, connection, offers) {
-    const attempt = new Attempt(this, peer, member, connection);
+    const attempt = new Attempt(this, peer, member, connection, offers);
     this.attempts.set(connection, attempt);
     if (!offers) attempt.pc.ondatachannel = (event) => attempt.adopt(event.channel);
     return attempt;
@@ -179,8 +179,8 @@ export class PleachPeer {
 
 /** One connection: its set-up, the proof, and frames with credit. */
 class Attempt {
-  constructor(host, peer, member, connection) {
-    Object.assign(this, { host, peer, member, connection });
+  constructor(host, peer, member, connection, offers) {
+    Object.assign(this, { host, peer, member, connection, offers });
     this.pc = new host.rtc({ iceServers: [] });
     this.nonce = crypto.getRandomValues(new Uint8Array(32));
     this.early = [];
@@ -234,18 +234,19 @@ class Attempt {
       if (this.isProven) this.message(bytes).catch((e) => this.refuse(e));
       else queue = queue.then(() => this.message(bytes)).catch((e) => this.refuse(e));
     };
-    const prove = async () => {
-      const signature = await this.host.sign(statement('pleach/webrtc/proof/1', this.fingerprint,
-        this.itsFingerprint, this.itsNonce, this.host.key, keyOf(this.peer)));
-      const proof = new Uint8Array(101);
-      proof[0] = 1;
-      proof.set(this.host.key, 1);
-      proof.set(signature, 33);
-      new DataView(proof.buffer).setUint32(97, WINDOW);
-      channel.send(proof);
-    };
-    if (channel.readyState === 'open') prove();
-    else channel.onopen = prove;
+    // The answering side sends its proof in message(): Chromium may drop what is sent earlier.
+    if (this.offers) channel.onopen = () => this.prove().catch((e) => this.refuse(e));
+  }
+
+  async prove() {
+    const signature = await this.host.sign(statement('pleach/webrtc/proof/1', this.fingerprint,
+      this.itsFingerprint, this.itsNonce, this.host.key, keyOf(this.peer)));
+    const proof = new Uint8Array(101);
+    proof[0] = 1;
+    proof.set(this.host.key, 1);
+    proof.set(signature, 33);
+    new DataView(proof.buffer).setUint32(97, WINDOW);
+    this.channel.send(proof);
   }
 
   refuse(e) {
@@ -261,6 +262,7 @@ class Attempt {
       await verify(this.peer, bytes.slice(33, 97), statement('pleach/webrtc/proof/1',
         this.itsFingerprint, this.fingerprint, this.nonce, keyOf(this.peer), this.host.key));
       this.credit = new DataView(bytes.buffer, bytes.byteOffset).getUint32(97);
+      if (!this.offers) await this.prove();
       this.isProven = true;
       this.resolve(this);
       this.host.onChannel(this);

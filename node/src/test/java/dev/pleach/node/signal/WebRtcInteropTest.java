@@ -243,6 +243,16 @@ class WebRtcInteropTest implements ConnectionListener {
   @Test
   void chromiumPage_isDialledProvenAndEchoes() throws Exception {
     chromium("");
+    assertPageIsDialledAndEchoes();
+  }
+
+  @Test
+  void chromiumPage_whoseChannelDropsEarlyMessages_isProvenAndEchoes() throws Exception {
+    chromium("&drop=1");
+    assertPageIsDialledAndEchoes();
+  }
+
+  private void assertPageIsDialledAndEchoes() throws Exception {
     String peer = awaitSaid("peer");
     PeerId reached =
         transport
