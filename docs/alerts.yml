@@ -17,7 +17,8 @@ groups:
           summary: "{{ $labels.instance }} is not healthy: {{ $labels.reason }}"
           description: "'pleach client status' says more; OPERATING.md says what helps."
       - alert: PleachStartsSlowly
-        expr: pleach_unhealthy{reason="starting"} == 1
+        # A standby also reports "starting". A standby that cannot reach PostgreSQL raises the alert.
+        expr: pleach_unhealthy{reason="starting"} == 1 unless ignoring(reason) pleach_standby == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -21,4 +21,24 @@ public non-sealed interface StoreProvider extends Provider {
    * @throws StoreException if the store cannot be opened
    */
   Store open(Settings settings);
+
+  /**
+   * Opens a store like {@link #open(Settings)}, and notifies the listener while the call waits as a
+   * standby. The default implementation never notifies the listener.
+   */
+  default Store open(Settings settings, StandbyListener listener) {
+    return open(settings);
+  }
+
+  /** Receives the standby state of a store that is being opened, on the thread that opens it. */
+  @FunctionalInterface
+  interface StandbyListener {
+    /**
+     * Reports the start or the end of a wait.
+     *
+     * @param isStandby true if the store's server is reachable and another process holds the store;
+     *     false once the wait has ended, whether by a takeover or by a failure
+     */
+    void standbyChanged(boolean isStandby);
+  }
 }

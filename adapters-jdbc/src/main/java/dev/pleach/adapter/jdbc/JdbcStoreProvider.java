@@ -29,6 +29,11 @@ public final class JdbcStoreProvider implements StoreProvider {
 
   @Override
   public Store open(Settings settings) {
+    return open(settings, isStandby -> {});
+  }
+
+  @Override
+  public Store open(Settings settings, StandbyListener listener) {
     if (settings.find(ENCRYPTION_KEY).isPresent()) {
       throw new IllegalArgumentException(
           "the store 'postgres' does not encrypt, so the setting '"
@@ -40,8 +45,8 @@ public final class JdbcStoreProvider implements StoreProvider {
     ServerUrl server = new ServerUrl(settings.require(URL), settings.find(USER));
     String schema = settings.find(SCHEMA).orElse("pleach");
     if (settings.isOn(STANDBY, false)) {
-      return JdbcStore.await(
-          server, schema, new Standby(settings.number(SILENCE, Standby.SILENCE_SECONDS)));
+      int silenceSeconds = settings.number(SILENCE, Standby.SILENCE_SECONDS);
+      return JdbcStore.await(server, schema, new Standby(silenceSeconds, listener));
     }
     if (settings.find(SILENCE).isPresent()) {
       throw new IllegalArgumentException("the setting '" + SILENCE + "' needs standby=true");

@@ -1,6 +1,7 @@
 package dev.pleach.adapter.jdbc;
 
 import dev.pleach.port.StoreException;
+import dev.pleach.port.StoreProvider.StandbyListener;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -14,8 +15,9 @@ import org.slf4j.LoggerFactory;
  * clocks have to agree, and whoever has lost the lock has nothing left to write over.
  *
  * @param silenceSeconds after which the server ends a session that says nothing
+ * @param listener is notified while another session holds the lock
  */
-record Standby(int silenceSeconds) {
+record Standby(int silenceSeconds, StandbyListener listener) {
   static final int SILENCE_SECONDS = 10;
   static final int SILENCE_SECONDS_MIN = 4;
   static final int SILENCE_SECONDS_MAX = 3_600;
@@ -51,6 +53,10 @@ record Standby(int silenceSeconds) {
     }
   }
 
+  Standby(int silenceSeconds) {
+    this(silenceSeconds, isStandby -> {});
+  }
+
   /**
    * Waits for the lock, however long another holds it or the server is away.
    *
@@ -81,9 +87,7 @@ record Standby(int silenceSeconds) {
       set(connection, "pleach standby " + layout.name());
       if (!Session.tryLock(connection, layout)) {
         LOG.info("another node holds the schema {}: waiting as its standby", layout.name());
-        while (!Session.tryLock(connection, layout)) {
-          pause(layout);
-        }
+        pollLock(connection, layout);
         LOG.info("taking over the schema {}", layout.name());
       }
       set(connection, "pleach active " + layout.name());
@@ -91,6 +95,17 @@ record Standby(int silenceSeconds) {
     } catch (SQLException | RuntimeException | Error e) {
       Connections.discard(connection);
       throw e;
+    }
+  }
+
+  private void pollLock(Connection connection, Layout layout) throws SQLException {
+    listener.standbyChanged(true);
+    try {
+      while (!Session.tryLock(connection, layout)) {
+        pause(layout);
+      }
+    } finally {
+      listener.standbyChanged(false);
     }
   }
 

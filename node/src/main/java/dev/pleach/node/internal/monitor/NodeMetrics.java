@@ -31,6 +31,10 @@ final class NodeMetrics {
   }
 
   static void counters(PrometheusText page, Counters all) {
+    page.gauge(
+        "pleach_standby",
+        "1 while the node waits for a store that another node holds.",
+        all.isStandby() ? 1 : 0);
     page.counter(
         "pleach_document_writes_total",
         "Documents changed in the store, for calls and peers.",

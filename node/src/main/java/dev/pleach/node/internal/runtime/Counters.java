@@ -41,6 +41,7 @@ public final class Counters {
   private final AtomicLongArray problems = new AtomicLongArray(Problem.Kind.values().length);
   private final Durations commits = new Durations();
   private final Durations calls = new Durations();
+  private volatile boolean isStandby;
 
   public void add(Count what, long count) {
     counts.addAndGet(what.ordinal(), count);
@@ -61,6 +62,15 @@ public final class Counters {
       all.put(kind.name().toLowerCase(Locale.ROOT), problems.get(kind.ordinal()));
     }
     return all;
+  }
+
+  void setStandby(boolean isStandby) {
+    this.isStandby = isStandby;
+  }
+
+  /** Returns true while the node waits for a store that another node holds. */
+  public boolean isStandby() {
+    return isStandby;
   }
 
   public Durations commits() {

@@ -100,7 +100,7 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
     return store.name().equals(STORE) || store.name().equals(SQLITE);
   }
 
-  Store openStore(DataDirectory directory) {
+  Store openStore(DataDirectory directory, StoreProvider.StandbyListener listener) {
     Settings plain = store.settings().with(StoreProvider.DIRECTORY, directory.path().toString());
     boolean isOfProgram = store.name().equals(STORE) && directory.isInSqlite();
     return Provider.named(StoreProvider.class, isOfProgram ? SQLITE : store.name())
@@ -108,7 +108,8 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
             directory
                 .keyStore()
                 .map(keys -> plain.with(StoreProvider.ENCRYPTION_KEY, keys.storeKey().hex()))
-                .orElse(plain));
+                .orElse(plain),
+            listener);
   }
 
   List<Transport> transports(KeyStore keys) {

@@ -106,7 +106,8 @@ public final class NodeRuntime implements AutoCloseable {
       Counters counters) {
     parts.checkAddresses();
     directory.requireOwn();
-    WatchedStore store = new WatchedStore(parts.openStore(directory), directory.path());
+    WatchedStore store =
+        new WatchedStore(parts.openStore(directory, counters::setStandby), directory.path());
     try {
       KeyStore keys = directory.keys();
       PleachOptions.Builder options =
