@@ -28,5 +28,10 @@ set "PLEACH_REST=%PLEACH_REST:RAM=%"
 if "%PLEACH_REST%" == "%PLEACH_GIVEN%" set "PLEACH_YOUNG=%PLEACH_YOUNG% -Xms32m"
 for %%c in (demo import replay simulate verify) do if "%~1" == "%%c" set "PLEACH_YOUNG="
 
-"%PLEACH_ROOT%\runtime\bin\java.exe" "-Xbootclasspath/a:%PLEACH_SIGNED%" %PLEACH_YOUNG% %PLEACH_OPTS% -jar "%PLEACH_ROOT%\lib\pleach-node.jar" %*
+rem java.exe replaces the characters of an argument that the ANSI code page lacks. The environment
+rem keeps all characters, so the node restores the arguments from this variable. The assignment has
+rem no quotes of its own, which would invert the quoting of the arguments.
+set PLEACH_ARGUMENTS=%*
+
+"%PLEACH_ROOT%\runtime\bin\java.exe" "-Xbootclasspath/a:%PLEACH_SIGNED%" -Dpleach.launcher=cmd -Dfile.encoding=UTF-8 %PLEACH_YOUNG% %PLEACH_OPTS% -jar "%PLEACH_ROOT%\lib\pleach-node.jar" %*
 exit /b %ERRORLEVEL%

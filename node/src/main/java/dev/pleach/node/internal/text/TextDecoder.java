@@ -112,11 +112,15 @@ public final class TextDecoder {
 
   /**
    * Returns the arguments as they were given. Java has decoded them by the locale, in which two
-   * names may have become one; Linux still has their bytes.
+   * names may have become one; Linux still has their bytes. For Windows see {@link
+   * WindowsArguments}.
    *
    * @throws Failures.BadInputException if one is not UTF-8, or can no longer be known
    */
   public static String[] arguments(String[] given) {
+    if (File.separatorChar == '\\') {
+      return WindowsArguments.ofThisProcess(System.getProperty(LOCALE_ENCODING, "")).restore(given);
+    }
     if (Arrays.stream(given).allMatch(TextDecoder::isAscii)) {
       return given;
     }
