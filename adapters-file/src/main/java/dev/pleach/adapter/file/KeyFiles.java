@@ -136,6 +136,7 @@ final class KeyFiles {
           Files.deleteIfExists(beside);
           return;
         }
+        OwnerAcl.apply(beside); // before the file contains the key
         writeAndForce(channel, new KeyText(role, form).write(seed.get()));
         if (role == KeyRole.AUTHOR) {
           CopyMark.of(file).write(beside); // before others can see the key

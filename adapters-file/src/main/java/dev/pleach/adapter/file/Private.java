@@ -41,6 +41,7 @@ final class Private {
   static boolean makeDirectory(Path directory) throws IOException {
     try {
       Files.createDirectory(directory, attributes(directory, "rwx------"));
+      OwnerAcl.apply(directory);
       return true;
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
@@ -74,7 +75,7 @@ final class Private {
   /** Returns true if what is made here for its owner only is open to others all the same. */
   static boolean ignoresPermissions(Path directory) throws IOException {
     if (!isPosix(directory)) {
-      return false;
+      return OwnerAcl.isMissing(directory);
     }
     Path probe =
         Files.createTempFile(directory, "probe-", ".part", attributes(directory, "rw-------"));
