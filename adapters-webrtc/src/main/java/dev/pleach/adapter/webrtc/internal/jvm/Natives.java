@@ -37,7 +37,7 @@ public final class Natives {
       make().end();
       return "";
     } catch (LinkageError | ClassNotFoundException | RuntimeException e) {
-      return reason(e);
+      return NativeJar.ofThisSystem().remedyIfAbsent().orElseGet(() -> reason(e));
     }
   }
 
