@@ -143,57 +143,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The node has only that of the system which builds it. -->
-            <id>webrtc</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/webrtc</outputDirectory>
-              <stripVersion>true</stripVersion>
-              <overWriteReleases>true</overWriteReleases>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>dev.onvoid.webrtc</groupId>
-                  <artifactId>webrtc-java</artifactId>
-                  <version>${webrtc.version}</version>
-                  <classifier>linux-x86_64</classifier>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>dev.onvoid.webrtc</groupId>
-                  <artifactId>webrtc-java</artifactId>
-                  <version>${webrtc.version}</version>
-                  <classifier>linux-aarch64</classifier>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>dev.onvoid.webrtc</groupId>
-                  <artifactId>webrtc-java</artifactId>
-                  <version>${webrtc.version}</version>
-                  <classifier>macos-x86_64</classifier>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>dev.onvoid.webrtc</groupId>
-                  <artifactId>webrtc-java</artifactId>
-                  <version>${webrtc.version}</version>
-                  <classifier>macos-aarch64</classifier>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>dev.onvoid.webrtc</groupId>
-                  <artifactId>webrtc-java</artifactId>
-                  <version>${webrtc.version}</version>
-                  <classifier>windows-x86_64</classifier>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>

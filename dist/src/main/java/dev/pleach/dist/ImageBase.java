@@ -1,12 +1,9 @@
 package dev.pleach.dist;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +26,19 @@ final class ImageBase {
   private static final List<String> RESOLVERS =
       List.of("libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2");
 
+  private static final String SOURCES = "/usr/share/doc/SOURCES.txt";
+  private static final String SOURCES_HEADING =
+      """
+      The shell, the system libraries and the locale of this image are unchanged files from the
+      distribution that /etc/os-release names. Each line below names one of their source packages,
+      in the form that "apt-get source" takes. The licences are in /usr/share/doc/*/copyright.
+
+      """;
+
   private ImageBase() {}
 
   static boolean canBeTaken() {
-    return Files.exists(Path.of("/var/lib/dpkg/status"));
+    return Dpkg.isAvailable();
   }
 
   /** Returns the files, by their paths in the image. */
@@ -57,20 +62,35 @@ final class ImageBase {
     for (Path file : taken) {
       files.put(file.toString(), file.toRealPath());
     }
-    // Their licences, and their versions where scanners look for them in an image without dpkg.
-    Path states = Files.createDirectories(sources.work().resolve("status.d"));
-    for (String name : packagesOf(files.values())) {
-      String bare = name.replaceFirst(":.*", "");
-      Path state = Files.writeString(states.resolve(bare), run(List.of("dpkg-query", "-s", name)));
-      files.put("/var/lib/dpkg/status.d/" + bare, state);
-      putIfThere(files, "/usr/share/doc/" + bare + "/copyright");
-    }
-    for (String licence : List.of("GPL-2", "GPL-3", "LGPL-2", "LGPL-2.1", "LGPL-3")) {
-      putIfThere(files, "/usr/share/common-licenses/" + licence);
-    }
+    addPackageRecords(sources, files);
     putIfThere(files, "/etc/os-release");
     putIfThere(files, "/etc/debian_version");
     return files;
+  }
+
+  /**
+   * Adds the licence and the source version of each package that the files come from. The status
+   * files are in the place where scanners look for them in an image without dpkg.
+   */
+  private static void addPackageRecords(Sources sources, Map<String, Path> files)
+      throws IOException {
+    Path states = Files.createDirectories(sources.work().resolve("status.d"));
+    Set<String> sourcePackages = new TreeSet<>();
+    for (String name : Dpkg.packagesOf(files.values())) {
+      String bare = name.replaceFirst(":.*", "");
+      Path state = Files.writeString(states.resolve(bare), Dpkg.status(name));
+      files.put("/var/lib/dpkg/status.d/" + bare, state);
+      files.put(Dpkg.copyright(name).toString(), Dpkg.copyright(name).toRealPath());
+      sourcePackages.add(Dpkg.source(name));
+    }
+    String list = SOURCES_HEADING + String.join("\n", sourcePackages) + "\n";
+    files.put(SOURCES, Files.writeString(sources.work().resolve("SOURCES.txt"), list));
+    // The copyright files refer to these texts.
+    try (Stream<Path> texts = Files.list(Path.of("/usr/share/common-licenses"))) {
+      for (Path text : texts.toList()) {
+        files.put(text.toString(), text.toRealPath());
+      }
+    }
   }
 
   private static void putIfThere(Map<String, Path> files, String name) throws IOException {
@@ -85,12 +105,14 @@ final class ImageBase {
     installation.files().values().stream()
         .filter(file -> file.toString().endsWith(".so"))
         .forEach(programs::add);
+    // The image has no WebRTC library, but it has the system libraries that an added one needs.
     Path webRtc = sources.work().resolve("libwebrtc.so");
-    Platform platform = installation.platform();
-    Jars.extract(sources.webRtc(platform), "libwebrtc-java-" + platform.label() + ".so", webRtc);
-    if (run(List.of("ldd", webRtc.toString())).contains("not found")) {
+    String entry = "libwebrtc-java-" + installation.platform().label() + ".so";
+    Jars.extract(Jars.nativeWebRtc(sources), entry, webRtc);
+    if (Programs.output(List.of("ldd", webRtc.toString())).contains("not found")) {
       System.out.println(
-          "the image has no WebRTC: this machine lacks libraries that docs/WEBRTC.md names");
+          "WebRTC cannot be added to the image: this machine lacks the system libraries that"
+              + " docs/WEBRTC.md names");
     } else {
       programs.add(webRtc);
     }
@@ -100,28 +122,10 @@ final class ImageBase {
   private static List<Path> linkedBy(List<Path> programs) throws IOException {
     List<String> command = new ArrayList<>(List.of("ldd"));
     programs.forEach(program -> command.add(program.toString()));
-    return LINKED.matcher(run(command)).results().map(found -> Path.of(found.group(1))).toList();
-  }
-
-  private static Set<String> packagesOf(Collection<Path> files) throws IOException {
-    List<String> command = new ArrayList<>(List.of("dpkg-query", "-S"));
-    // The package may know a file below /lib that is below /usr/lib.
-    files.forEach(file -> command.add("*" + file.toString().replaceFirst("^/usr", "")));
-    return run(command)
-        .lines()
-        .filter(line -> line.matches("[^\\s,]+: /.*"))
-        .map(line -> line.substring(0, line.indexOf(": /")))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /** Returns what it prints, however it ends: both tools fail if one of many files is unknown. */
-  private static String run(List<String> command) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    builder.environment().remove("LD_LIBRARY_PATH");
-    builder.environment().put("LC_ALL", "C");
-    try (InputStream out = builder.start().getInputStream()) {
-      return new String(out.readAllBytes(), StandardCharsets.UTF_8);
-    }
+    return LINKED
+        .matcher(Programs.output(command))
+        .results()
+        .map(found -> Path.of(found.group(1)))
+        .toList();
   }
 }

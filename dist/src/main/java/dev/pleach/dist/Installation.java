@@ -28,7 +28,8 @@ record Installation(Platform platform, Path folder) {
       copy(sources.file("service/pleach.service"), folder.resolve("etc"));
     }
     copy(sources.root().resolve("LICENSE"), folder);
-    copy(sources.file("licenses/THIRD-PARTY.md"), folder);
+    Licenses.collect(sources, folder);
+    RuntimeSource.write(jdk, folder.resolve(Licenses.FOLDER).resolve("runtime"));
     // All pages, since those for operators link to the others.
     try (Stream<Path> files = Files.walk(sources.root().resolve("docs"))) {
       for (Path page : files.filter(Files::isRegularFile).toList()) {

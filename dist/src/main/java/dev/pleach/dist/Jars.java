@@ -14,6 +14,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -22,27 +23,28 @@ import java.util.zip.ZipOutputStream;
 /**
  * The node's jars for one system: without the native libraries of the others, and not compressed,
  * since an archive packs a whole jar much better than a jar packs each class.
+ *
+ * <p>The native WebRTC jar is left out, because it contains FFmpeg and OpenH264, whose licence and
+ * patent terms the distributions cannot meet. The class path names the places where an operator can
+ * add that jar.
  */
 final class Jars {
   private static final String NODE = "pleach-node.jar";
-  private static final Pattern WEBRTC = Pattern.compile("webrtc-java-.*-(linux|macos|windows)-.*");
+  private static final Pattern WEBRTC =
+      Pattern.compile("(webrtc-java-.*)-(linux|macos|windows)-.*");
+
+  /** The folder for the native WebRTC jar. No installation or upgrade writes to this folder. */
+  static final String OPERATOR_FOLDER = "/usr/local/lib/pleach";
 
   private Jars() {}
 
   /** Writes them into {@code lib} of the folder, and RocksDB's library into its runtime. */
   static void copy(Sources sources, Platform platform, Path folder) throws IOException {
     Path node = sources.nodeTarget().resolve(NODE);
-    Manifest manifest;
-    try (JarFile jar = new JarFile(node.toFile())) {
-      manifest = jar.getManifest();
-    }
-    Attributes attributes = manifest.getMainAttributes();
     List<String> names = new ArrayList<>();
-    // By the manifest: the folder may still have the jars of earlier builds.
-    for (String named : attributes.getValue(Attributes.Name.CLASS_PATH).split(" ", -1)) {
-      Path jar = sources.nodeTarget().resolve(named);
-      if (WEBRTC.matcher(jar.getFileName().toString()).matches()) {
-        jar = sources.webRtc(platform);
+    for (Path jar : classPath(sources)) {
+      if (isNativeWebRtc(jar)) {
+        continue;
       }
       String name = jar.getFileName().toString();
       names.add(name);
@@ -52,11 +54,47 @@ final class Jars {
         extract(jar, platform.rocksDbInJar(), library);
       }
     }
-    attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", names));
+    names.addAll(webRtcPlaces(sources, platform));
+    Manifest manifest = manifest(sources);
+    manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", names));
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     manifest.write(written);
     Map<String, byte[]> replaced = Map.of(JarFile.MANIFEST_NAME, written.toByteArray());
     repack(node, folder.resolve("lib").resolve(NODE), platform, replaced);
+  }
+
+  /** Returns the native WebRTC jar of the system that built the node. */
+  static Path nativeWebRtc(Sources sources) throws IOException {
+    return classPath(sources).stream().filter(Jars::isNativeWebRtc).findFirst().orElseThrow();
+  }
+
+  private static boolean isNativeWebRtc(Path jar) {
+    return WEBRTC.matcher(jar.getFileName().toString()).matches();
+  }
+
+  /**
+   * Returns the class path entries for the native WebRTC jar. The file name has the version, so a
+   * node never loads a library that does not match its classes.
+   */
+  private static List<String> webRtcPlaces(Sources sources, Platform platform) throws IOException {
+    String name =
+        WEBRTC
+            .matcher(nativeWebRtc(sources).getFileName().toString())
+            .replaceFirst("$1-" + platform.label() + ".jar");
+    // On Windows, every user could create the operator's folder and put code into the node.
+    return platform.isWindows() ? List.of(name) : List.of(name, OPERATOR_FOLDER + "/" + name);
+  }
+
+  /** Reads the manifest, because the folder may still have the jars of earlier builds. */
+  private static List<Path> classPath(Sources sources) throws IOException {
+    String entries = manifest(sources).getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+    return Stream.of(entries.split(" ", -1)).map(sources.nodeTarget()::resolve).toList();
+  }
+
+  private static Manifest manifest(Sources sources) throws IOException {
+    try (JarFile jar = new JarFile(sources.nodeTarget().resolve(NODE).toFile())) {
+      return jar.getManifest();
+    }
   }
 
   static void extract(Path jar, String entry, Path to) throws IOException {

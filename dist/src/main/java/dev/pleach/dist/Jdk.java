@@ -50,8 +50,7 @@ record Jdk(Path home, Platform platform) {
     if (!Files.isRegularFile(home.resolve("release"))) {
       throw new IllegalArgumentException(folder + " is no JDK: it has no file 'release'");
     }
-    Properties release = new Properties();
-    release.load(new StringReader(Files.readString(home.resolve("release")).replace("\"", "")));
+    Properties release = release(home);
     String version = release.getProperty("JAVA_VERSION", "").replaceFirst("\\D.*", "");
     int needed = Runtime.version().feature();
     if (!version.equals(String.valueOf(needed))) {
@@ -71,6 +70,13 @@ record Jdk(Path home, Platform platform) {
     return new Jdk(
         home,
         Platform.of(system, processor).orElseThrow(() -> new IllegalArgumentException(refusal)));
+  }
+
+  /** Reads the file {@code release} of a JDK. */
+  static Properties release(Path home) throws IOException {
+    Properties release = new Properties();
+    release.load(new StringReader(Files.readString(home.resolve("release")).replace("\"", "")));
+    return release;
   }
 
   /** Makes the runtime; it is not compressed, so that it starts faster and packs better. */

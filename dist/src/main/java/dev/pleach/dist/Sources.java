@@ -13,10 +13,6 @@ record Sources(Path root, String version) {
     return root.resolve("node/target");
   }
 
-  Path webRtc(Platform platform) {
-    return target().resolve("webrtc/webrtc-java-" + platform.label() + ".jar");
-  }
-
   /** Where the files to install go. */
   Path target() {
     return root.resolve("dist/target");

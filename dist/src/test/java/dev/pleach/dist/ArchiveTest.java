@@ -5,8 +5,10 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,13 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ArchiveTest {
   @TempDir private Path folder;
+  private Path home;
   private Node.Launcher pleach;
 
   @BeforeEach
   void unpack() throws IOException {
     Built.skipUnless(!Built.here().isWindows(), "the tests know only the launcher for sh");
+    Built.skipUnlessPackedHere();
     Path archive = Built.one("pleach-*-" + Built.here().label() + ".tar.gz");
-    Path home = Files.createDirectory(folder.resolve("my programs"));
+    home = Files.createDirectory(folder.resolve("my programs"));
     Built.run("tar", "-xzf", archive, "-C", home, "--strip-components=1");
     Path link = folder.resolve("pleach");
     Files.createSymbolicLink(link, Path.of("my programs/bin/pleach"));
@@ -68,6 +72,43 @@ class ArchiveTest {
           .containsSubsequence("Äpfel", "Zucker");
       assertThat(node.client("doc", "find", "todos", "--sort", "name", "--collation", "sv"))
           .containsSubsequence("Zucker", "Äpfel");
+    }
+  }
+
+  @Test
+  void licenses_areInTheArchive() throws IOException {
+    LicensesTest.assertComplete(home, home);
+  }
+
+  @Test
+  void webRtc_withoutTheLibrary_failsAndNamesTheRemedy() throws IOException {
+    String jar = Built.webRtcJarName(Built.here());
+    Built.skipUnless(
+        !Files.exists(Path.of(Jars.OPERATOR_FOLDER, jar)), "this machine has the WebRTC jar");
+    List<String> arguments = new ArrayList<>(List.of("start", "--data", folder + "/my data"));
+    arguments.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
+    arguments.addAll(Node.WEBRTC_OPTIONS);
+    Process node = pleach.with(arguments).redirectErrorStream(true).start();
+    try {
+      assertThat(node.onExit()).succeedsWithin(Duration.ofMinutes(2));
+      assertThat(node.exitValue()).isEqualTo(1);
+      assertThat(node.getInputStream())
+          .asString(StandardCharsets.UTF_8)
+          .contains("the native library is not installed", jar, Jars.OPERATOR_FOLDER);
+    } finally {
+      node.destroyForcibly();
+    }
+  }
+
+  @Test
+  void webRtc_libraryAddedAfterKeepingClasses_isFound() throws IOException {
+    Built.skipUnlessWebRtcLinks(folder);
+    Built.run(pleach.with(List.of("--keep-classes")));
+    Path jar = Jars.nativeWebRtc(Built.SOURCES);
+    Files.copy(jar, home.resolve("lib").resolve(jar.getFileName()));
+
+    try (Node node = start(pleach, Node.WEBRTC_OPTIONS.toArray(String[]::new))) {
+      node.writesAndReads();
     }
   }
 

@@ -16,6 +16,7 @@ import org.opentest4j.TestAbortedException;
 /** What the packer has made, and the programs of this machine that tests unpack it with. */
 final class Built {
   static final Path TARGET = Path.of(System.getProperty("pleach.root"), "dist/target");
+  static final Sources SOURCES = new Sources(Path.of(System.getProperty("pleach.root")), "");
 
   private Built() {}
 
@@ -27,16 +28,43 @@ final class Built {
     return found;
   }
 
-  /** The one file of that name; the test is skipped if it was not made. */
+  /** Returns the only file that matches; the test fails if the build did not make the file. */
   static Path one(String glob) throws IOException {
     List<Path> found = all(glob);
-    skipUnless(!found.isEmpty(), "the build made no " + glob);
+    assertThat(found).as("the files %s in %s", glob, TARGET).hasSize(1);
     return found.get(0);
+  }
+
+  /** Skips the test unless the build can make files for this system from one of its JDKs. */
+  static void skipUnlessPackedHere() throws IOException {
+    boolean isNamed = !all("pleach-*-" + here().label() + ".{tar.gz,zip}").isEmpty();
+    try {
+      Jdk.at(Jdk.OWN);
+    } catch (IllegalArgumentException e) {
+      skipUnless(isNamed, String.valueOf(e.getMessage()));
+    }
   }
 
   static Platform here() {
     skipUnless(Platform.here().isPresent(), "nothing is packed for this system");
     return Platform.here().orElseThrow();
+  }
+
+  /** Returns the file name of the native WebRTC jar that a node on the platform needs. */
+  static String webRtcJarName(Platform platform) throws IOException {
+    String own = Jars.nativeWebRtc(SOURCES).getFileName().toString();
+    return own.replace(here().label(), platform.label());
+  }
+
+  /** Skips the test on a Linux machine without the system libraries that WebRTC needs. */
+  static void skipUnlessWebRtcLinks(Path scratch) throws IOException {
+    if (here().isLinux()) {
+      Path library = scratch.resolve("libwebrtc.so");
+      Jars.extract(Jars.nativeWebRtc(SOURCES), "libwebrtc-java-" + here().label() + ".so", library);
+      skipUnless(
+          !Programs.output(List.of("ldd", library.toString())).contains("not found"),
+          "the system libraries of WebRTC are missing");
+    }
   }
 
   static Optional<Path> program(String name) {

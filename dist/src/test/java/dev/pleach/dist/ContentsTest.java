@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -28,36 +30,28 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("dist")
 class ContentsTest {
   private static final long ARCHIVE_BYTES_MAX = 60_000_000;
-  private static final Sources SOURCES =
-      new Sources(Path.of(System.getProperty("pleach.root")), "");
+  private static final Sources SOURCES = Built.SOURCES;
 
   @TempDir private Path folder;
 
   @Test
   void noArchiveIsTooLarge() throws IOException {
-    for (Path archive : Built.all("pleach[-_]*.{tar.gz,zip,deb}")) {
+    Built.skipUnlessPackedHere();
+    List<Path> archives = Built.all("pleach[-_]*.{tar.gz,zip,deb}");
+    assertThat(archives).isNotEmpty();
+    for (Path archive : archives) {
       assertThat(Files.size(archive)).as("%s", archive).isLessThanOrEqualTo(ARCHIVE_BYTES_MAX);
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void aSystem_getsOneNativeLibraryOfEachKind_andTheLicenceOfEachJar(Platform platform)
+  void jars_eachPlatform_haveItsRocksDbAndSqliteButNoWebRtcLibrary(Platform platform)
       throws IOException {
     Jars.copy(SOURCES, platform, folder);
-    List<String> licensed =
-        Pattern.compile("`([\\w-]+-)\\*`")
-            .matcher(Files.readString(SOURCES.file("licenses/THIRD-PARTY.md")))
-            .results()
-            .map(found -> found.group(1))
-            .toList();
     List<String> natives = new ArrayList<>();
     try (Stream<Path> jars = Files.list(folder.resolve("lib"))) {
       for (Path jar : jars.toList()) {
-        String name = jar.getFileName().toString();
-        assertThat(name.startsWith("pleach-") || licensed.stream().anyMatch(name::startsWith))
-            .as("THIRD-PARTY.md names %s", name)
-            .isTrue();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
           zip.stream()
               .map(ZipEntry::getName)
@@ -66,11 +60,29 @@ class ContentsTest {
         }
       }
     }
-    assertThat(natives)
-        .hasSize(2)
-        .anyMatch(entry -> entry.contains("sqlitejdbc"))
-        .anyMatch(entry -> entry.contains("webrtc-java-" + platform.label()));
+    assertThat(natives).singleElement().asString().contains("sqlitejdbc");
     assertThat(folder.resolve("runtime").resolve(platform.rocksDbInRuntime())).isNotEmptyFile();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void classPath_eachPlatform_namesThePlacesForItsWebRtcJar(Platform platform) throws IOException {
+    Jars.copy(SOURCES, platform, folder);
+    String name = Built.webRtcJarName(platform);
+    try (JarFile node = new JarFile(folder.resolve("lib/pleach-node.jar").toFile())) {
+      List<String> entries =
+          List.of(node.getManifest().getMainAttributes().getValue("Class-Path").split(" ", -1));
+      assertThat(entries).contains(name);
+      assertThat(entries.contains(Jars.OPERATOR_FOLDER + "/" + name))
+          .isEqualTo(!platform.isWindows());
+    }
+  }
+
+  @Test
+  void webRtcGuide_namesTheVersionThatTheNodeNeeds() throws IOException {
+    assertThat(SOURCES.root().resolve("docs/WEBRTC.md"))
+        .content(StandardCharsets.UTF_8)
+        .contains(Built.webRtcJarName(Platform.LINUX_X86_64), Jars.OPERATOR_FOLDER);
   }
 
   @Test
@@ -88,6 +100,7 @@ class ContentsTest {
         arguments.add(plain.toString());
       }
     }
+    assertThat(arguments).anyMatch(argument -> argument.contains("pleach-docdb"));
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed, true);
     ToolProvider.findFirst("jdeps").orElseThrow().run(out, out, arguments.toArray(String[]::new));

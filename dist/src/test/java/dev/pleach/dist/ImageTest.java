@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,31 +35,80 @@ class ImageTest {
       """;
 
   @TempDir private Path folder;
+  private Path root;
+  private JsonNode config;
 
-  @Test
-  void aContainer_runsANode_notAsRoot_withItsDataInTheVolume() throws IOException {
-    Path image = Built.one("pleach-*-image.tar");
-    Path root = Files.createDirectories(folder.resolve("root/proc")).getParent();
+  @BeforeEach
+  void unpackImage() throws IOException {
+    Built.skipUnless(Built.here().isLinux() && ImageBase.canBeTaken(), "the image needs Debian");
+    Built.skipUnlessPackedHere();
+    root = Files.createDirectories(folder.resolve("root/proc")).getParent();
     for (String device : List.of("null", "random", "urandom")) {
       Files.createFile(Files.createDirectories(root.resolve("dev")).resolve(device));
     }
-    Built.skipUnless(canEnter(root), "the image needs root, unshare and chroot");
-    JsonNode config = unpack(image, root);
-    String user = config.required("User").asText();
-    Node.Launcher pleach =
-        arguments -> {
-          ProcessBuilder builder = entering(root, user, Built.program("chroot").orElseThrow());
-          builder.command().addAll(texts(config.required("Entrypoint")));
-          builder.command().addAll(arguments);
-          builder.environment().clear();
-          for (String variable : texts(config.required("Env"))) {
-            String[] halves = variable.split("=", 2);
-            builder.environment().put(halves[0], halves[1]);
-          }
-          return builder;
-        };
+    config = unpack(Built.one("pleach-*-image.tar"), root);
+  }
 
-    try (Node node = new Node(pleach, texts(config.required("Cmd")), folder.resolve("log"))) {
+  @Test
+  void licenses_coverTheNodeAndEverySystemLibrary() throws IOException {
+    LicensesTest.assertComplete(root.resolve("opt/pleach"), root.resolve("opt/pleach"));
+    List<Path> programs;
+    try (Stream<Path> files = Files.walk(root)) {
+      programs =
+          files
+              .filter(Files::isRegularFile)
+              .map(file -> Path.of("/").resolve(root.relativize(file)))
+              .filter(file -> file.toString().matches("/(usr/)?(bin|lib[^/]*)/.*(\\.so.*|sh)"))
+              .toList();
+    }
+    assertThat(programs).anyMatch(file -> file.endsWith("libc.so.6"));
+    List<String> sources = Files.readAllLines(root.resolve("usr/share/doc/SOURCES.txt"));
+    for (Path program : programs) {
+      Set<String> packages = Dpkg.packagesOf(List.of(program.toRealPath()));
+      assertThat(packages).as("the package of %s", program).isNotEmpty();
+      for (String name : packages) {
+        assertThat(Path.of(root + Dpkg.copyright(name).toString())).isNotEmptyFile();
+        assertThat(sources).contains(Dpkg.source(name));
+      }
+    }
+    assertThat(root.resolve("usr/share/common-licenses/LGPL-2.1")).isNotEmptyFile();
+  }
+
+  @Test
+  void webRtc_libraryInTheOperatorFolder_isFound() throws IOException {
+    Built.skipUnlessWebRtcLinks(folder);
+    Node.Launcher pleach = launcher();
+    Path jar = Jars.nativeWebRtc(Built.SOURCES);
+    Path place = Files.createDirectories(Path.of(root + Jars.OPERATOR_FOLDER));
+    Files.copy(jar, place.resolve(jar.getFileName()));
+    Built.run("chmod", "-R", "a+rX", root.resolve("usr/local"));
+    List<String> start = texts(config.required("Cmd"));
+    start.addAll(Node.WEBRTC_OPTIONS);
+
+    try (Node node = new Node(pleach, start, folder.resolve("log"))) {
+      node.writesAndReads();
+    }
+  }
+
+  private Node.Launcher launcher() throws IOException {
+    Built.skipUnless(canEnter(root), "the image needs root, unshare and chroot");
+    String user = config.required("User").asText();
+    return arguments -> {
+      ProcessBuilder builder = entering(root, user, Built.program("chroot").orElseThrow());
+      builder.command().addAll(texts(config.required("Entrypoint")));
+      builder.command().addAll(arguments);
+      builder.environment().clear();
+      for (String variable : texts(config.required("Env"))) {
+        String[] halves = variable.split("=", 2);
+        builder.environment().put(halves[0], halves[1]);
+      }
+      return builder;
+    };
+  }
+
+  @Test
+  void aContainer_runsANode_notAsRoot_withItsDataInTheVolume() throws IOException {
+    try (Node node = new Node(launcher(), texts(config.required("Cmd")), folder.resolve("log"))) {
       node.writesAndReads();
       node.endsWellOnSigtermTo(node.handle().children().findFirst().orElseThrow());
     }

@@ -18,6 +18,9 @@ final class Node implements AutoCloseable {
     ProcessBuilder with(List<String> arguments) throws IOException;
   }
 
+  /** Options that load the WebRTC library. Without a topic, the node dials no server. */
+  static final List<String> WEBRTC_OPTIONS = List.of("--signal", "ws://127.0.0.1:1");
+
   private final Launcher launcher;
   private final Process process;
   private final String http;
