@@ -24,6 +24,8 @@
     <pleach.test.groups>dist</pleach.test.groups>
     <!-- Folders of JDKs for other systems, with commas between them. -->
     <pleach.jdks/>
+    <!-- The contact in the Debian package. The default is a placeholder; set a real one for a release. -->
+    <pleach.maintainer>Pleach maintainers &lt;maintainers@example.org&gt;</pleach.maintainer>
   </properties>
 
   <dependencies>
@@ -166,6 +168,7 @@
                 <argument>dev.pleach.dist.Packer</argument>
                 <argument>${maven.multiModuleProjectDirectory}</argument>
                 <argument>${project.version}</argument>
+                <argument>${pleach.maintainer}</argument>
               </arguments>
             </configuration>
           </execution>

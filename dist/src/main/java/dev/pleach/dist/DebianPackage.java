@@ -4,13 +4,23 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipParameters;
 import org.vafer.jdeb.Console;
 import org.vafer.jdeb.DataConsumer;
 import org.vafer.jdeb.DataProducer;
@@ -23,22 +33,46 @@ import org.vafer.jdeb.utils.MapVariableResolver;
 /** An installation for Linux as a package for Debian and Ubuntu, with the scripts in src/debian. */
 final class DebianPackage {
   private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d+)");
+  private static final String DOCUMENTS = "usr/share/doc/pleach/";
+  private static final DateTimeFormatter CHANGELOG_DATE =
+      DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.US);
+  private static final String CHANGELOG =
+      """
+      pleach (%s) unstable; urgency=medium
+
+        * Package Pleach %s. CHANGELOG.md.gz lists the changes.
+
+       -- %s  %s
+      """;
 
   private DebianPackage() {}
 
-  static Path write(Sources sources, Installation installation)
+  /**
+   * Writes the package and returns its file.
+   *
+   * @param maintainer the contact for the package, as {@code Name <address>}
+   */
+  static Path write(Sources sources, Installation installation, String maintainer)
       throws IOException, PackagingException {
     // So a snapshot is older than its release.
     String version = sources.version().replace('-', '~');
     String architecture = installation.platform().architecture();
     Path deb = sources.target().resolve("pleach_" + version + "_" + architecture + ".deb");
-    DataProducer files = consumer -> produce(installation, consumer);
+    SortedMap<String, Path> documents = documents(sources, version, maintainer);
+    DataProducer files = consumer -> produce(installation, documents, consumer);
     DebMaker maker = new DebMaker(new Warnings(), List.of(files), List.of());
     maker.setControl(sources.file("debian").toFile());
     maker.setResolver(
         new MapVariableResolver(
             Map.of(
-                "version", version, "architecture", architecture, "glibc", glibc(installation))));
+                "version",
+                version,
+                "architecture",
+                architecture,
+                "glibc",
+                glibc(installation),
+                "maintainer",
+                maintainer)));
     maker.setEncoding(StandardCharsets.UTF_8);
     maker.setCompression("gzip");
     maker.setDeb(deb.toFile());
@@ -60,15 +94,49 @@ final class DebianPackage {
     return "2." + minor;
   }
 
-  private static void produce(Installation installation, DataConsumer consumer) throws IOException {
-    for (Map.Entry<String, Path> file : installation.files().entrySet()) {
-      TarArchiveEntry entry = new TarArchiveEntry(place(file.getKey()));
-      entry.setNames("root", "root");
-      entry.setSize(Files.size(file.getValue()));
-      entry.setMode(Installation.mode(file.getKey()));
-      try (InputStream content = Files.newInputStream(file.getValue())) {
-        consumer.onEachFile(content, entry);
+  /** Returns the documents that Debian's policy requires, by their names in the package. */
+  private static SortedMap<String, Path> documents(
+      Sources sources, String version, String maintainer) throws IOException {
+    String date = CHANGELOG_DATE.format(ZonedDateTime.now(ZoneOffset.UTC));
+    Map<String, String> changelogs =
+        Map.of(
+            "changelog.gz", CHANGELOG.formatted(version, sources.version(), maintainer, date),
+            "CHANGELOG.md.gz", Files.readString(sources.root().resolve("CHANGELOG.md")));
+    SortedMap<String, Path> documents = new TreeMap<>();
+    for (Map.Entry<String, String> changelog : changelogs.entrySet()) {
+      Path file = sources.work().resolve(changelog.getKey());
+      GzipParameters best = new GzipParameters();
+      best.setCompressionLevel(Deflater.BEST_COMPRESSION);
+      try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(file), best)) {
+        out.write(changelog.getValue().getBytes(StandardCharsets.UTF_8));
       }
+      documents.put(DOCUMENTS + changelog.getKey(), file);
+    }
+    documents.put(DOCUMENTS + "copyright", sources.file("debian-doc/copyright"));
+    documents.put(
+        "usr/share/lintian/overrides/pleach", sources.file("debian-doc/lintian-overrides"));
+    return documents;
+  }
+
+  private static void addFile(DataConsumer consumer, String name, Path file, int mode)
+      throws IOException {
+    TarArchiveEntry entry = new TarArchiveEntry(name);
+    entry.setNames("root", "root");
+    entry.setSize(Files.size(file));
+    entry.setMode(mode);
+    try (InputStream content = Files.newInputStream(file)) {
+      consumer.onEachFile(content, entry);
+    }
+  }
+
+  private static void produce(
+      Installation installation, Map<String, Path> documents, DataConsumer consumer)
+      throws IOException {
+    for (Map.Entry<String, Path> file : installation.files().entrySet()) {
+      addFile(consumer, place(file.getKey()), file.getValue(), Installation.mode(file.getKey()));
+    }
+    for (Map.Entry<String, Path> document : documents.entrySet()) {
+      addFile(consumer, document.getKey(), document.getValue(), 0644);
     }
     TarArchiveEntry link = new TarArchiveEntry("usr/bin/pleach", TarConstants.LF_SYMLINK);
     link.setNames("root", "root");
@@ -81,11 +149,10 @@ final class DebianPackage {
     return switch (name) {
       case "etc/pleach.properties" -> "etc/pleach/pleach.properties";
       case "etc/pleach.service" -> "usr/lib/systemd/system/pleach.service";
-      case "LICENSE" -> "usr/share/doc/pleach/copyright";
-      case "THIRD-PARTY.md" -> "usr/share/doc/pleach/THIRD-PARTY.md";
+      case "LICENSE", "THIRD-PARTY.md" -> DOCUMENTS + name;
       default ->
-          name.startsWith("docs/")
-              ? name.replaceFirst("docs", "usr/share/doc/pleach")
+          name.startsWith("docs/") || name.startsWith(Licenses.FOLDER + "/")
+              ? DOCUMENTS + name.replaceFirst("^docs/", "")
               : "usr/lib/pleach/" + name;
     };
   }

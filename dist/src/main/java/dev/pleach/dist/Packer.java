@@ -21,15 +21,17 @@ import java.util.stream.Stream;
 /** Makes the files to install in {@code dist/target}, and says in a line each what it left out. */
 public final class Packer {
   private final Sources sources;
+  private final String maintainer;
   private final StringBuilder sums = new StringBuilder();
 
-  private Packer(Sources sources) {
+  private Packer(Sources sources, String maintainer) {
     this.sources = sources;
+    this.maintainer = maintainer;
   }
 
   /**
-   * Takes the root of the source tree and the version. The system property {@code pleach.jdks}
-   * names JDKs of other systems, with commas between them.
+   * Takes the root of the source tree, the version and the maintainer of the Debian package. The
+   * system property {@code pleach.jdks} names JDKs of other systems, with commas between them.
    */
   public static void main(String[] arguments) throws Exception {
     Sources sources = new Sources(Path.of(arguments[0]).toRealPath(), arguments[1]);
@@ -51,7 +53,7 @@ public final class Packer {
         }
       }
     }
-    new Packer(sources).pack(jdks);
+    new Packer(sources, arguments[2]).pack(jdks);
   }
 
   private void pack(Map<Platform, Jdk> jdks) throws Exception {
@@ -62,7 +64,7 @@ public final class Packer {
       Installation installation = Installation.make(sources, jdk);
       made(Archive.write(sources, installation));
       if (jdk.platform().isLinux()) {
-        made(DebianPackage.write(sources, installation));
+        made(DebianPackage.write(sources, installation, maintainer));
         if (Platform.here().equals(Optional.of(jdk.platform())) && ImageBase.canBeTaken()) {
           made(Image.write(sources, installation));
           hasImage = true;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ class DebianPackageTest {
   static void unpack() throws IOException {
     boolean isDebian = Built.here().isLinux() && Built.program("dpkg-deb").isPresent();
     Built.skipUnless(isDebian, "the Debian package needs Linux with dpkg-deb");
+    Built.skipUnlessPackedHere();
     deb = Built.one("pleach_*_" + Built.here().architecture() + ".deb");
     Built.run("dpkg-deb", "-x", deb, root);
     unit =
@@ -50,18 +52,56 @@ class DebianPackageTest {
   }
 
   @Test
-  void systemd_findsNoFaultInTheUnit(@TempDir Path scratch) throws IOException {
+  void systemd_findsNoFaultInTheUnitOrTheDocumentedDropIn(@TempDir Path scratch)
+      throws IOException {
     Built.skipUnless(Built.program("systemd-analyze").isPresent(), "systemd-analyze is missing");
     Path file = Files.write(scratch.resolve("pleach.service"), unit);
+    String guide = Files.readString(root.resolve("usr/share/doc/pleach/INSTALL.md"));
+    String dropIn =
+        Pattern.compile("(?s)```ini\n(.*?)```")
+            .matcher(guide)
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    Files.writeString(
+        Files.createDirectory(scratch.resolve("pleach.service.d")).resolve("via.conf"), dropIn);
     // It reads the other units of this machine too.
     assertThat(Built.run("systemd-analyze", "verify", "--man=no", file)).doesNotContain("pleach");
+  }
+
+  @Test
+  void unit_invalidSettings_preventARestart(@TempDir Path scratch) throws IOException {
+    Path settings = Files.writeString(scratch.resolve("pleach.properties"), "lisen = 4001\n");
+    List<String> start =
+        List.of("start", "--config", settings.toString(), "--data", scratch + "/data");
+    Process node = Node.withoutJava(root.resolve("usr/bin/pleach"), scratch).with(start).start();
+
+    assertThat(unit).contains("RestartPreventExitStatus=" + node.onExit().join().exitValue());
+  }
+
+  @Test
+  void licenses_areInThePackage() throws IOException {
+    LicensesTest.assertComplete(
+        root.resolve("usr/lib/pleach"), root.resolve("usr/share/doc/pleach"));
+  }
+
+  @Test
+  void lintian_findsNoErrorInTheMetadata() throws IOException {
+    Built.skipUnless(Built.program("lintian").isPresent(), "lintian is missing");
+    // All checks together take more than twice as long.
+    String checks =
+        "fields/mail-address,fields/package-relations,debian/changelog,debian/copyright";
+    Built.run("lintian", "--fail-on", "error", "--check-part", checks, deb);
   }
 
   @Test
   void theSettings_areTheOperators_andTheDataIsNoFileOfThePackage() throws IOException {
     assertThat(Built.run("dpkg-deb", "-I", deb, "conffiles").lines())
         .containsExactly("/etc/pleach/pleach.properties");
-    assertThat(Built.run("dpkg-deb", "-c", deb)).doesNotContain("/var/");
+    assertThat(Built.run("dpkg-deb", "-c", deb))
+        .contains("/usr/bin/pleach")
+        .doesNotContain("/var/", "/usr/local/");
     assertThat(Built.run("dpkg-deb", "-f", deb, "Depends"))
         .containsPattern("libc6 \\(>= 2\\.\\d\\d\\)");
   }
