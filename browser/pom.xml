@@ -160,7 +160,7 @@
                   </includes>
                 </resource>
                 <resource>
-                  <directory>${maven.multiModuleProjectDirectory}/dist/src/licenses/re2j</directory>
+                  <directory>${maven.multiModuleProjectDirectory}/re2j/src/main/resources/META-INF/re2j</directory>
                   <targetPath>licenses/re2j</targetPath>
                 </resource>
               </resources>

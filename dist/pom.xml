@@ -118,17 +118,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- for the test of key files on a file system like that of Windows -->
-    <dependency>
-      <groupId>dev.pleach</groupId>
-      <artifactId>pleach-adapters-file</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.jimfs</groupId>
-      <artifactId>jimfs</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -56,7 +56,7 @@ class LicensesTest {
     assertThat(documents.resolve("LICENSE")).isNotEmptyFile();
     assertThat(licenses.resolve("netty/NOTICE.txt")).isNotEmptyFile();
     assertThat(licenses.resolve("jackson-core/NOTICE")).isNotEmptyFile();
-    assertThat(licenses.resolve("re2j/LICENSE")).isNotEmptyFile();
+    assertThat(licenses.resolve("pleach-re2j/re2j/LICENSE")).isNotEmptyFile();
     assertThat(licenses.resolve("runtime/SOURCE.txt"))
         .content(UTF_8)
         .contains("JAVA_VERSION: " + Runtime.version().feature());

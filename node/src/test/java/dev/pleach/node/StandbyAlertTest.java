@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the alert for a slow start does not fire for a healthy standby. */
-@Tag("once")
+@Tag("integration")
 class StandbyAlertTest {
   /** All three nodes report "starting". The node "standby" takes over after 30 minutes. */
   private static final String RULE_TEST =

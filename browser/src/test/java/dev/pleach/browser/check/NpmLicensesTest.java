@@ -22,7 +22,6 @@ class NpmLicensesTest {
       Map.of(
           "org.teavm", "teavm",
           "com.jcraft", "jzlib",
-          "com.google.re2j", "re2j",
           "org.bouncycastle", "bouncycastle",
           "com.google.guava", "guava",
           "com.fasterxml.jackson.core", "jackson",

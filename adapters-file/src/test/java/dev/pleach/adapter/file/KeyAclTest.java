@@ -1,10 +1,9 @@
-package dev.pleach.dist;
+package dev.pleach.adapter.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
-import dev.pleach.adapter.file.FileKeyStore;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.Files;
@@ -16,11 +15,9 @@ import java.nio.file.attribute.AclEntryType;
 import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the access control lists of key files on an emulated Windows file system. */
-@Tag("dist")
 class KeyAclTest {
   private static final UserPrincipal ALL_USERS = () -> "Users";
 
