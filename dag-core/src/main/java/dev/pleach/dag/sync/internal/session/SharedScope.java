@@ -49,7 +49,10 @@ public final class SharedScope {
   private final ScopeId id;
   private final Sum128 ownTag;
 
-  /** The peer's last claim about the scope. */
+  /** The peer's last claim about the scope, as the peer sent it. */
+  private Message.ScopeClaim received;
+
+  /** The peer's last claim, updated with the changes that document exchanges have shown since. */
   private Message.ScopeClaim theirs;
 
   /** The digest that this side said last. */
@@ -123,6 +126,7 @@ public final class SharedScope {
     this.replica = replica;
     this.id = id;
     this.ownTag = ownTag;
+    this.received = theirs;
     this.theirs = theirs;
   }
 
@@ -158,6 +162,7 @@ public final class SharedScope {
   }
 
   void claimed(Message.ScopeClaim claim) {
+    received = claim;
     theirs = claim;
     isClaimOld = false;
   }
@@ -423,7 +428,23 @@ public final class SharedScope {
   public boolean takeSettled() {
     boolean isSettled = isMoved && !isBusy();
     isMoved &= !isSettled;
+    if (isSettled) {
+      undoChangesCountedTwice();
+    }
     return isSettled;
+  }
+
+  /**
+   * A claim can overtake the last messages of exchanges whose changes it already includes, and
+   * {@link #peerMoved} then adds those changes again. The peer does not repeat its claim, so the
+   * scopes would seem to differ until the next round of anti-entropy. An exchange shows only
+   * changes that this side also has, so a received claim that equals the digest here includes all
+   * of them.
+   */
+  private void undoChangesCountedTwice() {
+    if (!theirs.equals(received) && received.digest().equals(digest())) {
+      theirs = received;
+    }
   }
 
   /**
