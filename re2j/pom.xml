@@ -24,6 +24,7 @@
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
+    <spotless.skip>true</spotless.skip>
     <re2j.original>${project.build.directory}/original-sources</re2j.original>
   </properties>
 

@@ -17,6 +17,8 @@
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
     <pleach.coverage.includes>dev.pleach.replica.*</pleach.coverage.includes>
+    <!-- The rest of the build waits for this module, so its tests use both cores. -->
+    <pleach.test.forks>2</pleach.test.forks>
   </properties>
 
   <dependencies>

@@ -20,9 +20,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>
     <!-- nothing of its own to be covered -->
     <jacoco.skip>true</jacoco.skip>
+    <!-- The rest of the build waits for this module, so its tests use both cores. -->
+    <pleach.test.forks>2</pleach.test.forks>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** A state is written into an empty document. */
 class TranscriptTest {
@@ -108,6 +109,7 @@ class TranscriptTest {
   }
 
   @Example
+  @Tag("long")
   void longTextsAndStringsGoOnInFurtherBlocks() {
     Replica old = Replica.map(1);
     Path string = Path.of("list", "0");
@@ -128,6 +130,7 @@ class TranscriptTest {
   }
 
   @Example
+  @Tag("long")
   void longListsGoOnInFurtherBlocks() {
     Replica old = new Replica(1, ContainerType.LIST);
     Value items = list(35_000, i -> Value.of(i * 1_000L));

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -349,6 +350,7 @@ class CallsTest {
 
   /** 80 MB are more than one commit takes. */
   @Test
+  @Tag("long")
   void insertMany_ofAnyLength_insertsAllOrRefusesAtTheBeginning() {
     String text = "x".repeat(200_000);
     List<Document> many =

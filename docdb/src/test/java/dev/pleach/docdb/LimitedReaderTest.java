@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,6 +186,7 @@ class LimitedReaderTest {
   }
 
   @Test
+  @Tag("long")
   void whatIsWrittenUnderAKeyMadeApart_isShownOnceThatComes_alsoAfterARestart() {
     Node bob = node();
     Node relay = node();

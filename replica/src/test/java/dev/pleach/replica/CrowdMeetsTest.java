@@ -171,6 +171,7 @@ class CrowdMeetsTest {
   }
 
   @Test
+  @Tag("long")
   void messagesGetLost_noUpdateIsMissing() {
     noUpdateIsMissing(10, 300);
   }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica with too many scopes to name them all to each peer: it asks for those of the peer. */
@@ -163,6 +164,7 @@ class ManyScopesAndPeersTest {
   }
 
   @Test
+  @Tag("long")
   void replicaThatGrows_beginsToAskPeersThatAreConnected() {
     Replica node = replica(List.of(0));
     List<Replica> peers = range(0, 80).stream().map(i -> replica(List.of(0, 1_000))).toList();
@@ -177,6 +179,7 @@ class ManyScopesAndPeersTest {
   }
 
   @Test
+  @Tag("long")
   void twoThatBothAsk_shareAll() {
     Replica one = crowded();
     Replica other = crowded();

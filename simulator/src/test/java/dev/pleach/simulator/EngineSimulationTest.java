@@ -54,6 +54,7 @@ class EngineSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void sameSeed_givesTheSameTrace() {
     for (long seed = 0; seed < 2; seed++) {
       assertThat(DrawnStories.run(seed, PEERS_MAX)).isEqualTo(DrawnStories.run(seed, PEERS_MAX));

@@ -19,6 +19,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -223,7 +224,7 @@ final class HouseRules {
   /** Rule 6, second half: packages form no cycle, the root package of a module included. */
   ArchRule packagesFormNoCycle() {
     return slices()
-        .assignedFrom(new PackageSlices(root))
+        .assignedFrom(new PackageSlices(root, new HashMap<>()))
         .should()
         .beFreeOfCycles()
         .as("6. no cycle between packages");
@@ -342,7 +343,8 @@ final class HouseRules {
    * their names are promised; there each class is a slice, with all that it encloses. In a package
    * that is knotted, classes that lead to each other and back within it are one slice.
    */
-  private record PackageSlices(String root) implements SliceAssignment {
+  private record PackageSlices(String root, Map<JavaClass, String> knotNames)
+      implements SliceAssignment {
     /** Their promised classes name each other: collections and filters, ops and what they name. */
     private static final Set<String> KNOTTED = Set.of("crdt", "docdb");
 
@@ -356,8 +358,13 @@ final class HouseRules {
       if (!type.getPackage().containsPackage("internal")) {
         return SliceIdentifier.of(slice);
       }
+      JavaClass outer = outermost(type);
+      // ArchUnit asks for the slice of a class once for each dependency on that class.
       return SliceIdentifier.of(
-          slice, KNOTTED.contains(slice) ? knot(type) : outermost(type).getSimpleName());
+          slice,
+          KNOTTED.contains(slice)
+              ? knotNames.computeIfAbsent(outer, PackageSlices::knot)
+              : outer.getSimpleName());
     }
 
     /** Names the first class of those that a class leads to within its package, and back. */

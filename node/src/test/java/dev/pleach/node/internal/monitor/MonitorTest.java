@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class MonitorTest {
   }
 
   @Test
+  @Tag("long")
   void engineThatHangs_isTold_andHoldsUpNoAnswer() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     try (Monitor monitor = new Monitor(new Counters(), nanos::get);
