@@ -8,6 +8,7 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.Policy;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
@@ -17,11 +18,13 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A replica, in most cases without peers, on a lane of its own, member of one scope. */
 public final class LoneReplica implements AutoCloseable {
@@ -36,22 +39,43 @@ public final class LoneReplica implements AutoCloseable {
 
   /** Opens one; without transports it has no peers. */
   public LoneReplica(Store store, KeyStore keys, Transport... transports) {
-    this(store, keys, Ticker.system(), transports);
+    this(store, keys, Ticker.system(), scheduler -> scheduler, transports);
   }
 
-  /** Opens one that takes all the time it needs to pack its documents when it is closed. */
+  /**
+   * Opens a replica whose time stands still. The replica packs its documents completely when it is
+   * closed and never before, so the stored bytes do not depend on the speed of the machine.
+   */
   public static LoneReplica unhurried(Store store, KeyStore keys) {
-    return new LoneReplica(store, keys, () -> 0);
+    return new LoneReplica(store, keys, () -> 0, WithoutTimers::new);
   }
 
-  private LoneReplica(Store store, KeyStore keys, Ticker ticker, Transport... transports) {
+  /** Never runs a task that has a delay. */
+  private record WithoutTimers(Scheduler inner) implements Scheduler {
+    @Override
+    public void run(Runnable task) {
+      inner.run(task);
+    }
+
+    @Override
+    public Cancellation runAfter(Duration delay, Runnable task) {
+      return delay.isZero() ? inner.runAfter(delay, task) : () -> {};
+    }
+  }
+
+  private LoneReplica(
+      Store store,
+      KeyStore keys,
+      Ticker ticker,
+      UnaryOperator<Scheduler> wrapScheduler,
+      Transport... transports) {
     this.transports = List.of(transports);
     replica =
         Replica.open(
             new ReplicaPorts(
                 store,
                 keys,
-                scheduler,
+                wrapScheduler.apply(scheduler),
                 ticker,
                 WallClock.system(),
                 Entropy.system(),
