@@ -125,13 +125,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- A jar of the packer would only stand among the files to install. -->
-            <id>default-jar</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
+        <configuration>
+          <!-- The jar of the packer must not be among the files to install. The release plugin needs a jar in every module. -->
+          <outputDirectory>${project.build.directory}/packer</outputDirectory>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
