@@ -125,15 +125,16 @@ class IndexTest {
     KeyStore keys = InMemKeyStore.create();
     SnapshottingStore store =
         new SnapshottingStore(InMemStore.create(), InMemStore.create(), documents + documents / 2);
-    try (Hurried lane = new Hurried();
-        Pleach before = Pleach.open(PleachOptions.builder(store, keys).scheduler(lane).build())) {
+    try (Hurried scheduler = new Hurried();
+        Pleach before =
+            Pleach.open(PleachOptions.builder(store, keys).scheduler(scheduler).build())) {
       Collection many = before.createDatabase().createCollection("many");
       many.insertMany(
           IntStream.range(0, documents).mapToObj(i -> Document.of("_id", i, "n", i)).toList());
       // On the engine's thread, the definition is queued before the build can make progress.
       var unused =
           CompletableFuture.supplyAsync(
-                  () -> many.createIndexAsync(Index.ascending("n")), lane::run)
+                  () -> many.createIndexAsync(Index.ascending("n")), scheduler::run)
               .join();
     }
     assertThat(rowsOfViews(store.snapshot())).isLessThan(2 * documents);
