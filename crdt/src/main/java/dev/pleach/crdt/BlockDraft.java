@@ -113,6 +113,19 @@ final class BlockDraft {
     return place.make(type);
   }
 
+  /**
+   * Clears the register of a list element whose value moves to a container of another type. Readers
+   * would otherwise report the replaced value as a conflict. Readers ignore a null in the register,
+   * so a null needs no op.
+   */
+  void clearRegister(Path path, Draft.Place element) {
+    if (element.candidate(ContainerType.REGISTER) instanceof Draft.OfLeaf register
+        && !register.isOnlyNull()) {
+      emit(path, Op.plain(OpKind.CLEAR, register.ref));
+      element.candidates.remove(register);
+    }
+  }
+
   /** The container of this type that is shown at the path; made where nothing is. */
   Draft open(Path path, ContainerType type) {
     if (path.isRoot()) {

@@ -56,6 +56,7 @@ abstract sealed class Draft
     if (node instanceof Node.OfRegister register && register.writtenBy() >= 0) {
       OfLeaf leaf = new OfLeaf(node.type(), ref, node.value(), names.apply(register.writtenBy()));
       leaf.edited = register.text().orElse(null);
+      leaf.hasConflict = register.values().size() > 1;
       return leaf;
     }
     if (node instanceof Node.OfTree tree) {
@@ -339,6 +340,7 @@ abstract sealed class Draft
 
     private Node.@Nullable OfText edited;
     private @Nullable OfText text;
+    private boolean hasConflict;
 
     OfLeaf(ContainerType type, ContainerRef ref, Value value) {
       super(type, ref);
@@ -350,6 +352,11 @@ abstract sealed class Draft
       super(type, ref);
       this.value = value;
       this.writtenBy = writtenBy;
+    }
+
+    /** Returns true for a register whose only value is null. */
+    boolean isOnlyNull() {
+      return type == ContainerType.REGISTER && value.equals(Value.NULL) && !hasConflict;
     }
 
     /** True for an empty string in which nobody has typed. */

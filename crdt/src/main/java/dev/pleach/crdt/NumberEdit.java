@@ -49,6 +49,9 @@ final class NumberEdit {
       throw block.fail(path, "a " + shown.type + " cannot be incremented");
     }
     ContainerRef number = block.ref(path, place, ContainerType.NUMBER);
+    if (place instanceof Draft.Element) {
+      block.clearRegister(path, place);
+    }
     block.emit(path, Op.value(OpKind.SET, number, leaf.value));
   }
 }

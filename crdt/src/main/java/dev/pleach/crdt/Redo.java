@@ -185,6 +185,9 @@ sealed class Redo permits Undo {
     Target target = place.target(now.map(Node::type).orElse(own.type()));
     if (now.isEmpty() && place.isElement() && !isCounter) {
       Optional<Node> plain = place.node(ContainerType.REGISTER).filter(Redo::isPlainNumber);
+      if (plain.isPresent()) { // Readers would report the replaced value as a conflict.
+        place.target(ContainerType.REGISTER).plain(OpKind.CLEAR);
+      }
       target.value(OpKind.SET, plain.map(Node::value).orElse(Value.of(0)));
     }
     // A transcript has a number as it was shown, rounded.

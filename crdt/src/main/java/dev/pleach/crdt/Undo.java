@@ -151,7 +151,7 @@ final class Undo extends Redo {
         && since.original(left.write()) == since.original(number.write());
   }
 
-  /** What would be shown without the write that is. An element has its first value beside it. */
+  /** What would be shown without the write that is. The register of an element is ignored. */
   private static Optional<Node> rival(Place place) {
     return Stream.<Node>concat(
             place.nodes().get(0).losers().stream(),

@@ -5,6 +5,7 @@ import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Writes values to places of a document, with all that is in them. */
 final class ValueEdit {
@@ -33,6 +34,9 @@ final class ValueEdit {
     boolean nested = type == ContainerType.MAP || type == ContainerType.LIST;
     if (nested) {
       vacate(path, place);
+      if (place instanceof Draft.Element) {
+        block.clearRegister(path, place);
+      }
       ContainerRef ref = block.ref(path, place, type);
       boolean isNew = type == ContainerType.MAP && block.isNew(ref);
       if (!isNew && !block.isEmptied(ref)) {
@@ -69,6 +73,8 @@ final class ValueEdit {
     Draft shown = element.shown();
     boolean isNumber = shown != null && shown.type == ContainerType.NUMBER;
     if (isNumber && Numbers.exact(value).isPresent()) {
+      clearContainers(path, element, type -> type != ContainerType.NUMBER);
+      block.clearRegister(path, element);
       writeLeaf(path, element, ContainerType.NUMBER, value, kind);
       return;
     }
@@ -86,8 +92,13 @@ final class ValueEdit {
       removeKey(path, key);
       return;
     }
+    clearContainers(path, place, type -> true);
+  }
+
+  /** Clears the containers of a list element that have the given types, except the register. */
+  private void clearContainers(Path path, Draft.Place place, Predicate<ContainerType> types) {
     for (Draft draft : List.copyOf(place.candidates)) {
-      if (draft.type != ContainerType.REGISTER) {
+      if (draft.type != ContainerType.REGISTER && types.test(draft.type)) {
         block.emit(path, Op.plain(OpKind.CLEAR, draft.ref));
         place.candidates.remove(draft);
       }

@@ -106,6 +106,51 @@ class ListDocumentTest {
   }
 
   @Test
+  void replacedValueOfAnElement_isNoConflict() {
+    alice.edit(e -> e.set(at("l"), list(ONE, Value.of("text"), ONE)));
+    alice.edit(e -> e.set(at("l.0"), map("x", TWO)).set(at("l.1"), list(TWO)));
+    alice.edit(e -> e.increment(at("l.2"), ONE));
+    alice.edit(e -> e.push(at("l"), List.of(ONE)).set(at("l.3"), list()));
+    meet();
+    assertThat(bob.get("l")).isEqualTo(list(map("x", TWO), list(TWO), TWO, list()));
+    assertThat(bob.snapshot().conflicts()).isEmpty();
+  }
+
+  @Test
+  void concurrentValuesOfAnElement_areAConflictUntilTheElementIsSet() {
+    Value text = Value.of("text");
+    alice.edit(e -> e.set(at("l"), list(ONE, ONE, ONE, ONE)));
+    meet();
+    // Each replica writes each value once, so both results of the tie-break are covered.
+    alice.edit(e -> e.increment(at("l.0"), ONE).set(at("l.1"), text));
+    bob.edit(e -> e.set(at("l.0"), text).increment(at("l.1"), ONE));
+    alice.edit(e -> e.set(at("l.2"), Value.NULL).set(at("l.3"), text));
+    bob.edit(e -> e.set(at("l.2"), text).set(at("l.3"), Value.NULL));
+    meet();
+    assertThat(bob.snapshot().conflicts(at("l.0"))).containsExactlyInAnyOrder(TWO, text);
+    assertThat(bob.snapshot().conflicts(at("l.1"))).containsExactlyInAnyOrder(TWO, text);
+
+    alice.edit(e -> e.set(at("l.0"), ONE).set(at("l.1"), ONE));
+    alice.edit(e -> e.set(at("l.2"), list()).set(at("l.3"), list()));
+    meet();
+    assertThat(bob.snapshot().conflicts()).isEmpty();
+  }
+
+  @Test
+  void setOfANumberElement_replacesAConcurrentObject() {
+    alice.edit(e -> e.set(at("l"), list(ONE, ONE)));
+    meet();
+    alice.edit(e -> e.increment(at("l.0"), ONE).set(at("l.1"), map("x", ONE)));
+    bob.edit(e -> e.set(at("l.0"), map("x", ONE)).increment(at("l.1"), ONE));
+    meet();
+    assertThat(bob.snapshot().conflicts()).containsOnlyKeys(at("l.0"), at("l.1"));
+
+    alice.edit(e -> e.set(at("l.0"), ONE).set(at("l.1"), ONE));
+    meet();
+    assertThat(bob.snapshot().conflicts()).isEmpty();
+  }
+
+  @Test
   void push_concurrently_keepsRunsTogether() {
     alice.edit(e -> e.set(at("l"), list()));
     meet();

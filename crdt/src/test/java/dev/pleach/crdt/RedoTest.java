@@ -52,6 +52,17 @@ class RedoTest {
     return Value.of(Map.of(key, value));
   }
 
+  @Example
+  void incrementOfAListElement_leavesNoConflict() {
+    Path first = LIST.index(0);
+    Replica next =
+        merged(
+            e -> e.push(LIST, List.of(Value.of(5))),
+            e -> e.increment(first, Value.of(1)),
+            e -> e.set(N, Value.of(1)));
+    assertThat(next.snapshot().conflicts(first)).containsExactly(Value.of(6));
+  }
+
   @Property(tries = 300)
   void aTranscriptThatNobodyEditedShowsTheOwnState(@ForAll long seed, @ForAll ContainerType root) {
     RandomEdits edits = new RandomEdits(new Random(seed));

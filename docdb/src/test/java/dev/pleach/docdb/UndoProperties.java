@@ -43,6 +43,7 @@ class UndoProperties {
           states.subList(++at, states.size()).clear();
           states.add(shown(all));
           story.add("\n");
+          assertThat(all.conflicts(Filter.all())).as("%s", story).isEmpty();
         }
         for (int i = round == 3 ? at : random.nextInt(at + 1); i > 0; i--) {
           story.add("undo");
@@ -56,6 +57,7 @@ class UndoProperties {
           assertThat(shown(all)).as("%s", story).isEqualTo(states.get(++at));
         }
         assertThat(undo.canRedo()).isEqualTo(at < states.size() - 1);
+        assertThat(all.conflicts(Filter.all())).as("%s", story).isEmpty();
       }
     }
   }

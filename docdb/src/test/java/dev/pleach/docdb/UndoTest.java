@@ -184,6 +184,21 @@ class UndoTest {
   }
 
   @Test
+  void insertAndReplacementOfAListElement_inOneStep_areUndone() {
+    UndoManager undo = database.undoManager();
+    for (String update :
+        List.of("{'$set':{'l.0':{'n':2}}}", "{'$set':{'l.0':[2]}}", "{'$inc':{'l.0':1}}")) {
+      database.commit(
+          tx -> {
+            tx.collection("c").insertOne(json("{'_id':'a','l':[1,0]}"));
+            tx.collection("c").updateOne(A, json(update));
+          });
+      assertThat(undo.undo()).as(update).isTrue();
+      assertThat(hers.findById("a")).as(update).isEmpty();
+    }
+  }
+
+  @Test
   void upsertThatCreated_countsAsAnInsert() {
     UndoManager undo = database.undoManager();
     hers.updateOne(A, Update.inc("n", 5), UpdateOptions.upsert());
