@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +57,16 @@ class LauncherTest {
     assertThat(options("")).contains("start").noneMatch(option -> option.endsWith("pleach.jsa"));
   }
 
+  @Test
+  void pageDemo_buildsTheMissingWebAssembly() throws IOException {
+    Path maven = Files.writeString(file("mvnw", 1), "#!/bin/sh\necho \"mvnw $*\"\nexit 1\n");
+    assertThat(maven.toFile().setExecutable(true)).isTrue();
+    assertThat(output("", "demo", "--page")).anyMatch(line -> line.contains("-pl browser"));
+    assertThat(output("", "demo", "--data", "folder", "--page"))
+        .anyMatch(line -> line.contains("-pl browser"));
+    assertThat(output("", "demo", "--web")).noneMatch(line -> line.contains("-pl browser"));
+  }
+
   private Path file(String name, int day) throws IOException {
     Path file = tree.resolve(name);
     Files.createDirectories(file.getParent());
@@ -67,9 +78,13 @@ class LauncherTest {
   }
 
   private List<String> options(String given) throws IOException {
-    ProcessBuilder launcher =
-        new ProcessBuilder("bash", tree.resolve("pleach").toString(), "start")
-            .redirectErrorStream(true);
+    return output(given, "start");
+  }
+
+  private List<String> output(String given, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("bash", tree.resolve("pleach").toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder launcher = new ProcessBuilder(command).redirectErrorStream(true);
     launcher.environment().keySet().retainAll(List.of("PATH"));
     launcher.environment().put("JAVA_HOME", tree.toString());
     launcher.environment().put("PLEACH_OPTS", given);
