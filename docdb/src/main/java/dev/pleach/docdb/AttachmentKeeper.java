@@ -6,13 +6,15 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.port.IndexRow;
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -44,8 +42,11 @@ final class AttachmentKeeper implements AutoCloseable {
 
   private static final long LONGEST_WAIT_MILLIS = 16 * FIRST_WAIT_MILLIS;
 
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(EngineThread.named("pleach-attachments"));
+  private final Scheduler worker;
+  private volatile boolean isClosed;
+
+  /** The scheduled fetch of each attachment, so that closing releases the worker's thread. */
+  private final Map<Digest, Scheduler.Cancellation> scheduled = new HashMap<>();
 
   /** Attachments that are not here, and the documents that have named them. */
   private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
@@ -56,7 +57,8 @@ final class AttachmentKeeper implements AutoCloseable {
   private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
 
   /** Makes one that brings nothing here while there is no room. */
-  AttachmentKeeper(BooleanSupplier hasRoom) {
+  AttachmentKeeper(Scheduler worker, BooleanSupplier hasRoom) {
+    this.worker = worker;
     this.hasRoom = hasRoom;
   }
 
@@ -70,11 +72,11 @@ final class AttachmentKeeper implements AutoCloseable {
             holdings
                 .subscribe(scope.id(), change -> changed(engine, shown, change))
                 .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
-                .thenAcceptAsync(view -> wantAll(engine, view), thread))
+                .thenAcceptAsync(view -> wantAll(engine, view), worker::run))
         .exceptionally(
             failure -> {
               boolean isGone = failure.getCause() instanceof UnknownScopeException;
-              if (!isGone && !thread.isShutdown()) {
+              if (!isGone && !isClosed) {
                 LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
               }
               return null;
@@ -170,17 +172,19 @@ final class AttachmentKeeper implements AutoCloseable {
    *
    * @param thenMillis the delay after which it is tried again, if nobody has it
    */
-  private void fetchAfter(long millis, PleachParts engine, Attachment attachment, long thenMillis) {
-    try {
-      var unused =
-          thread.schedule(
-              () -> fetch(engine, attachment, thenMillis), millis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("an attachment is fetched after the next start");
+  private synchronized void fetchAfter(
+      long millis, PleachParts engine, Attachment attachment, long thenMillis) {
+    if (!isClosed) {
+      scheduled.put(
+          attachment.chunk(),
+          worker.runAfter(Duration.ofMillis(millis), () -> fetch(engine, attachment, thenMillis)));
     }
   }
 
   private void fetch(PleachParts engine, Attachment attachment, long waitMillis) {
+    synchronized (this) {
+      scheduled.remove(attachment.chunk());
+    }
     try {
       Attachments attachments = new Attachments(engine);
       if (!attachments.isHere(attachment) && isWanted(engine, attachment)) {
@@ -193,14 +197,16 @@ final class AttachmentKeeper implements AutoCloseable {
       fetchAfter(waitMillis, engine, attachment, next);
     } catch (RuntimeException e) {
       wantNoMore(attachment);
-      if (!thread.isShutdown()) {
+      if (!isClosed) {
         LOG.error("an attachment is fetched after the next start", e);
       }
     }
   }
 
   @Override
-  public void close() {
-    thread.shutdownNow();
+  public synchronized void close() {
+    isClosed = true;
+    scheduled.values().forEach(Scheduler.Cancellation::cancel);
+    scheduled.clear();
   }
 }

@@ -2,7 +2,9 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -392,10 +393,15 @@ public final class Database {
 
   /** As {@link #awaitCollection}. */
   public CompletionStage<Collection> awaitCollectionAsync(String name, Duration timeout) {
-    return database()
-        .catalogue()
-        .copy()
-        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture<Catalogue> readable = database().catalogue().copy();
+    if (!readable.isDone()) {
+      // The timer is on a worker, because the engine drops its timers when it closes.
+      Scheduler.Cancellation timer =
+          EngineThread.newWorker(engine.lane(), "pleach-timer")
+              .runAfter(timeout, () -> readable.cancel(false));
+      var unused = readable.whenComplete((catalogue, failure) -> timer.cancel());
+    }
+    return readable
         .exceptionally(
             late -> {
               throw unread(name);

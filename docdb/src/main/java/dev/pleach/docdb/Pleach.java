@@ -4,9 +4,10 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.EngineThread;
+import dev.pleach.docdb.internal.lane.TrackingScheduler;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.RemoteStorage;
-import dev.pleach.port.RemoteStorageProvider;
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ChunkSets;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.Replica;
@@ -25,8 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -41,7 +40,8 @@ public final class Pleach implements AutoCloseable {
   private final PleachOptions options;
   private final Runnable afterClose;
   private final Optional<EngineThread> thread;
-  private final ExecutorService events;
+  private final Scheduler events;
+  private volatile boolean hasEnded;
   private final PleachParts engine;
   private final Neighbours neighbours;
   private final Optional<AttachmentKeeper> keeper;
@@ -53,15 +53,20 @@ public final class Pleach implements AutoCloseable {
   private Pleach(PleachOptions options, Runnable afterClose) {
     this.afterClose = afterClose;
     this.options = options;
+    thread = options.scheduler().isPresent() ? Optional.empty() : Optional.of(new EngineThread());
+    TrackingScheduler tracker =
+        new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
+    events = EngineThread.newWorker(tracker, "pleach-events");
     keeper =
         options.keepsAttachments()
-            ? Optional.of(new AttachmentKeeper(options.roomForAttachments()))
+            ? Optional.of(
+                new AttachmentKeeper(
+                    EngineThread.newWorker(tracker, "pleach-attachments"),
+                    options.roomForAttachments()))
             : Optional.empty();
-    thread = options.scheduler().isPresent() ? Optional.empty() : Optional.of(new EngineThread());
-    EngineLane lane = new EngineLane(options.scheduler().orElseGet(thread::orElseThrow));
-    events = Executors.newSingleThreadExecutor(EngineThread.named("pleach-events"));
     try {
-      Replica replica = openReplica(lane);
+      Replica replica = openReplica(tracker);
+      EngineLane lane = new EngineLane(replica.scheduler(), tracker);
       engine =
           new PleachParts(
               replica,
@@ -80,12 +85,12 @@ public final class Pleach implements AutoCloseable {
       databases = new Databases(engine, options);
       neighbours = new Neighbours(engine.replica());
     } catch (RuntimeException e) {
-      end(lane);
+      end();
       throw e;
     }
   }
 
-  private Replica openReplica(EngineLane lane) {
+  private Replica openReplica(Scheduler lane) {
     ReplicaPorts ports =
         new ReplicaPorts(
             options.store(),
@@ -109,8 +114,8 @@ public final class Pleach implements AutoCloseable {
   }
 
   private void tell(Runnable event) {
-    if (!events.isShutdown()) {
-      events.execute(() -> EngineThread.runSafely(event));
+    if (!hasEnded) {
+      events.run(event);
     }
   }
 
@@ -453,7 +458,7 @@ public final class Pleach implements AutoCloseable {
    * @throws dev.pleach.port.StorageException if the storage refuses
    */
   public StorageSync via(String address) {
-    RemoteStorage storage = RemoteStorageProvider.openAny(address);
+    RemoteStorage storage = options.storages().apply(address);
     storages.add(storage);
     return replica().via(storage);
   }
@@ -558,17 +563,17 @@ public final class Pleach implements AutoCloseable {
       host.ifPresent(one -> engine.lane().run(one::flush));
       keeper.ifPresent(AttachmentKeeper::close);
       engine.replica().close();
-      end(engine.lane());
+      engine.lane().close();
+      end();
       storages.forEach(storage -> EngineThread.runSafely(storage::close));
       afterClose.run();
     }
   }
 
-  /** Whoever still waits for the lane is told first; and one that fails to close holds up none. */
-  private void end(EngineLane lane) {
-    lane.close();
+  /** Closes the transports and threads. A transport that fails to close does not stop the rest. */
+  private void end() {
     options.transports().forEach(transport -> EngineThread.runSafely(transport::close));
-    events.shutdown();
+    hasEnded = true;
     thread.ifPresent(EngineThread::close);
   }
 }

@@ -1,10 +1,13 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RemoteStorage;
+import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
@@ -48,6 +51,7 @@ import java.util.stream.Stream;
  *     while there is none
  * @param roomBytesMax what the store is to take at most ({@link Builder#roomBytesMax})
  * @param keeps which collections come here by themselves, by their names ({@link Builder#keeps})
+ * @param storages opens the storage at an address for {@link Pleach#via}
  */
 public record PleachOptions(
     Store store,
@@ -64,7 +68,8 @@ public record PleachOptions(
     boolean keepsAttachments,
     BooleanSupplier roomForAttachments,
     OptionalLong roomBytesMax,
-    Predicate<String> keeps) {
+    Predicate<String> keeps,
+    Function<String, RemoteStorage> storages) {
   private static final int COLLECTIONS_MAX = 4_096;
 
   /** Copies the list. */
@@ -77,6 +82,42 @@ public record PleachOptions(
       throw new IllegalArgumentException(
           "roomBytesMax must be positive: " + roomBytesMax.orElse(1));
     }
+  }
+
+  /** Creates options that open storages through the installed providers. */
+  public PleachOptions(
+      Store store,
+      KeyStore keys,
+      List<Transport> transports,
+      Optional<Scheduler> scheduler,
+      Ticker ticker,
+      WallClock wallClock,
+      Entropy entropy,
+      ReplicaOptions replica,
+      int collectionsMax,
+      boolean findsPeers,
+      Optional<WriteRule> rule,
+      boolean keepsAttachments,
+      BooleanSupplier roomForAttachments,
+      OptionalLong roomBytesMax,
+      Predicate<String> keeps) {
+    this(
+        store,
+        keys,
+        transports,
+        scheduler,
+        ticker,
+        wallClock,
+        entropy,
+        replica,
+        collectionsMax,
+        findsPeers,
+        rule,
+        keepsAttachments,
+        roomForAttachments,
+        roomBytesMax,
+        keeps,
+        RemoteStorageProvider::openAny);
   }
 
   /** As the other; the store takes what room it needs, and all collections are kept. */
@@ -246,6 +287,7 @@ public record PleachOptions(
     private BooleanSupplier roomForAttachments = () -> true;
     private OptionalLong roomBytesMax = OptionalLong.empty();
     private Predicate<String> keeps = name -> true;
+    private Function<String, RemoteStorage> storages = RemoteStorageProvider::openAny;
 
     /** With a starter there is a transport though none is given. */
     Builder(Supplier<Store> store, Supplier<KeyStore> keys, Optional<Starter> starter) {
@@ -298,11 +340,20 @@ public record PleachOptions(
      *     means no
      */
     public Builder admits(Function<PeerId, ? extends CompletionStage<Boolean>> check) {
-      admission = transport -> Admission.of(transport, check);
+      admission =
+          transport ->
+              scheduler
+                  .map(given -> EngineThread.newWorker(given, "pleach-admission"))
+                  .map(worker -> Admission.of(transport, check, Admission.TIMEOUT, worker))
+                  .orElseGet(() -> Admission.of(transport, check));
       return this;
     }
 
-    /** Runs the engine on this lane instead of a thread of its own. */
+    /**
+     * Runs the engine on the given scheduler instead of a thread of its own. Listeners run on a
+     * {@linkplain Scheduler#newWorker worker} of the scheduler. A blocking call throws {@link
+     * IllegalStateException} if the scheduler runs no task for 30 seconds while the call waits.
+     */
     public Builder scheduler(Scheduler lane) {
       scheduler = Optional.of(lane);
       return this;
@@ -395,6 +446,15 @@ public record PleachOptions(
       return this;
     }
 
+    /**
+     * Sets the function with which {@link Pleach#via} opens the storage at an address. The default
+     * is {@link RemoteStorageProvider#openAny}. Pleach closes each storage that the function opens.
+     */
+    public Builder storages(Function<String, RemoteStorage> opener) {
+      storages = opener;
+      return this;
+    }
+
     /** Returns the options. */
     public PleachOptions build() {
       Store opened = store.get(); // first: it refuses a second process before keys are touched
@@ -414,7 +474,8 @@ public record PleachOptions(
           keepsAttachments,
           roomForAttachments,
           roomBytesMax,
-          keeps);
+          keeps,
+          storages);
     }
 
     private List<Transport> transports(KeyStore own) {

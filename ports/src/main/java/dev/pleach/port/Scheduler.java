@@ -1,6 +1,11 @@
 package dev.pleach.port;
 
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -24,6 +29,39 @@ public interface Scheduler {
    */
   default <T> Supplier<T> beside(Supplier<T> work) {
     return work;
+  }
+
+  /**
+   * Creates a separate scheduler for tasks that may block, such as listeners of the application and
+   * calls to a remote storage. A blocked task delays only the later tasks of the same worker. A
+   * worker does not need to be closed.
+   *
+   * <p>The default returns {@link #onOwnThread}. A simulation returns a worker in virtual time.
+   *
+   * @param name the name of the worker's thread
+   * @param failures receives the exceptions that tasks throw; later tasks still run
+   */
+  default Scheduler newWorker(String name, Consumer<Throwable> failures) {
+    return onOwnThread(name, failures);
+  }
+
+  /**
+   * Blocks until a future is done or a timeout has elapsed. Every blocking call of Pleach waits
+   * through this method, which must not be called from a task of this scheduler.
+   *
+   * <p>The default parks the calling thread. A scheduler that has no thread of its own, such as a
+   * simulation, runs its pending tasks here instead.
+   *
+   * @return true if the future is done, normally or exceptionally
+   * @throws InterruptedException if the calling thread is interrupted while it waits
+   */
+  default boolean await(CompletableFuture<?> future, Duration timeout) throws InterruptedException {
+    try {
+      future.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | CancellationException | TimeoutException e) {
+      return future.isDone();
+    }
   }
 
   /**

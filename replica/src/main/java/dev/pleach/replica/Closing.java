@@ -4,13 +4,14 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /** The end of a replica. Whatever fails on the way, it comes to an end. */
 final class Closing {
   /** For whoever waits: the store may be away, and the lane waits for it. */
-  static final int SECONDS_MAX = 6;
+  static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private final Scheduler scheduler;
   private final Lane lane;
@@ -49,7 +50,9 @@ final class Closing {
                 storages.stream()
                     .map(
                         worker ->
-                            new StorageSync(worker, () -> {}).closeAsync().toCompletableFuture())
+                            new StorageSync(scheduler, worker, () -> {})
+                                .closeAsync()
+                                .toCompletableFuture())
                     .toArray(CompletableFuture<?>[]::new))
             .thenRun(() -> onceDrained(this::closeEngine));
   }

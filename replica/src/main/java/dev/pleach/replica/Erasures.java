@@ -1,5 +1,6 @@
 package dev.pleach.replica;
 
+import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
@@ -146,6 +147,14 @@ public final class Erasures {
       times++;
     }
     return times;
+  }
+
+  /**
+   * Returns the replacement documents that this replica waits for. A peer has announced each with
+   * {@link #forgetHistory}, and the former document stays visible until its replacement arrives.
+   */
+  public CompletionStage<List<DocumentId>> awaitedEditions() {
+    return lane.call(() -> engine.erasures().awaitedEditions());
   }
 
   /** Returns the last 100 documents with which edits of this device were erased, oldest first. */

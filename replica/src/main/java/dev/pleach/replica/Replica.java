@@ -18,6 +18,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
@@ -26,12 +27,12 @@ import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.turns.Workers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -80,6 +81,14 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    */
   public CompletionStage<Throwable> failure() {
     return failStop.failure();
+  }
+
+  /**
+   * Returns the scheduler of the engine. Its tasks may call {@link #readOnLane} and {@link
+   * #historyOnLane}, and must not block.
+   */
+  public Scheduler scheduler() {
+    return ports.scheduler();
   }
 
   /** Returns who we are on the network. */
@@ -371,12 +380,10 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
   }
 
   private StorageSync via(RemoteStorage storage, boolean isPublic) {
-    StorageWorker worker =
-        new StorageWorker(
-            storage, isPublic, ports, engine, lane, OwnThreads.one(), OwnThreads.several());
+    StorageWorker worker = new StorageWorker(storage, isPublic, ports, engine, lane);
     storages.add(worker);
     var unused = run(worker::start);
-    return new StorageSync(worker, () -> storages.remove(worker));
+    return new StorageSync(ports.scheduler(), worker, () -> storages.remove(worker));
   }
 
   /** Returns the pieces of what is too long for documents. */
@@ -458,6 +465,14 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
     return lane.call(engine::status);
   }
 
+  /**
+   * Returns the documents that show an earlier state, because this replica has received only a part
+   * of a transaction that changes them. The list is sorted.
+   */
+  public CompletionStage<List<DocumentId>> documentsAwaitingTransactions() {
+    return lane.call(() -> engine.committer().holds().documents());
+  }
+
   /** Returns the hashes to compare replicas by; reads every document. */
   public CompletionStage<ReplicaRoots> roots() {
     return lane.call(engine::roots).thenCompose(roots -> roots);
@@ -477,10 +492,8 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    */
   @Override
   public void close() {
-    closeAsync()
-        .toCompletableFuture()
-        .completeOnTimeout(null, Closing.SECONDS_MAX, TimeUnit.SECONDS)
-        .join();
+    Workers.awaitUninterruptibly(
+        ports.scheduler(), closeAsync().toCompletableFuture(), Closing.TIMEOUT);
     engine.commits().refuse();
   }
 }

@@ -14,6 +14,7 @@ import dev.pleach.replica.internal.engine.Problems;
 import dev.pleach.replica.internal.peers.Pool;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -235,7 +236,7 @@ abstract class ReplicaPeers {
    * {@link Problem.Kind#MISSED}.
    */
   public Subscription watchProblems(Consumer<Problem> listener) {
-    return watchProblems(OwnThreads.one()::run, listener);
+    return watchProblems(Workers.newWorker(ports.scheduler())::run, listener);
   }
 
   /** As above, by an executor, which must not run a slow listener in the calling thread. */

@@ -7,6 +7,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.internal.turns.Workers;
 import java.util.List;
 
 /**
@@ -41,7 +42,7 @@ public record ReplicaPorts(
     return new ReplicaPorts(
         store,
         keys,
-        OwnThreads.one(),
+        Workers.onOwnThread(),
         Ticker.system(),
         WallClock.system(),
         Entropy.system(),

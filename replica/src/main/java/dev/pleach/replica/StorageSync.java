@@ -1,10 +1,11 @@
 package dev.pleach.replica;
 
+import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A storage through which a replica syncs with others that are never online at the same time. It
@@ -15,6 +16,7 @@ public final class StorageSync implements AutoCloseable {
   /** Longest time that is taken to write the last changes at the end. */
   static final Duration CLOSING_MAX = Duration.ofSeconds(5);
 
+  private final Scheduler scheduler;
   private final StorageWorker worker;
   private final Runnable whenClosed;
 
@@ -23,7 +25,8 @@ public final class StorageSync implements AutoCloseable {
    *
    * @param whenClosed runs once it has ended
    */
-  StorageSync(StorageWorker worker, Runnable whenClosed) {
+  StorageSync(Scheduler scheduler, StorageWorker worker, Runnable whenClosed) {
+    this.scheduler = scheduler;
     this.worker = worker;
     this.whenClosed = whenClosed;
   }
@@ -47,15 +50,16 @@ public final class StorageSync implements AutoCloseable {
    */
   public CompletionStage<Void> closeAsync() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
+    // The timer needs a worker of its own, because the engine and the storage may both be blocked.
+    Scheduler.Cancellation timer =
+        Workers.newWorker(scheduler).runAfter(CLOSING_MAX, () -> closed.complete(null));
     var unused = worker.finish().whenComplete((last, failure) -> closed.complete(null));
-    return closed
-        .completeOnTimeout(null, CLOSING_MAX.toSeconds(), TimeUnit.SECONDS)
-        .thenRun(whenClosed);
+    return closed.thenRun(timer::cancel).thenRun(whenClosed);
   }
 
   /** As {@link #closeAsync}, and waits. */
   @Override
   public void close() {
-    closeAsync().toCompletableFuture().join();
+    Workers.awaitUninterruptibly(scheduler, closeAsync().toCompletableFuture());
   }
 }

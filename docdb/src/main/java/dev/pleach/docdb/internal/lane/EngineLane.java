@@ -1,5 +1,6 @@
 package dev.pleach.docdb.internal.lane;
 
+import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaClosedException;
 import java.time.Duration;
@@ -7,48 +8,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks on the engine's lane, and lets callers wait for them. Waiting on the lane itself would
  * never end, so it is refused. Any thread may call.
  */
-public final class EngineLane implements Scheduler {
-  private static final long LOOK_AGAIN_SECONDS = 1;
+public final class EngineLane implements ForwardingScheduler {
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /** The number of consecutive check intervals without a task after which a waiting call fails. */
+  private static final int IDLE_CHECKS_MAX = 30;
 
   private final Scheduler scheduler;
-  private volatile @Nullable Thread current;
+  private final TrackingScheduler tracker;
   private volatile boolean closed;
 
-  public EngineLane(Scheduler scheduler) {
+  /**
+   * Creates a lane.
+   *
+   * @param scheduler the replica's scheduler, whose tasks may read from the replica directly
+   * @param tracker the scheduler below the replica, which sees the tasks of both
+   */
+  public EngineLane(Scheduler scheduler, TrackingScheduler tracker) {
     this.scheduler = scheduler;
+    this.tracker = tracker;
   }
 
   @Override
-  public void run(Runnable task) {
-    scheduler.run(() -> onLane(task));
-  }
-
-  @Override
-  public <T> Supplier<T> beside(Supplier<T> work) {
-    return scheduler.beside(work);
-  }
-
-  @Override
-  public Cancellation runAfter(Duration delay, Runnable task) {
-    return scheduler.runAfter(delay, () -> onLane(task));
-  }
-
-  private void onLane(Runnable task) {
-    current = Thread.currentThread();
-    try {
-      task.run();
-    } finally {
-      current = null;
-    }
+  public Scheduler inner() {
+    return scheduler;
   }
 
   /** Runs a task on the lane; what it throws fails the result. */
@@ -72,24 +61,47 @@ public final class EngineLane implements Scheduler {
   /**
    * Starts something and waits for it.
    *
-   * @throws IllegalStateException if called on the lane, before anything is started
+   * @throws IllegalStateException if called on the lane, before anything is started, or if the
+   *     scheduler does not run tasks
    * @throws RuntimeException what the work failed with
    */
   public <T> T await(Supplier<? extends CompletionStage<T>> work) {
     requireOutside();
     CompletableFuture<T> result = work.get().toCompletableFuture();
-    while (true) {
-      try {
-        return result.get(LOOK_AGAIN_SECONDS, TimeUnit.SECONDS);
-      } catch (TimeoutException e) {
-        requireOpen(result);
-      } catch (ExecutionException e) {
-        throw unwrapped(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+    try {
+      waitUntilDone(result);
+      return result.get();
+    } catch (ExecutionException e) {
+      throw unwrapped(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(
+          "interrupted while waiting; the work goes on and may still be done", e);
+    }
+  }
+
+  /**
+   * Waits in short intervals, and submits an empty task after each. A scheduler that is merely idle
+   * runs the empty task, so a long wait for the network is not mistaken for a stalled scheduler.
+   */
+  private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
+    long started = tracker.tasksStarted();
+    int idleChecks = 0;
+    while (!await(result, CHECK_INTERVAL)) {
+      requireOpen(result);
+      long startedNow = tracker.tasksStarted();
+      idleChecks = !tracker.isRunningTask() && startedNow == started ? idleChecks + 1 : 0;
+      started = startedNow;
+      if (idleChecks >= IDLE_CHECKS_MAX) {
         throw new IllegalStateException(
-            "interrupted while waiting; the work goes on and may still be done", e);
+            "a blocking call cannot finish, because the scheduler in PleachOptions has run no task"
+                + " for "
+                + CHECK_INTERVAL.multipliedBy(IDLE_CHECKS_MAX).getSeconds()
+                + " seconds; the call may still take effect if the scheduler resumes. If the"
+                + " waiting thread runs the scheduler's tasks, override Scheduler.await, make the"
+                + " call on another thread, or use TestNetwork from pleach-test");
       }
+      run(() -> {});
     }
   }
 
@@ -123,7 +135,7 @@ public final class EngineLane implements Scheduler {
   }
 
   public boolean isCurrent() {
-    return Thread.currentThread() == current;
+    return tracker.isCurrent();
   }
 
   public void close() {

@@ -29,7 +29,12 @@ public final class EngineThread implements Scheduler, AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(named("pleach-timer"));
 
-  public static ThreadFactory named(String name) {
+  /** Creates a worker of a scheduler that logs the exceptions of its tasks. */
+  public static Scheduler newWorker(Scheduler parent, String name) {
+    return parent.newWorker(name, failure -> LOG.error("a task failed", failure));
+  }
+
+  private static ThreadFactory named(String name) {
     return task -> {
       Thread thread = new Thread(task, name);
       thread.setDaemon(true);

@@ -111,6 +111,11 @@ public final class Holds implements ReplicaEvents.Listener {
     return held().containsKey(document);
   }
 
+  /** Returns the held documents, sorted. */
+  public List<DocumentId> documents() {
+    return held().keySet().stream().sorted().toList();
+  }
+
   /** Returns what a document shows, if it is held. */
   public Optional<DocumentSnapshot> shown(DocumentId document) {
     return Optional.ofNullable(held().get(document))

@@ -1,10 +1,10 @@
 package dev.pleach.replica.internal.engine;
 
+import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * memory holds after, say, an {@link OutOfMemoryError} in the middle of a task is anybody's guess,
  * and writing on from a guess would spoil the store, which is still sound.
  */
-public final class FailStop implements Scheduler {
+public final class FailStop implements ForwardingScheduler {
   private final Scheduler lane;
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   private volatile @Nullable Thread current;
@@ -27,13 +27,13 @@ public final class FailStop implements Scheduler {
   }
 
   @Override
-  public void run(Runnable task) {
-    lane.run(() -> guard(task));
+  public Scheduler inner() {
+    return lane;
   }
 
   @Override
-  public <T> Supplier<T> beside(Supplier<T> work) {
-    return lane.beside(work);
+  public void run(Runnable task) {
+    lane.run(() -> guard(task));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.turns.TimedLane;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -51,6 +52,19 @@ public final class Lane {
             })
             .exceptionally(result::completeExceptionally);
     return result;
+  }
+
+  /**
+   * Waits until a result is done. Must not be called on the lane.
+   *
+   * @throws ReplicaClosedException if the replica closes first, because its last tasks may not run
+   */
+  public void await(CompletableFuture<?> result) throws InterruptedException {
+    while (!scheduler.await(result, Duration.ofSeconds(1))) {
+      if (!open) {
+        throw new ReplicaClosedException();
+      }
+    }
   }
 
   public boolean isOpen() {

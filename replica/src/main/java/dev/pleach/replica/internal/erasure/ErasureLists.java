@@ -95,6 +95,11 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     return own;
   }
 
+  /** Returns the editions that erasure entries wait for, sorted. */
+  public List<DocumentId> awaitedEditions() {
+    return editions.awaited();
+  }
+
   /** Goes on with what was left. */
   public void resume() {
     dueEditions.addAll(editions.resume());

@@ -67,6 +67,10 @@ final class NextEditions {
     return all;
   }
 
+  List<DocumentId> awaited() {
+    return awaited.stream().sorted().toList();
+  }
+
   boolean isAwaited(DocumentId edition) {
     return awaited.contains(edition);
   }

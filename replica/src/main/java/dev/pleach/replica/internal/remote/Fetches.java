@@ -2,7 +2,9 @@ package dev.pleach.replica.internal.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.port.ContentStore;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.StorageException;
+import dev.pleach.replica.internal.turns.Workers;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -18,11 +20,13 @@ final class Fetches {
   private static final int AHEAD_MAX = 8;
 
   private final ContentStore contents;
+  private final Scheduler scheduler;
   private final Executor threads;
 
-  Fetches(ContentStore contents, Executor threads) {
+  Fetches(ContentStore contents, Scheduler scheduler) {
     this.contents = contents;
-    this.threads = threads;
+    this.scheduler = scheduler;
+    this.threads = Workers.newPool(scheduler, AHEAD_MAX);
   }
 
   /** Returns a content, or empty if what the storage gives is another one. */
@@ -56,8 +60,10 @@ final class Fetches {
       while (coming.size() < AHEAD_MAX && addresses.hasNext()) {
         coming.add(begin(addresses.next()));
       }
+      CompletableFuture<Optional<byte[]>> first = coming.remove();
+      Workers.awaitUninterruptibly(scheduler, first);
       try {
-        return coming.remove().join();
+        return first.join();
       } catch (CompletionException e) {
         throw e.getCause() instanceof StorageException cause
             ? cause

@@ -7,8 +7,6 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Runs tasks on the engine's lane and waits for them, from a thread that may wait. */
@@ -41,21 +39,16 @@ public final class LaneCalls {
   }
 
   private <T> T get(CompletableFuture<T> result) {
-    while (true) {
-      try {
-        return result.get(1, TimeUnit.SECONDS);
-      } catch (TimeoutException e) {
-        if (!lane.isOpen()) {
-          throw new ReplicaClosedException(); // what was handed in last may never run
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ReplicaClosedException();
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof RuntimeException cause
-            ? cause
-            : new IllegalStateException(e.getCause());
-      }
+    try {
+      lane.await(result);
+      return result.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ReplicaClosedException();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(e.getCause());
     }
   }
 

@@ -23,6 +23,7 @@ import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -116,24 +116,16 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    * Makes one; {@link #start} begins.
    *
    * @param isPublic true if everybody who can see the storage may read what is written there
-   * @param thread on which all of it runs, apart from the engine's lane
-   * @param threads for what the storage is asked for ahead
    */
   public StorageWorker(
-      RemoteStorage storage,
-      boolean isPublic,
-      ReplicaPorts ports,
-      Engine engine,
-      Lane lane,
-      Scheduler thread,
-      Executor threads) {
+      RemoteStorage storage, boolean isPublic, ReplicaPorts ports, Engine engine, Lane lane) {
     this.storage = storage;
     this.isPublic = isPublic;
     this.ports = ports;
     this.engine = engine;
     this.lane = new LaneCalls(lane, ports.store(), engine.committer().rows());
-    this.thread = thread;
-    this.fetches = new Fetches(storage.contents(), threads);
+    this.thread = Workers.newWorker(ports.scheduler());
+    this.fetches = new Fetches(storage.contents(), ports.scheduler());
     this.chunks = new StoredChunks(ports.store(), storage.contents(), storage.address(), this.lane);
     this.status =
         new StorageStatus(

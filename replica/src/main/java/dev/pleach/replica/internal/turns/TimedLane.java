@@ -1,9 +1,9 @@
 package dev.pleach.replica.internal.turns;
 
+import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * The engine's lane with a clock. Everybody's calls wait for the task that runs, so work that may
  * take long asks {@link #isTimeUp} after each step, and goes on in a further task.
  */
-public final class TimedLane implements Scheduler {
+public final class TimedLane implements ForwardingScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(TimedLane.class);
 
   /** Time after which a task is to end, nanoseconds: with its last step it takes 10 ms at most. */
@@ -43,6 +43,11 @@ public final class TimedLane implements Scheduler {
   }
 
   @Override
+  public Scheduler inner() {
+    return lane;
+  }
+
+  @Override
   public void run(Runnable task) {
     run(task, task);
   }
@@ -50,11 +55,6 @@ public final class TimedLane implements Scheduler {
   /** As {@link #run(Runnable)}, with the object whose class the log names. */
   public void run(Runnable task, Object origin) {
     lane.run(() -> time(task, origin));
-  }
-
-  @Override
-  public <T> Supplier<T> beside(Supplier<T> work) {
-    return lane.beside(work);
   }
 
   @Override
