@@ -54,6 +54,7 @@
     <module>re2j</module>
     <module>docdb</module>
     <module>files</module>
+    <module>testing</module>
     <module>starter</module>
     <module>browser</module>
     <module>node</module>
@@ -281,6 +282,11 @@
       <dependency>
         <groupId>dev.pleach</groupId>
         <artifactId>pleach-simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pleach</groupId>
+        <artifactId>pleach-test</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

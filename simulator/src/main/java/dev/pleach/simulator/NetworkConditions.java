@@ -65,6 +65,19 @@ public record NetworkConditions(
         latency, jitter, bytesPerSecond, lost, doubled, late, delayMax, windowBytes);
   }
 
+  /** Returns these conditions with another one-way latency and jitter. */
+  public NetworkConditions withLatency(Duration oneWay, Duration jitterMax) {
+    return new NetworkConditions(
+        oneWay,
+        jitterMax,
+        bytesPerSecond,
+        loss,
+        duplication,
+        reordering,
+        reorderDelayMax,
+        windowBytes);
+  }
+
   /** Returns these conditions with another loss. */
   public NetworkConditions withLoss(double probability) {
     return with(probability, duplication, reordering, reorderDelayMax);

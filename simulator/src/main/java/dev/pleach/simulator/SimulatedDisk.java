@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,11 @@ public final class SimulatedDisk {
   /** Takes the power away now: the open store is dead, what was committed stays. */
   public void losePower() {
     onPowerCut = null;
+    closeStore();
+  }
+
+  /** Closes the open store, if there is one. A crash that is scheduled stays scheduled. */
+  public void closeStore() {
     if (inUse != null) {
       inUse.close();
     }
@@ -138,6 +144,17 @@ public final class SimulatedDisk {
   /** Returns the durable blocks, in the order in which they came; a view. */
   public Map<Cid, SignedBlock> blocks() {
     return Collections.unmodifiableMap(contents.all);
+  }
+
+  /** Returns true if a block, an index row or a state record contains a sequence of bytes. */
+  public boolean contains(byte[] part) {
+    String wanted = new String(part, StandardCharsets.ISO_8859_1);
+    Stream<byte[]> blocks = contents.all.values().stream().map(signed -> signed.block().bytes());
+    Stream<byte[]> rows =
+        Stream.concat(contents.indexes.values().stream(), Stream.of(contents.states))
+            .flatMap(table -> Stream.concat(table.keySet().stream(), table.values().stream()));
+    return Stream.concat(blocks, rows)
+        .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(wanted));
   }
 
   /** Returns the durable heads, in the order of the documents' ids. */

@@ -163,7 +163,14 @@ public final class SimulatedNetwork {
     separated.clear();
   }
 
-  boolean isSeparated(PeerId one, PeerId other) {
+  /** Lets frames through between two peers again. */
+  public void heal(PeerId one, PeerId other) {
+    separated.remove(new Route(one, other));
+    separated.remove(new Route(other, one));
+  }
+
+  /** Returns true if no frame gets through between two peers. */
+  public boolean isSeparated(PeerId one, PeerId other) {
     return separated.contains(new Route(one, other));
   }
 

@@ -5,6 +5,7 @@ import dev.pleach.port.Ticker;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,6 +24,7 @@ public final class Timeline implements Ticker {
   private final PriorityQueue<Event> queue =
       new PriorityQueue<>(
           Comparator.comparingLong((Event event) -> event.nanos)
+              .thenComparing(event -> event.isBackground)
               .thenComparingLong(event -> event.number));
   private long nanos;
   private long handedIn;
@@ -53,17 +55,32 @@ public final class Timeline implements Ticker {
    * @throws IllegalStateException if called by another thread
    */
   public Scheduler.Cancellation after(Duration delay, Runnable action) {
-    return at(nanos + Math.max(0, delay.toNanos()), action);
+    return at(endOf(delay), action);
   }
 
   /** Lets something happen at a time, a past one counting as now. */
   Scheduler.Cancellation at(long when, Runnable action) {
+    return add(when, false, action);
+  }
+
+  /** Schedules an action that runs after all ordinary events of the same instant. */
+  Scheduler.Cancellation afterInBackground(Duration delay, Runnable action) {
+    return add(endOf(delay), true, action);
+  }
+
+  /** Returns the time at which a span from now ends, and saturates instead of overflowing. */
+  private long endOf(Duration span) {
+    return nanos
+        + Math.min(Long.MAX_VALUE - nanos, Math.max(0, TimeUnit.NANOSECONDS.convert(span)));
+  }
+
+  private Scheduler.Cancellation add(long when, boolean isBackground, Runnable action) {
     if (Thread.currentThread() != owner) {
       throw new IllegalStateException(
           "a simulation has one thread, " + Thread.currentThread() + " is another");
     }
     handedIn++;
-    Event event = new Event(Math.max(nanos, when), handedIn, action);
+    Event event = new Event(Math.max(nanos, when), isBackground, handedIn, action);
     queue.add(event);
     return event;
   }
@@ -95,7 +112,7 @@ public final class Timeline implements Ticker {
 
   /** Runs all events of this span and moves the time to its end. */
   public void runFor(Duration span) {
-    long end = nanos + span.toNanos();
+    long end = endOf(span);
     while (nextIsAtMost(end)) {
       step();
     }
@@ -109,7 +126,7 @@ public final class Timeline implements Ticker {
    * @return true if the condition holds; false if the bound was reached or nothing is left to do
    */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
-    long end = nanos + bound.toNanos();
+    long end = endOf(bound);
     while (!condition.getAsBoolean()) {
       if (!nextIsAtMost(end)) {
         return false;
@@ -137,11 +154,13 @@ public final class Timeline implements Ticker {
 
   private static final class Event implements Scheduler.Cancellation {
     private final long nanos;
+    private final boolean isBackground;
     private final long number;
     private Runnable action;
     private boolean cancelled;
 
-    Event(long nanos, long number, Runnable action) {
+    Event(long nanos, boolean isBackground, long number, Runnable action) {
+      this.isBackground = isBackground;
       this.nanos = nanos;
       this.number = number;
       this.action = action;

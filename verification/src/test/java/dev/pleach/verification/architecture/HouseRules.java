@@ -66,6 +66,7 @@ final class HouseRules {
     mayUse.put("files", new String[] {"dag", "crdt", "docdb"});
     mayUse.put("starter", new String[] {"dag", "port", "adapter", "docdb"});
     mayUse.put("simulator", new String[] {"dag", "crdt", "port", "replica"});
+    mayUse.put("test", new String[] {"dag", "port", "replica", "docdb", "simulator"});
     mayUse.put(
         "node",
         new String[] {"dag", "crdt", "port", "adapter", "replica", "docdb", "files", "simulator"});
@@ -205,7 +206,7 @@ final class HouseRules {
     return classes()
         .that(isVisible())
         .and()
-        .resideInAPackage(in("testkit"))
+        .resideInAnyPackage(in("testkit"), in("test"))
         .should(
             new NamesOnly(resideInAnyPackage("java..", root + "..", "org.junit..", "net.jqwik..")))
         .as("5. the test kit names JUnit and jqwik besides")

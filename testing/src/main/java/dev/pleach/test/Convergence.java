@@ -1,0 +1,146 @@
+package dev.pleach.test;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Member;
+import dev.pleach.replica.Changes;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the first difference between the databases of several devices. */
+final class Convergence {
+  private final Environment environment;
+
+  private record Copy(TestDevice device, Database database) {}
+
+  Convergence(Environment environment) {
+    this.environment = environment;
+  }
+
+  Optional<String> firstDifference(List<TestDevice> devices) {
+    Optional<TestDevice> off = devices.stream().filter(device -> !device.isRunning()).findFirst();
+    if (off.isPresent()) {
+      return Optional.of(off.orElseThrow() + " is not running; call start() or recover() first");
+    }
+    Map<DatabaseId, List<Copy>> copies = new LinkedHashMap<>();
+    for (TestDevice device : devices) {
+      for (Database database : device.pleach().databases()) {
+        copies
+            .computeIfAbsent(database.id(), id -> new ArrayList<>())
+            .add(new Copy(device, database));
+      }
+    }
+    try {
+      if (devices.size() > 1 && copies.values().stream().allMatch(list -> list.size() < 2)) {
+        return Optional.of(
+            "no two devices have a database in common; share one with room(secret) or join(invite)");
+      }
+      return copies.values().stream().flatMap(list -> compareCopies(list).stream()).findFirst();
+    } finally {
+      copies.values().forEach(list -> list.forEach(copy -> copy.database().release()));
+    }
+  }
+
+  private Optional<String> compareCopies(List<Copy> all) {
+    List<Copy> readers = all.stream().filter(copy -> !isExcluded(copy.database())).toList();
+    Set<String> names = new TreeSet<>();
+    readers.forEach(copy -> names.addAll(copy.database().collectionsHere()));
+    return names.stream().flatMap(name -> compareCollection(readers, name).stream()).findFirst();
+  }
+
+  /** Returns true if a device knows that it is a relay, or that it was removed. */
+  private static boolean isExcluded(Database database) {
+    return database.isClosed()
+        && database.members().list().stream().anyMatch(Convergence::excludes);
+  }
+
+  private static boolean excludes(Member member) {
+    boolean mayRead = member.role().filter(Role::mayRead).isPresent();
+    return member.devices().stream().anyMatch(one -> one.isThis() && (one.isOut() || !mayRead));
+  }
+
+  private Optional<String> compareCollection(List<Copy> copies, String name) {
+    Copy first = copies.stream().filter(copy -> has(copy, name)).findFirst().orElseThrow();
+    CollectionContents expected = contents(first, name);
+    for (Copy other : copies) {
+      Optional<String> difference = Optional.empty();
+      if (!has(other, name)) {
+        difference = describeMissing(first, other, name);
+      } else if (!other.equals(first)) {
+        difference = expected.firstDifference(contents(other, name));
+      }
+      if (difference.isPresent()) {
+        return difference;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean has(Copy copy, String name) {
+    return copy.database().collectionsHere().contains(name);
+  }
+
+  private static CollectionContents contents(Copy copy, String name) {
+    return new CollectionContents(copy.device().name(), copy.database().collection(name));
+  }
+
+  /** A device with the same catalogue and members lacks the collection by choice. */
+  private Optional<String> describeMissing(Copy owner, Copy other, String name) {
+    Set<ScopeId> common = metadataScopes(owner);
+    common.retainAll(metadataScopes(other));
+    boolean isByChoice =
+        other.database().collectionNames().contains(name)
+            || common.stream().allMatch(scope -> heads(owner, scope).equals(heads(other, scope)));
+    return isByChoice
+        ? Optional.empty()
+        : Optional.of(
+            "the collection '"
+                + name
+                + "' is on "
+                + owner.device()
+                + " but not on "
+                + other.device());
+  }
+
+  private static Set<ScopeId> metadataScopes(Copy copy) {
+    Database database = copy.database();
+    Set<ScopeId> scopes = new TreeSet<>(database.scopes());
+    database.collectionsHere().forEach(name -> scopes.remove(database.scope(name).scopeId()));
+    return scopes;
+  }
+
+  private Map<DocumentId, Frontier> heads(Copy copy, ScopeId scope) {
+    Replica replica = copy.device().pleach().replica();
+    Map<DocumentId, Frontier> heads = new HashMap<>();
+    for (DocumentId document : documentsOf(environment, replica, scope)) {
+      heads.put(document, environment.await(replica.heads(document)));
+    }
+    heads.values().removeIf(Frontier::isEmpty);
+    return heads;
+  }
+
+  static List<DocumentId> documentsOf(Environment environment, Replica replica, ScopeId scope) {
+    List<DocumentId> documents = new ArrayList<>();
+    Position position = Position.START;
+    while (true) {
+      Changes changes = environment.await(replica.changes(scope, position, Changes.DOCUMENTS_MAX));
+      if (changes.documents().isEmpty()) {
+        return documents;
+      }
+      documents.addAll(changes.documents());
+      position = changes.next();
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package dev.pleach.test;
+
+import dev.pleach.dag.SigningKey;
+import dev.pleach.simulator.SimulatedDisk;
+
+/** Holds an immutable copy of a device's store and keys for {@link TestDevice#restore}. */
+public final class DeviceSnapshot {
+  private final TestDevice device;
+  private final SimulatedDisk disk;
+  private final SigningKey authorKey;
+
+  DeviceSnapshot(TestDevice device, SimulatedDisk disk, SigningKey authorKey) {
+    this.device = device;
+    this.disk = disk.copy();
+    this.authorKey = authorKey;
+  }
+
+  TestDevice device() {
+    return device;
+  }
+
+  SimulatedDisk copyDisk() {
+    return disk.copy();
+  }
+
+  SigningKey authorKey() {
+    return authorKey;
+  }
+}

@@ -1,0 +1,278 @@
+package dev.pleach.test;
+
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.ReplicaStatus;
+import dev.pleach.simulator.NetworkConditions;
+import dev.pleach.simulator.ProcessEndedException;
+import dev.pleach.simulator.SeededRandom;
+import dev.pleach.simulator.SimulatedNetwork;
+import dev.pleach.simulator.Timeline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Holds the state that the devices of a network share, and advances time. Not thread-safe. */
+final class Environment {
+  /** The longest virtual time that one call may wait. */
+  static final Duration WAIT_MAX = Duration.ofDays(1);
+
+  /** The most writes of all devices during one call that advances time. */
+  private static final int WRITES_MAX = 100_000;
+
+  /** Exceeds the delay of each background task that follows a write. */
+  private static final Duration QUIET_PERIOD_IN_SYNC = Duration.ofSeconds(15);
+
+  /** Exceeds the longest interval at which Pleach dials, compares with a peer or reads a folder. */
+  private static final Duration QUIET_PERIOD = Duration.ofMinutes(6);
+
+  /** Exceeds the longest interval at which a device asks for a missing attachment. */
+  private static final Duration QUIET_PERIOD_WITH_ATTACHMENTS = Duration.ofMinutes(17);
+
+  private final long seed;
+  private final SeededRandom random;
+  private final Timeline timeline = new Timeline();
+  private final SimulatedNetwork network;
+  private final Links links;
+  private final Broadcasts broadcasts;
+  private final Map<String, SharedFolder> folders = new HashMap<>();
+  private final StepLog steps = new StepLog();
+  private final List<ScenarioFailure> uncaught = new ArrayList<>();
+  private Duration quietPeriod = QUIET_PERIOD;
+  private Duration lastWriteTime = Duration.ZERO;
+  private String lastWriter = "";
+
+  /** The number of nested calls that are advancing time. */
+  private int depth;
+
+  private Duration deadline = WAIT_MAX;
+  private int writes;
+
+  Environment(long seed) {
+    this.seed = seed;
+    random = SeededRandom.of(seed);
+    NetworkConditions conditions =
+        NetworkConditions.ideal(Duration.ZERO)
+            .withWindowBytes(NetworkConditions.WINDOW_BYTES_DEFAULT);
+    network = new SimulatedNetwork(timeline, random.split("network"), conditions);
+    links = new Links(timeline, network);
+    links.setDelay(Duration.ofMillis(5), Duration.ofMillis(10));
+    broadcasts = new Broadcasts(timeline, network);
+  }
+
+  Timeline timeline() {
+    return timeline;
+  }
+
+  SimulatedNetwork network() {
+    return network;
+  }
+
+  Links links() {
+    return links;
+  }
+
+  Broadcasts broadcasts() {
+    return broadcasts;
+  }
+
+  SeededRandom random(String device) {
+    return random.split("device").split(device);
+  }
+
+  SharedFolder folder(String address) {
+    return folders.computeIfAbsent(address, SharedFolder::new);
+  }
+
+  void log(String step) {
+    steps.add(step);
+  }
+
+  void logStep(String step, Runnable action) {
+    steps.add(step, action);
+  }
+
+  void note(String event) {
+    steps.note(event);
+  }
+
+  /** Makes settling wait for the retries of a device that fetches attachments by itself. */
+  void expectAttachmentRetries() {
+    quietPeriod = QUIET_PERIOD_WITH_ATTACHMENTS;
+  }
+
+  /** Records that a device has changed a document or a folder, which delays settling. */
+  void recordWrite(String device) {
+    lastWriteTime = timeline.elapsed();
+    lastWriter = device;
+    writes++;
+  }
+
+  /**
+   * Runs an action that advances time. Listeners that block call this method again from inside the
+   * action, so a listener that never ends is detected even though the outer call cannot continue.
+   *
+   * @param expected the time that the action is meant to take
+   */
+  <T, E extends Exception> T advance(Duration expected, Action<T, E> action) throws E {
+    if (depth == 0) {
+      deadline = timeline.elapsed().plus(expected).plus(WAIT_MAX);
+      writes = 0;
+    }
+    requireProgress();
+    depth++;
+    try {
+      return action.run();
+    } finally {
+      depth--;
+    }
+  }
+
+  interface Action<T, E extends Exception> {
+    T run() throws E;
+  }
+
+  private void requireProgress() {
+    if (timeline.elapsed().compareTo(deadline) > 0 || writes > WRITES_MAX) {
+      throw failure(
+          "the network does not settle: "
+              + lastWriter
+              + " still writes after "
+              + (writes > WRITES_MAX ? WRITES_MAX + " writes" : "one virtual day")
+              + "; look for a listener that reacts to its own writes");
+    }
+  }
+
+  void pass(Duration duration) {
+    Duration end = timeline.elapsed().plus(duration);
+    advance(duration, () -> runTo(end, () -> false));
+  }
+
+  /** Advances time until no device has written for the quiet period, or a condition holds. */
+  void settle(BooleanSupplier stopEarly) {
+    lastWriteTime = timeline.elapsed();
+    links.connectReachable();
+    advance(quietPeriod, () -> runUntilQuiet(stopEarly));
+  }
+
+  private boolean runUntilQuiet(BooleanSupplier stopEarly) {
+    while (!hasBeenQuietFor(quietPeriod)) {
+      requireProgress();
+      if (hasBeenQuietFor(QUIET_PERIOD_IN_SYNC) && isKnownToBeInSync()) {
+        break;
+      }
+      if (runTo(timeline.elapsed().plus(QUIET_PERIOD_IN_SYNC), stopEarly)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean hasBeenQuietFor(Duration duration) {
+    return lastWriteTime.plus(duration).compareTo(timeline.elapsed()) <= 0;
+  }
+
+  /** Returns true if no retry is pending. Idle heartbeats would otherwise take half of a test. */
+  private boolean isKnownToBeInSync() {
+    return folders.isEmpty()
+        && quietPeriod.equals(QUIET_PERIOD)
+        && network.conditions().loss() == 0
+        && links.devices().stream().filter(TestDevice::isRunning).allMatch(this::isInSync);
+  }
+
+  private boolean isInSync(TestDevice device) {
+    List<TestDevice> reachable = links.reachableFrom(device);
+    if (reachable.isEmpty()) {
+      return true;
+    }
+    CompletableFuture<ReplicaStatus> status =
+        device.pleach().replica().status().toCompletableFuture();
+    if (!runTo(timeline.elapsed(), status::isDone) || status.isCompletedExceptionally()) {
+      return false;
+    }
+    List<PeerStatus> peers = status.join().peers();
+    return peers.size() == reachable.size() && peers.stream().allMatch(PeerStatus::isInSync);
+  }
+
+  /** Advances to a time, and returns false; or returns true as soon as a condition holds. */
+  private boolean runTo(Duration end, BooleanSupplier condition) {
+    boolean holds =
+        timeline.runUntil(
+            () -> !uncaught.isEmpty() || condition.getAsBoolean(), end.minus(timeline.elapsed()));
+    throwUncaught();
+    if (!holds) {
+      timeline.runFor(end.minus(timeline.elapsed()));
+    }
+    return holds;
+  }
+
+  <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    Duration end = timeline.elapsed().plus(WAIT_MAX);
+    if (!advance(WAIT_MAX, () -> runTo(end, future::isDone))) {
+      throw failure(
+          "the stage has not completed after one virtual day; a stage of a device that has crashed never completes");
+    }
+    try {
+      return future.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Records the exception of a background task, because application code might swallow it. */
+  void recordUncaught(String device, Throwable thrown) {
+    if (!isInjected(thrown) && uncaught.isEmpty()) {
+      uncaught.add(
+          thrown instanceof ScenarioFailure known
+              ? known
+              : failure("a background task of " + device + " threw " + thrown, thrown));
+    }
+  }
+
+  void throwUncaught() {
+    if (!uncaught.isEmpty()) {
+      throw uncaught.remove(0);
+    }
+  }
+
+  /** Returns true if an injected crash or a full disk has caused an exception. */
+  static boolean isInjected(Throwable thrown) {
+    return injectedCause(thrown).isPresent();
+  }
+
+  static String describeInjected(Throwable thrown) {
+    return injectedCause(thrown).orElseThrow() instanceof DiskFullException
+        ? "the disk is full"
+        : "the device crashed";
+  }
+
+  private static Optional<Throwable> injectedCause(Throwable thrown) {
+    return Stream.iterate(thrown, cause -> cause != null, Throwable::getCause)
+        .filter(
+            cause -> cause instanceof ProcessEndedException || cause instanceof DiskFullException)
+        .findFirst();
+  }
+
+  ScenarioFailure failure(String message) {
+    return new ScenarioFailure(message, seed, steps.lines());
+  }
+
+  ScenarioFailure failure(Throwable cause) {
+    boolean isAssertion = cause instanceof AssertionError && cause.getMessage() != null;
+    return failure(isAssertion ? String.valueOf(cause.getMessage()) : cause.toString(), cause);
+  }
+
+  private ScenarioFailure failure(String message, Throwable cause) {
+    ScenarioFailure failure = failure(message);
+    failure.initCause(cause);
+    return failure;
+  }
+}

@@ -1,0 +1,360 @@
+package dev.pleach.test;
+
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StoreException;
+import dev.pleach.simulator.CrashPoint;
+import dev.pleach.simulator.ProcessEndedException;
+import dev.pleach.simulator.SeededRandom;
+import dev.pleach.simulator.SimulatedClock;
+import dev.pleach.simulator.SimulatedDisk;
+import dev.pleach.simulator.SimulatedNetwork;
+import dev.pleach.simulator.SimulatedProcess;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a {@link Pleach} on a simulated disk and clock in a {@link TestNetwork}. Every start opens a
+ * new {@code Pleach}, so databases, collections and listeners from before a restart are invalid.
+ * Not thread-safe.
+ */
+public final class TestDevice {
+  private final Environment environment;
+  private final String name;
+  private final Consumer<PleachOptions.Builder> options;
+  private final List<Consumer<Pleach>> startActions = new ArrayList<>();
+  private final SeededRandom random;
+  private final DeviceKeys keys;
+  private final PeerId peerId;
+  private final SimulatedClock clock;
+  private SimulatedDisk disk;
+  private boolean isDiskFull;
+  private boolean hasCrashed;
+  private int starts;
+  private @Nullable SimulatedProcess process;
+  private @Nullable Running running;
+
+  private record Running(Pleach pleach, SimulatedProcess process, DeviceStore store) {}
+
+  TestDevice(
+      Environment environment,
+      String name,
+      SimulatedDisk disk,
+      Consumer<PleachOptions.Builder> options) {
+    this.environment = environment;
+    this.name = name;
+    this.disk = disk;
+    this.options = options;
+    random = environment.random(name);
+    keys = new DeviceKeys(random.split("keys"));
+    peerId = new PeerId(keys.peerKey().publicKey());
+    clock = new SimulatedClock(environment.timeline(), Duration.ZERO);
+  }
+
+  /** Returns the name of the device. */
+  public String name() {
+    return name;
+  }
+
+  /** Returns the peer id, which stays the same over restarts. */
+  public PeerId peerId() {
+    return peerId;
+  }
+
+  /** Returns the address that other devices dial, which stays the same over restarts. */
+  public PeerAddress address() {
+    return SimulatedNetwork.addressOf(peerId);
+  }
+
+  /** Returns the time of the device's clock. Every simulation begins at 2026-01-01T00:00Z. */
+  public Instant now() {
+    return Instant.ofEpochMilli(clock.millis());
+  }
+
+  /** Returns true between a start and the next stop or crash. */
+  public boolean isRunning() {
+    return running != null;
+  }
+
+  /**
+   * Returns the device's current {@code Pleach}.
+   *
+   * @throws IllegalStateException if the device is not running
+   */
+  public Pleach pleach() {
+    return requireRunning().pleach();
+  }
+
+  /**
+   * Returns true if a block, an index or a record on the device's disk contains a text as UTF-8.
+   * Use this method to check an erasure. The blocks of a closed database are encrypted, and so do
+   * not match.
+   */
+  public boolean diskContains(String text) {
+    return disk.contains(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Running requireRunning() {
+    Running current = running;
+    if (current == null) {
+      throw new IllegalStateException(
+          name + (hasCrashed ? " has crashed" : " is stopped") + "; call start() first",
+          hasCrashed ? new ProcessEndedException() : null);
+    }
+    return current;
+  }
+
+  /**
+   * Runs an application's startup code after every start, and now if the device is running. Use
+   * this method to register listeners, sync folders and hosting.
+   *
+   * @return this device
+   */
+  public TestDevice onStart(Consumer<Pleach> action) {
+    startActions.add(action);
+    if (isRunning()) {
+      action.accept(pleach());
+    }
+    return this;
+  }
+
+  /**
+   * Starts the device on its current disk. If a scheduled crash interrupts the start, the device
+   * starts again. Does nothing if the device is running.
+   *
+   * @throws StoreException if the disk is full, and Pleach or the startup code has to write
+   */
+  public void start() {
+    if (!isRunning()) {
+      environment.log(name + " starts");
+      open();
+    }
+  }
+
+  void open() {
+    hasCrashed = false;
+    try {
+      openOnce();
+    } catch (RuntimeException e) {
+      if (!hasCrashed) {
+        kill();
+        throw e;
+      }
+    }
+    if (hasCrashed) {
+      open();
+    }
+  }
+
+  private void openOnce() {
+    SimulatedProcess started =
+        new SimulatedProcess(
+            environment.network(), peerId, thrown -> environment.recordUncaught(name, thrown));
+    process = started;
+    Runnable onWrite = () -> environment.recordWrite(name);
+    disk.watch(
+        batch -> {
+          // Periodic maintenance writes only records, and must not keep the network from settling.
+          if (!batch.headMoves().isEmpty()) {
+            onWrite.run();
+          }
+        });
+    DeviceStore store = new DeviceStore(disk.open(), () -> isDiskFull);
+    PleachOptions.Builder builder =
+        PleachOptions.builder(store, keys)
+            .scheduler(new DeviceScheduler(started.scheduler(), environment, name))
+            .clocks(environment.timeline(), clock)
+            .entropy(random.split("entropy").split(++starts))
+            .transport(
+                new DeviceTransport(started.transport(), environment.broadcasts().of(started)))
+            .storages(address -> environment.folder(address).open(started::isAlive, onWrite));
+    options.accept(builder);
+    PleachOptions chosen = builder.build();
+    if (chosen.keepsAttachments()) {
+      environment.expectAttachmentRetries();
+    }
+    Pleach pleach = Pleach.open(chosen);
+    if (started.isAlive()) {
+      running = new Running(pleach, started, store);
+      List.copyOf(startActions).forEach(action -> action.accept(pleach));
+      environment.links().connectReachable();
+    }
+  }
+
+  /** Closes the device's {@code Pleach} normally. Does nothing if the device is not running. */
+  public void stop() {
+    if (isRunning()) {
+      environment.log(name + " stops");
+      close();
+    }
+  }
+
+  private void close() {
+    try {
+      if (isRunning()) {
+        pleach().close();
+      }
+    } catch (RuntimeException e) {
+      if (!hasCrashed) {
+        throw e;
+      }
+    } finally {
+      kill();
+      hasCrashed = false;
+    }
+  }
+
+  /** Stops the device if it is running, and starts it. */
+  public void restart() {
+    environment.log(name + " restarts");
+    close();
+    open();
+  }
+
+  /** Cuts the device's power. The disk keeps its committed writes, and the device stays off. */
+  public void crash() {
+    environment.log(name + " crashes");
+    kill();
+    hasCrashed = true;
+  }
+
+  /**
+   * Schedules a {@linkplain #crash crash} at a later write to the store, in place of any crash that
+   * is already scheduled. Writes of the sync and of background tasks count too. A blocking call
+   * during the crash throws {@link ProcessEndedException}.
+   *
+   * @param writesFromNow 1 for the next write
+   * @param point whether the write is lost, or is durable but not acknowledged
+   */
+  public void crashAtWrite(int writesFromNow, CrashPoint point) {
+    disk.crashAt(
+        writesFromNow,
+        point,
+        () -> {
+          environment.note(name + " crashed");
+          kill();
+          hasCrashed = true;
+        });
+    environment.log(name + " " + describeCrash(writesFromNow, point));
+  }
+
+  static String describeCrash(int writesFromNow, CrashPoint point) {
+    String when = point == CrashPoint.BEFORE_COMMIT ? "before" : "after";
+    return "will crash " + when + " write " + writesFromNow + " from now";
+  }
+
+  /** Returns the number of writes to the current disk, for a test that crashes at each write. */
+  public long writeCount() {
+    return disk.commits();
+  }
+
+  /**
+   * Copies the device's store and keys as a backup of its folder would. The device keeps running.
+   */
+  public DeviceSnapshot snapshot() {
+    return new DeviceSnapshot(this, disk, keys.authorKey());
+  }
+
+  /**
+   * Replaces the device's store and keys by a snapshot, and starts the device. Later writes that no
+   * peer has received are lost. A snapshot can be restored any number of times.
+   *
+   * @throws IllegalArgumentException if the snapshot is of another device
+   */
+  public void restore(DeviceSnapshot snapshot) {
+    if (!snapshot.device().equals(this)) {
+      throw new IllegalArgumentException(
+          "the snapshot is of "
+              + snapshot.device()
+              + ", not of "
+              + name
+              + "; use TestNetwork.copy");
+    }
+    environment.log(name + " is restored from a snapshot");
+    kill();
+    disk = snapshot.copyDisk();
+    keys.restore(snapshot.authorKey());
+    open();
+  }
+
+  /** Makes every write to the store fail with a {@link StoreException} until {@link #freeDisk}. */
+  public void fillDisk() {
+    environment.log(name + " fills its disk");
+    isDiskFull = true;
+  }
+
+  /**
+   * Ends {@link #fillDisk}. A store that has refused a write stays read-only until the device
+   * restarts, as the durable stores do.
+   */
+  public void freeDisk() {
+    environment.log(name + " frees its disk");
+    isDiskFull = false;
+  }
+
+  /**
+   * Sets the difference of the device's time of day from the right time. Timers are not affected.
+   */
+  public void setClockOffset(Duration offset) {
+    environment.log(name + " has a clock that is off by " + offset);
+    clock.setSkew(offset);
+  }
+
+  /**
+   * Describes everything that may keep this device from showing the same documents as its peers,
+   * such as a partition or an incomplete transaction. Returns an empty list if nothing is known.
+   */
+  public List<String> waitingFor() {
+    if (!isRunning()) {
+      return List.of(hasCrashed ? "has crashed" : "is stopped");
+    }
+    return new WaitReasons(environment, this, isDiskFull || hasStoreFailed()).list();
+  }
+
+  private boolean hasStoreFailed() {
+    return requireRunning().store().hasFailed();
+  }
+
+  void recover() {
+    disk.crashNoMore();
+    isDiskFull = false;
+    clock.setSkew(Duration.ZERO);
+    if (!isRunning() || hasStoreFailed()) {
+      restart();
+    }
+  }
+
+  boolean hasCrashed() {
+    return hasCrashed;
+  }
+
+  Consumer<PleachOptions.Builder> options() {
+    return options;
+  }
+
+  CompletionStage<PeerId> dial(TestDevice other) {
+    return requireRunning().process().transport().dial(other.address());
+  }
+
+  void kill() {
+    running = null;
+    disk.closeStore();
+    if (process != null) {
+      process.kill();
+    }
+  }
+
+  /** Returns the name of the device. */
+  @Override
+  public String toString() {
+    return name;
+  }
+}

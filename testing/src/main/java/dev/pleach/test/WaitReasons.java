@@ -1,0 +1,94 @@
+package dev.pleach.test;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.CollectionState;
+import dev.pleach.docdb.Database;
+import dev.pleach.replica.PeerStatus;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes what a running device is waiting for. Each object is used once. */
+final class WaitReasons {
+  private final Environment environment;
+  private final TestDevice device;
+  private final Replica replica;
+  private final List<String> reasons = new ArrayList<>();
+
+  WaitReasons(Environment environment, TestDevice device, boolean isReadOnly) {
+    this.environment = environment;
+    this.device = device;
+    this.replica = device.pleach().replica();
+    if (isReadOnly) {
+      reasons.add("cannot write, because its disk is full or was full since the last start");
+    }
+  }
+
+  List<String> list() {
+    ReplicaStatus status = environment.await(replica.status());
+    for (TestDevice other : environment.links().devices()) {
+      if (!other.equals(device)) {
+        describePeer(other, status).ifPresent(reasons::add);
+      }
+    }
+    addCount(status.pendingBlocks(), "block(s) wait for their parents");
+    addCount(status.damaged().size(), "document(s) are damaged");
+    addCount(
+        environment.await(replica.erasures().awaitedEditions()).size(),
+        "document(s) wait for the replacement that forgetHistory has written");
+    List<DocumentId> held = environment.await(replica.documentsAwaitingTransactions());
+    for (Database database : device.pleach().databases()) {
+      describeDatabase(database, held);
+      database.release();
+    }
+    return List.copyOf(reasons);
+  }
+
+  private void addCount(long count, String text) {
+    if (count > 0) {
+      reasons.add(count + " " + text);
+    }
+  }
+
+  private Optional<String> describePeer(TestDevice other, ReplicaStatus status) {
+    if (!environment.links().canReach(device, other)) {
+      return Optional.of("cannot reach " + other);
+    }
+    Optional<PeerStatus> peer =
+        status.peers().stream().filter(one -> one.peer().equals(other.peerId())).findFirst();
+    if (peer.isEmpty()) {
+      return Optional.of("is not connected to " + other);
+    }
+    return peer.filter(one -> !one.shared().isEmpty() && !one.isInSync())
+        .map(one -> "is not in sync with " + other + one.lastFault().map(": "::concat).orElse(""));
+  }
+
+  private void describeDatabase(Database database, List<DocumentId> held) {
+    if (database.isClosed()) {
+      database.members().trouble().ifPresent(reasons::add);
+      database
+          .members()
+          .ownUncounted()
+          .forEach(
+              (name, ids) ->
+                  reasons.add(
+                      "shows its own edits of " + name + ids + " that peers do not accept"));
+    }
+    for (String name : database.collectionsHere()) {
+      if (database.collectionState(name) == CollectionState.ARRIVING) {
+        reasons.add("waits for the collection '" + name + "' to arrive");
+      }
+      if (!held.isEmpty()) {
+        ScopeId scope = database.scope(name).scopeId();
+        addCount(
+            Convergence.documentsOf(environment, replica, scope).stream()
+                .filter(held::contains)
+                .count(),
+            "document(s) of '" + name + "' wait for the rest of a transaction");
+      }
+    }
+  }
+}

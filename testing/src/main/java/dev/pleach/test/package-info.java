@@ -1,0 +1,8 @@
+/**
+ * Tests an application on simulated devices. Start with {@link dev.pleach.test.TestNetwork}; the
+ * guide is docs/TESTING.md.
+ */
+@NullMarked
+package dev.pleach.test;
+
+import org.jspecify.annotations.NullMarked;

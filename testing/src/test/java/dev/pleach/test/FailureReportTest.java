@@ -1,0 +1,171 @@
+package dev.pleach.test;
+
+import static dev.pleach.test.Apps.SPADE;
+import static dev.pleach.test.Apps.add;
+import static dev.pleach.test.Apps.shop;
+import static dev.pleach.test.Apps.stock;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Update;
+import dev.pleach.simulator.CrashPoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Checks the messages of failures. */
+class FailureReportTest {
+  private static void assertFails(String message, TestNetwork.Test test) {
+    assertThatThrownBy(() -> TestNetwork.run(7, test))
+        .isInstanceOf(ScenarioFailure.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void assertConverged_namesTheField_theReasons_theSeedAndTheSteps() {
+    assertFails(
+        """
+        the devices have not converged: collection 'stock', document "spade", field 'size.cm' \
+        is 90 on ann and 80 on bob
+          ann: cannot reach bob
+          bob: cannot reach ann
+        Seed: 7
+        Steps:
+           1. settle
+           2. disconnect [bob] from the other devices""",
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          stock(ann).insertOne(Document.of("_id", "spade", "size", Document.of("cm", 80)));
+          shop(bob);
+          network.settle();
+          network.partition(bob);
+          stock(ann).updateOne(SPADE, Update.set("size.cm", 90));
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_withAMissingCollection_fails() {
+    assertFails(
+        "the collection 'stock' is on ann but not on bob",
+        network -> {
+          network.disconnectAll();
+          add(network.device("ann"), 1);
+          shop(network.device("bob"));
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_withoutASharedDatabase_fails() {
+    assertFails(
+        "no two devices have a database in common",
+        network -> {
+          network.device("ann").pleach().database("shop");
+          network.device("bob").pleach().database("shop");
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_withADroppedCollection_passes() {
+    TestNetwork.run(
+        7,
+        network -> {
+          add(network.device("ann"), 1);
+          shop(network.device("bob"));
+          network.settle();
+          shop(network.device("bob")).dropCollection("stock");
+          add(network.device("ann"), 1);
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_withAnIncompleteTransaction_namesTheWait() {
+    assertFails(
+        "' wait for the rest of a transaction",
+        network -> {
+          TestDevice ann = network.device("ann");
+          TestDevice bob = network.device("bob");
+          add(ann, 1);
+          shop(ann).createCollection("orders");
+          shop(bob);
+          network.settle();
+          network.disconnectAll();
+          byte[] scan = new byte[200_000]; // The order takes several frames.
+          new Random(1).nextBytes(scan);
+          shop(ann)
+              .commit(
+                  tx -> {
+                    tx.collection("stock").updateOne(SPADE, Update.inc("count", -1));
+                    tx.collection("orders").insertOne(Document.of("scan", scan));
+                  });
+          for (int frames = 1; frames < 30; frames++) {
+            DeviceSnapshot before = bob.snapshot();
+            network.meet(ann, bob, frames);
+            if (String.join("", bob.waitingFor()).contains("transaction")) {
+              network.assertConverged();
+            }
+            bob.restore(before);
+          }
+        });
+  }
+
+  @Test
+  void assertionInAListener_failsTheTest() {
+    assertFails(
+        "a background task of ann threw java.lang.AssertionError: wrong",
+        network -> {
+          stock(network.device("ann"))
+              .watch(
+                  event -> {
+                    throw new AssertionError("wrong");
+                  });
+          add(network.device("ann"), 1);
+          network.settle();
+        });
+  }
+
+  @Test
+  void settle_withAnApplicationThatNeverStops_fails() {
+    assertFails(
+        "the network does not settle: ann still writes after one virtual day",
+        network -> {
+          TestDevice ann = network.device("ann");
+          stock(ann)
+              .watch(
+                  event -> {
+                    var unused = stock(ann).awaitPeers("spade", 1, Duration.ofMinutes(10));
+                    add(ann, 1);
+                  });
+          add(ann, 1);
+          network.settle();
+        });
+  }
+
+  @Test
+  void perform_logsAnInjectedCrash_andContinues() {
+    Step sell = Step.of("ann sells", network -> add(network.device("ann"), -1));
+    Step crash =
+        Step.of("power fails", on -> on.device("ann").crashAtWrite(1, CrashPoint.BEFORE_COMMIT));
+    Step broken = Step.of("ann divides", network -> Math.floorDiv(1, 0));
+
+    assertFails(
+        """
+        Steps:
+           1. power fails
+           2. ann sells
+              (ann crashed)
+              (the step was not completed: the device crashed)
+           3. ann starts
+           4. ann sells
+           5. ann divides""",
+        network -> {
+          add(network.device("ann"), 1);
+          network.perform(List.of(crash, sell, sell, broken));
+        });
+  }
+}

@@ -1,0 +1,194 @@
+package dev.pleach.test;
+
+import static dev.pleach.test.Apps.add;
+import static dev.pleach.test.Apps.count;
+import static dev.pleach.test.Apps.shop;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Update;
+import dev.pleach.port.StoreException;
+import dev.pleach.simulator.CrashPoint;
+import dev.pleach.simulator.ProcessEndedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that each fault has the documented effect. */
+class FaultsTest {
+  private final TestNetwork network = TestNetwork.of(2);
+  private final TestDevice ann = network.device("ann");
+  private final TestDevice bob = network.device("bob");
+
+  @BeforeEach
+  void shareTheShop() {
+    add(ann, 10);
+    shop(bob);
+    network.assertConverged();
+  }
+
+  @AfterEach
+  void close() {
+    network.close();
+  }
+
+  @Test
+  void partition_separatesOnlyTheGroup_untilHealed() {
+    TestDevice cat = network.device("cat");
+    shop(cat);
+    network.partition(ann, cat);
+    add(ann, 1);
+
+    network.assertConverged(ann, cat);
+    assertThat(count(bob)).isEqualTo(10);
+    network.heal();
+    network.assertConverged();
+  }
+
+  @Test
+  void meet_syncsOnlyThePair_andDisconnectsThePairAgain() {
+    network.disconnectAll();
+    TestDevice cat = network.device("cat");
+    shop(cat);
+    add(ann, 1);
+
+    network.meet(ann, bob);
+    add(ann, 1);
+    network.settle();
+
+    assertThat(List.of(count(ann), count(bob), count(cat))).containsExactly(12L, 11L, 0L);
+  }
+
+  @Test
+  void meet_cutOff_deliversAnEditOnlyWithEnoughFrames() {
+    network.disconnectAll();
+    add(ann, 1);
+    List<Long> counts = new ArrayList<>();
+
+    for (int frames : new int[] {0, 2, 100}) {
+      network.meet(ann, bob, frames);
+      network.settle();
+      counts.add(count(bob));
+    }
+
+    assertThat(counts).containsExactly(10L, 10L, 11L);
+  }
+
+  @Test
+  void frameDelayAndLoss_slowTheSync_andLoseNothing() {
+    network.setFrameDelay(Duration.ofSeconds(1), Duration.ofSeconds(1));
+    add(ann, 1);
+    network.pass(Duration.ofMillis(999));
+    assertThat(count(bob)).isEqualTo(10);
+
+    network.setFrameLoss(0.99);
+    add(ann, 1);
+    network.pass(Duration.ofSeconds(5));
+    assertThat(count(bob)).isEqualTo(11);
+    network.recover();
+    network.assertConverged();
+    assertThat(count(bob)).isEqualTo(12);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BEFORE_COMMIT, 10", "AFTER_COMMIT, 11"})
+  void crashAtWrite_endsTheCall_andKeepsOnlyDurableWrites(CrashPoint point, long expected) {
+    ann.crashAtWrite(1, point);
+
+    assertThatThrownBy(() -> add(ann, 1)).isInstanceOf(ProcessEndedException.class);
+    assertThatThrownBy(ann::pleach).hasMessage("ann has crashed; call start() first");
+    ann.start();
+    network.assertConverged();
+    assertThat(count(bob)).isEqualTo(expected);
+  }
+
+  @Test
+  void crash_invalidatesEarlierObjects_andRunsTheStartupCodeAgain() {
+    List<Long> countsAtStart = new ArrayList<>();
+    ann.onStart(pleach -> countsAtStart.add(count(ann)));
+    Collection stale = Apps.stock(ann);
+    add(ann, 1);
+
+    ann.crash();
+    ann.start();
+
+    assertThatThrownBy(() -> stale.insertOne(Document.EMPTY))
+        .isInstanceOf(ProcessEndedException.class);
+    assertThat(countsAtStart).containsExactly(10L, 11L);
+  }
+
+  @Test
+  void restore_losesOnlyUnsentWrites_andLaterWritesMerge() {
+    DeviceSnapshot backup = ann.snapshot();
+    add(ann, 1);
+    network.settle();
+    network.disconnectAll();
+    add(ann, 100);
+
+    ann.restore(backup);
+    assertThat(count(ann)).isEqualTo(10);
+    add(ann, 2);
+    network.heal();
+
+    network.assertConverged();
+    assertThat(count(ann)).isEqualTo(13);
+    assertThatThrownBy(() -> bob.restore(backup)).hasMessageContaining("snapshot is of ann");
+  }
+
+  @Test
+  void copiedStore_isANewDevice_whoseEditsMerge() {
+    network.disconnectAll();
+    TestDevice twin = network.copy(ann, "twin");
+    add(ann, 1);
+    add(twin, 2);
+    network.heal();
+
+    network.assertConverged();
+    assertThat(count(bob)).isEqualTo(13);
+  }
+
+  @Test
+  void fullDisk_refusesWrites_untilFreedAndRestarted() {
+    ann.fillDisk();
+    assertThatThrownBy(() -> add(ann, 1)).isInstanceOf(StoreException.class);
+    add(bob, 2);
+    assertThatThrownBy(network::assertConverged).hasMessageContaining("ann: cannot write");
+    ann.freeDisk();
+    assertThatThrownBy(() -> add(ann, 1)).hasMessageContaining("restart");
+
+    ann.restart();
+
+    network.assertConverged();
+    assertThat(count(ann)).isEqualTo(12);
+  }
+
+  @Test
+  void wrongClock_decidesAConflict() {
+    network.disconnectAll();
+    ann.setClockOffset(Duration.ofDays(1));
+    Apps.stock(ann).updateOne(Apps.SPADE, Update.set("by", "ann"));
+    network.pass(Duration.ofHours(1));
+    Apps.stock(bob).updateOne(Apps.SPADE, Update.set("by", "bob"));
+    network.heal();
+
+    network.assertConverged();
+    assertThat(Apps.stock(bob).findById("spade").orElseThrow().text("by")).contains("ann");
+    assertThat(Duration.between(bob.now(), ann.now())).isEqualTo(Duration.ofDays(1));
+  }
+
+  @Test
+  void pass_ofDays_advancesTheClocks() {
+    Duration before = network.elapsed();
+
+    network.pass(Duration.ofDays(2));
+
+    assertThat(network.elapsed().minus(before)).isEqualTo(Duration.ofDays(2));
+  }
+}
