@@ -6,8 +6,11 @@ import static dev.pleach.test.Apps.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.port.StoreException;
 import dev.pleach.simulator.CrashPoint;
@@ -140,6 +143,28 @@ class FaultsTest {
     network.assertConverged();
     assertThat(count(ann)).isEqualTo(13);
     assertThatThrownBy(() -> bob.restore(backup)).hasMessageContaining("snapshot is of ann");
+  }
+
+  @Test
+  void restore_ofARemovedMember_keepsItsDocumentsReadableAfterARestart() {
+    Database hers = ann.pleach().createClosedDatabase("ann");
+    hers.createCollection("jobs");
+    TestDevice cat = network.device("cat");
+    bob.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("bob")));
+    cat.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("cat")));
+    network.settle();
+    network.disconnectAll();
+    DeviceSnapshot backup = cat.snapshot();
+    cat.pleach().database(hers.id()).collection("jobs").insertOne(Document.of("_id", 1));
+    network.meet(cat, bob);
+    hers.members().revoke("cat");
+
+    cat.restore(backup);
+    network.meet(cat, ann);
+    network.meet(cat, bob); // Cat receives its own edit, and renews its author key.
+    cat.restart();
+
+    assertThat(cat.pleach().database(hers.id()).collection("jobs").countDocuments()).isEqualTo(1);
   }
 
   @Test

@@ -203,7 +203,8 @@ public final class LiveLog {
     wasLimited = !now.readsOnly(self()).isEmpty();
     Optional<Role> role = now.role(self());
     // An invite that somebody else has used opens the keys as well.
-    wasMember = role.isPresent() || now.memberId(author.get()).isPresent();
+    // A device that has renewed its author key since its removal is known only by its peer key.
+    wasMember = now.member(self()).isPresent() || now.memberId(author.get()).isPresent();
     names = wasMember ? keys.names() : Optional.empty();
     messages = keys.current(now).map(ContentKey::messages);
     isJoined = role.isPresent() && (isTaken || !now.mayHaveComeTooLate(self()));
