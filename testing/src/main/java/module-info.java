@@ -7,6 +7,7 @@ module dev.pleach.test {
   requires transitive dev.pleach.docdb;
   requires transitive dev.pleach.simulator;
   requires transitive net.jqwik.api;
+  requires org.opentest4j;
 
   exports dev.pleach.test;
 }

@@ -10,7 +10,6 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportException;
 import dev.pleach.port.TransportListener;
-import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +64,11 @@ public final class Admission implements Transport {
    */
   public static Transport of(
       Transport inner, Function<PeerId, ? extends CompletionStage<Boolean>> check) {
-    return of(inner, check, TIMEOUT, Workers.onOwnThread());
+    return of(
+        inner,
+        check,
+        TIMEOUT,
+        Scheduler.onOwnThread("pleach-admission", e -> LOG.error("a task failed", e)));
   }
 
   /** As above, with the time for an answer, and what calls the check and keeps the time. */

@@ -7,8 +7,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.internal.turns.Workers;
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /**
  * All that a replica needs from outside. The replica closes none of it.
@@ -42,7 +42,9 @@ public record ReplicaPorts(
     return new ReplicaPorts(
         store,
         keys,
-        Workers.onOwnThread(),
+        Scheduler.onOwnThread(
+            "pleach-replica",
+            e -> LoggerFactory.getLogger(ReplicaPorts.class).error("a task failed", e)),
         Ticker.system(),
         WallClock.system(),
         Entropy.system(),

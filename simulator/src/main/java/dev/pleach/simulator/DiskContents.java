@@ -43,7 +43,8 @@ final class DiskContents {
     copy.blocks.putAll(blocks);
     copy.all.putAll(all);
     copy.heads.putAll(heads);
-    indexes.forEach((name, rows) -> copy.indexes.put(name, rows.clone()));
+    // The clone of an emptied ConcurrentSkipListMap shares its nodes with the original.
+    indexes.forEach((name, rows) -> copy.rows(name).putAll(rows));
     copy.states.putAll(states);
     return copy;
   }

@@ -50,7 +50,8 @@ final class SimulatedStore implements Store {
 
   private DiskContents now() {
     if (!open) {
-      throw new StoreException("the simulated store is closed, or its power is gone");
+      throw new StoreException(
+          "the simulated store is closed, because its device has stopped or crashed; after a restart, get the databases and collections again");
     }
     disk.requireReach();
     return contents;

@@ -77,7 +77,9 @@ public final class Timeline implements Ticker {
   private Scheduler.Cancellation add(long when, boolean isBackground, Runnable action) {
     if (Thread.currentThread() != owner) {
       throw new IllegalStateException(
-          "a simulation has one thread, " + Thread.currentThread() + " is another");
+          "a simulation has one thread, "
+              + Thread.currentThread()
+              + " is another; make all calls on the thread that created the simulation");
     }
     handedIn++;
     Event event = new Event(Math.max(nanos, when), isBackground, handedIn, action);

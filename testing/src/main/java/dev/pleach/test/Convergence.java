@@ -43,14 +43,22 @@ final class Convergence {
       }
     }
     try {
-      if (devices.size() > 1 && copies.values().stream().allMatch(list -> list.size() < 2)) {
-        return Optional.of(
-            "no two devices have a database in common; share one with room(secret) or join(invite)");
+      for (TestDevice device : devices) {
+        if (devices.size() > 1
+            && copies.values().stream().noneMatch(list -> isSharedBy(list, device))) {
+          return Optional.of(
+              device
+                  + " has no database in common with another device; share one with room(secret) or join(invite), or pass the devices to compare");
+        }
       }
       return copies.values().stream().flatMap(list -> compareCopies(list).stream()).findFirst();
     } finally {
       copies.values().forEach(list -> list.forEach(copy -> copy.database().release()));
     }
+  }
+
+  private static boolean isSharedBy(List<Copy> copies, TestDevice device) {
+    return copies.size() > 1 && copies.stream().anyMatch(copy -> copy.device().equals(device));
   }
 
   private Optional<String> compareCopies(List<Copy> all) {
@@ -98,11 +106,10 @@ final class Convergence {
 
   /** A device with the same catalogue and members lacks the collection by choice. */
   private Optional<String> describeMissing(Copy owner, Copy other, String name) {
-    Set<ScopeId> common = metadataScopes(owner);
-    common.retainAll(metadataScopes(other));
+    Database database = other.database();
+    boolean isMember = !database.isClosed() || database.members().self().isPresent();
     boolean isByChoice =
-        other.database().collectionNames().contains(name)
-            || common.stream().allMatch(scope -> heads(owner, scope).equals(heads(other, scope)));
+        database.collectionNames().contains(name) || (isMember && hasSameMetadata(owner, other));
     return isByChoice
         ? Optional.empty()
         : Optional.of(
@@ -114,10 +121,17 @@ final class Convergence {
                 + other.device());
   }
 
-  private static Set<ScopeId> metadataScopes(Copy copy) {
+  private boolean hasSameMetadata(Copy one, Copy other) {
+    Set<ScopeId> common = metadataScopes(one);
+    common.retainAll(metadataScopes(other));
+    return common.stream().allMatch(scope -> heads(one, scope).equals(heads(other, scope)));
+  }
+
+  private Set<ScopeId> metadataScopes(Copy copy) {
     Database database = copy.database();
     Set<ScopeId> scopes = new TreeSet<>(database.scopes());
     database.collectionsHere().forEach(name -> scopes.remove(database.scope(name).scopeId()));
+    scopes.retainAll(environment.await(copy.device().pleach().replica().scopes()));
     return scopes;
   }
 

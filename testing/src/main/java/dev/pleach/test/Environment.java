@@ -1,5 +1,6 @@
 package dev.pleach.test;
 
+import dev.pleach.port.StoreException;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.simulator.NetworkConditions;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +27,7 @@ final class Environment {
   static final Duration WAIT_MAX = Duration.ofDays(1);
 
   /** The most writes of all devices during one call that advances time. */
-  private static final int WRITES_MAX = 100_000;
+  private static final int WRITES_MAX = 10_000;
 
   /** Exceeds the delay of each background task that follows a write. */
   private static final Duration QUIET_PERIOD_IN_SYNC = Duration.ofSeconds(15);
@@ -54,6 +56,8 @@ final class Environment {
 
   private Duration deadline = WAIT_MAX;
   private int writes;
+  private int crashes;
+  private boolean hasFailed;
 
   Environment(long seed) {
     this.seed = seed;
@@ -63,7 +67,7 @@ final class Environment {
             .withWindowBytes(NetworkConditions.WINDOW_BYTES_DEFAULT);
     network = new SimulatedNetwork(timeline, random.split("network"), conditions);
     links = new Links(timeline, network);
-    links.setDelay(Duration.ofMillis(5), Duration.ofMillis(10));
+    links.resetConditions();
     broadcasts = new Broadcasts(timeline, network);
   }
 
@@ -88,7 +92,23 @@ final class Environment {
   }
 
   SharedFolder folder(String address) {
+    if (address.indexOf(':') < 2) {
+      throw new IllegalArgumentException(
+          "'" + address + "' does not name a kind of storage; write folder:" + address);
+    }
     return folders.computeIfAbsent(address, SharedFolder::new);
+  }
+
+  /**
+   * Describes the sync folders that a device has opened since its start, if any device uses one.
+   */
+  Optional<String> describeFolders(Set<String> opened) {
+    return folders.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            opened.isEmpty()
+                ? "has opened no sync folder since its start"
+                : "has opened the sync folders " + opened);
   }
 
   void log(String step) {
@@ -229,7 +249,7 @@ final class Environment {
 
   /** Records the exception of a background task, because application code might swallow it. */
   void recordUncaught(String device, Throwable thrown) {
-    if (!isInjected(thrown) && uncaught.isEmpty()) {
+    if (!hasCause(thrown, DiskFullException.class) && uncaught.isEmpty()) {
       uncaught.add(
           thrown instanceof ScenarioFailure known
               ? known
@@ -243,25 +263,34 @@ final class Environment {
     }
   }
 
-  /** Returns true if an injected crash or a full disk has caused an exception. */
-  static boolean isInjected(Throwable thrown) {
-    return injectedCause(thrown).isPresent();
+  /** Runs the listeners that are due now, unless the test has already failed. */
+  void runPendingListeners() {
+    if (!hasFailed) {
+      pass(Duration.ZERO);
+    }
+    throwUncaught();
   }
 
-  static String describeInjected(Throwable thrown) {
-    return injectedCause(thrown).orElseThrow() instanceof DiskFullException
-        ? "the disk is full"
-        : "the device crashed";
+  void recordCrash() {
+    crashes++;
   }
 
-  private static Optional<Throwable> injectedCause(Throwable thrown) {
+  int crashes() {
+    return crashes;
+  }
+
+  /** Returns true for the exceptions of blocked calls and of reads on a crashed device. */
+  static boolean isCausedByCrash(Throwable thrown) {
+    return hasCause(thrown, ProcessEndedException.class) || hasCause(thrown, StoreException.class);
+  }
+
+  static boolean hasCause(Throwable thrown, Class<? extends Throwable> type) {
     return Stream.iterate(thrown, cause -> cause != null, Throwable::getCause)
-        .filter(
-            cause -> cause instanceof ProcessEndedException || cause instanceof DiskFullException)
-        .findFirst();
+        .anyMatch(type::isInstance);
   }
 
   ScenarioFailure failure(String message) {
+    hasFailed = true;
     return new ScenarioFailure(message, seed, steps.lines());
   }
 

@@ -81,6 +81,8 @@ final class Links {
     if (one.equals(other)) {
       throw new IllegalArgumentException(one + " cannot meet itself; pass two different devices");
     }
+    one.requireRunning();
+    other.requireRunning();
     boolean wasReachable = canReach(one, other);
     network.heal(one.peerId(), other.peerId());
     try {
@@ -142,6 +144,11 @@ final class Links {
         action.accept(devices.get(i), other);
       }
     }
+  }
+
+  void resetConditions() {
+    setLoss(0);
+    setDelay(Duration.ofMillis(5), Duration.ofMillis(10));
   }
 
   void setLoss(double probability) {

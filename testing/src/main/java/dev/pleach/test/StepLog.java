@@ -1,5 +1,6 @@
 package dev.pleach.test;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +32,11 @@ final class StepLog {
   /** Adds an unnumbered line about an event during the current step. */
   void note(String event) {
     lines.add("      (" + event + ")");
+  }
+
+  /** Formats a duration such as {@code 1h30m}. */
+  static String format(Duration duration) {
+    return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 
   List<String> lines() {

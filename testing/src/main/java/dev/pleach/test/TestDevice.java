@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ public final class TestDevice {
   private final String name;
   private final Consumer<PleachOptions.Builder> options;
   private final List<Consumer<Pleach>> startActions = new ArrayList<>();
+  private final Set<String> openedFolders = new TreeSet<>();
   private final SeededRandom random;
   private final DeviceKeys keys;
   private final PeerId peerId;
@@ -42,7 +45,7 @@ public final class TestDevice {
   private @Nullable SimulatedProcess process;
   private @Nullable Running running;
 
-  private record Running(Pleach pleach, SimulatedProcess process, DeviceStore store) {}
+  record Running(Pleach pleach, SimulatedProcess process, DeviceStore store) {}
 
   TestDevice(
       Environment environment,
@@ -85,7 +88,7 @@ public final class TestDevice {
   }
 
   /**
-   * Returns the device's current {@code Pleach}.
+   * Returns the device's current {@code Pleach}. Call {@link #stop} instead of closing it.
    *
    * @throws IllegalStateException if the device is not running
    */
@@ -102,7 +105,7 @@ public final class TestDevice {
     return disk.contains(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private Running requireRunning() {
+  Running requireRunning() {
     Running current = running;
     if (current == null) {
       throw new IllegalStateException(
@@ -146,6 +149,7 @@ public final class TestDevice {
     } catch (RuntimeException e) {
       if (!hasCrashed) {
         kill();
+        hasCrashed = true;
         throw e;
       }
     }
@@ -159,6 +163,7 @@ public final class TestDevice {
         new SimulatedProcess(
             environment.network(), peerId, thrown -> environment.recordUncaught(name, thrown));
     process = started;
+    openedFolders.clear();
     Runnable onWrite = () -> environment.recordWrite(name);
     disk.watch(
         batch -> {
@@ -175,7 +180,12 @@ public final class TestDevice {
             .entropy(random.split("entropy").split(++starts))
             .transport(
                 new DeviceTransport(started.transport(), environment.broadcasts().of(started)))
-            .storages(address -> environment.folder(address).open(started::isAlive, onWrite));
+            .storages(
+                address -> {
+                  SharedFolder folder = environment.folder(address);
+                  openedFolders.add(address);
+                  return folder.open(started::isAlive, onWrite);
+                });
     options.accept(builder);
     PleachOptions chosen = builder.build();
     if (chosen.keepsAttachments()) {
@@ -222,8 +232,13 @@ public final class TestDevice {
   /** Cuts the device's power. The disk keeps its committed writes, and the device stays off. */
   public void crash() {
     environment.log(name + " crashes");
+    losePower();
+  }
+
+  private void losePower() {
     kill();
     hasCrashed = true;
+    environment.recordCrash();
   }
 
   /**
@@ -235,13 +250,16 @@ public final class TestDevice {
    * @param point whether the write is lost, or is durable but not acknowledged
    */
   public void crashAtWrite(int writesFromNow, CrashPoint point) {
+    if (writesFromNow < 1) {
+      throw new IllegalArgumentException(
+          "writesFromNow must be at least 1, which is the next write, but is " + writesFromNow);
+    }
     disk.crashAt(
         writesFromNow,
         point,
         () -> {
           environment.note(name + " crashed");
-          kill();
-          hasCrashed = true;
+          losePower();
         });
     environment.log(name + " " + describeCrash(writesFromNow, point));
   }
@@ -251,7 +269,7 @@ public final class TestDevice {
     return "will crash " + when + " write " + writesFromNow + " from now";
   }
 
-  /** Returns the number of writes to the current disk, for a test that crashes at each write. */
+  /** Returns the number of writes to the store since the device was created or last restored. */
   public long writeCount() {
     return disk.commits();
   }
@@ -304,7 +322,7 @@ public final class TestDevice {
    * Sets the difference of the device's time of day from the right time. Timers are not affected.
    */
   public void setClockOffset(Duration offset) {
-    environment.log(name + " has a clock that is off by " + offset);
+    environment.log(name + " has a clock that is off by " + StepLog.format(offset));
     clock.setSkew(offset);
   }
 
@@ -330,6 +348,10 @@ public final class TestDevice {
     if (!isRunning() || hasStoreFailed()) {
       restart();
     }
+  }
+
+  Set<String> openedFolders() {
+    return openedFolders;
   }
 
   boolean hasCrashed() {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Simulates a network of devices, each of which runs a real {@link Pleach}. Everything runs on the
@@ -53,7 +54,7 @@ public final class TestNetwork implements AutoCloseable {
     TestNetwork network = of(seed);
     try (network) {
       test.run(network);
-    } catch (ScenarioFailure e) {
+    } catch (ScenarioFailure | TestAbortedException e) {
       throw e;
     } catch (Exception | AssertionError e) {
       throw network.environment.failure(e);
@@ -130,6 +131,8 @@ public final class TestNetwork implements AutoCloseable {
   /**
    * Connects two devices, calls {@link #settle}, and disconnects the two devices again if they were
    * disconnected before. All other connections stay as they are.
+   *
+   * @throws IllegalStateException if one of the devices is not running
    */
   public void meet(TestDevice one, TestDevice other) {
     environment.log(one + " meets " + other);
@@ -170,7 +173,7 @@ public final class TestNetwork implements AutoCloseable {
           "the delays must satisfy 0 <= min <= max, but are " + min + " and " + max);
     }
     environment.links().setDelay(min, max.minus(min));
-    environment.log("delay frames by " + min + " to " + max);
+    environment.log("delay frames by " + StepLog.format(min) + " to " + StepLog.format(max));
   }
 
   /** Advances virtual time by at least a duration, and runs everything that becomes due. */
@@ -179,7 +182,7 @@ public final class TestNetwork implements AutoCloseable {
       throw new IllegalArgumentException(
           "time cannot go back by " + duration + "; use TestDevice.setClockOffset");
     }
-    environment.log("let " + duration + " pass");
+    environment.log("let " + StepLog.format(duration) + " pass");
     environment.pass(duration);
   }
 
@@ -189,7 +192,7 @@ public final class TestNetwork implements AutoCloseable {
    * longer than any retry interval. This takes between 15 virtual seconds and about 17 virtual
    * minutes after the last change.
    *
-   * @throws ScenarioFailure if the devices still write after one virtual day or 100,000 writes
+   * @throws ScenarioFailure if the devices still write after one virtual day or 10,000 writes
    */
   public void settle() {
     environment.log("settle");
@@ -212,7 +215,10 @@ public final class TestNetwork implements AutoCloseable {
     return environment.timeline().elapsed();
   }
 
-  /** Asserts that {@linkplain #assertConverged(TestDevice, TestDevice...) all devices agree}. */
+  /**
+   * Asserts that {@linkplain #assertConverged(TestDevice, TestDevice, TestDevice...) all devices
+   * agree}.
+   */
   public void assertConverged() {
     assertConverged(devices());
   }
@@ -223,11 +229,14 @@ public final class TestNetwork implements AutoCloseable {
    * compared on that device, and neither is a database that the device may not read. This method
    * does not end partitions.
    *
-   * @throws ScenarioFailure if a device is not running, or if the devices differ; the message names
-   *     the first document and field that differ, and what each device is waiting for
+   * @throws ScenarioFailure if a device is not running or shares no database, or if the devices
+   *     differ; the message names the first document and field that differ, and what each device is
+   *     waiting for
    */
-  public void assertConverged(TestDevice first, TestDevice... more) {
-    assertConverged(group(first, more));
+  public void assertConverged(TestDevice first, TestDevice second, TestDevice... more) {
+    List<TestDevice> group = group(second, more);
+    group.add(0, first);
+    assertConverged(group);
   }
 
   private void assertConverged(List<TestDevice> group) {
@@ -257,12 +266,15 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Runs steps in order, and logs each step. A step that ends because of an injected crash or a
-   * full disk is logged as such and is no failure. Crashed devices are started after each step.
+   * Runs steps in order, and logs each step. A step that ends because a device crashes during the
+   * step, or because of a full disk, is logged as such and is no failure. Crashed devices are
+   * started after each step; if a full disk prevents the start, the disk is freed.
    *
-   * @throws ScenarioFailure if a step throws any other exception
+   * @throws ScenarioFailure if a step throws any other exception, or uses a {@code Pleach} from
+   *     before a restart
    */
   public void perform(List<Step> steps) {
+    startCrashedDevices();
     for (Step step : steps) {
       environment.logStep(step.toString(), () -> perform(step));
       startCrashedDevices();
@@ -270,36 +282,48 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   private void perform(Step step) {
+    int crashesBefore = environment.crashes();
     try {
       step.action().run(this);
-    } catch (ScenarioFailure e) {
+    } catch (ScenarioFailure | TestAbortedException e) {
       throw e;
     } catch (Exception | AssertionError e) {
-      if (!Environment.isInjected(e)) {
+      if (Environment.hasCause(e, DiskFullException.class)) {
+        environment.note("the step was not completed: the disk is full");
+      } else if (environment.crashes() > crashesBefore && Environment.isCausedByCrash(e)) {
+        environment.note("the step was not completed: the device crashed");
+      } else {
         throw environment.failure(e);
       }
-      environment.note("the step was not completed: " + Environment.describeInjected(e));
     }
   }
 
   private void startCrashedDevices() {
     for (TestDevice device : devices()) {
-      if (device.hasCrashed()) {
+      try {
+        if (device.hasCrashed()) {
+          device.start();
+        }
+      } catch (RuntimeException e) {
+        if (!Environment.hasCause(e, DiskFullException.class)) {
+          throw e;
+        }
+        device.freeDisk();
         device.start();
       }
     }
   }
 
   /**
-   * Ends all faults, so that the devices can converge: heals the network, stops frame loss, cancels
-   * scheduled crashes, frees full disks, corrects the clocks, and starts or restarts the devices
-   * that need it.
+   * Ends all faults, so that the devices can converge: heals the network, resets frame loss and
+   * delay, cancels scheduled crashes, frees full disks, corrects the clocks, and starts or restarts
+   * the devices that need it.
    */
   public void recover() {
     environment.logStep(
         "end all faults",
         () -> {
-          environment.links().setLoss(0);
+          environment.links().resetConditions();
           devices().forEach(TestDevice::recover);
           environment.links().heal();
         });
@@ -311,13 +335,17 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Discards all devices. Later blocking calls throw {@link ProcessEndedException}.
+   * Runs the pending listeners, and discards all devices. Later blocking calls throw {@link
+   * ProcessEndedException}.
    *
    * @throws ScenarioFailure if a background task has thrown, and no call has reported the failure
    */
   @Override
   public void close() {
-    devices.values().forEach(TestDevice::kill);
-    environment.throwUncaught();
+    try {
+      environment.runPendingListeners();
+    } finally {
+      devices.values().forEach(TestDevice::kill);
+    }
   }
 }

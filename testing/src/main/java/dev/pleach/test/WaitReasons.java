@@ -29,11 +29,6 @@ final class WaitReasons {
 
   List<String> list() {
     ReplicaStatus status = environment.await(replica.status());
-    for (TestDevice other : environment.links().devices()) {
-      if (!other.equals(device)) {
-        describePeer(other, status).ifPresent(reasons::add);
-      }
-    }
     addCount(status.pendingBlocks(), "block(s) wait for their parents");
     addCount(status.damaged().size(), "document(s) are damaged");
     addCount(
@@ -43,6 +38,15 @@ final class WaitReasons {
     for (Database database : device.pleach().databases()) {
       describeDatabase(database, held);
       database.release();
+    }
+    for (TestDevice other : environment.links().devices()) {
+      if (!other.equals(device)) {
+        describePeer(other, status).ifPresent(reasons::add);
+      }
+    }
+    double loss = environment.network().conditions().loss();
+    if (loss > 0) {
+      reasons.add("loses frames with probability " + loss);
     }
     return List.copyOf(reasons);
   }
@@ -55,7 +59,13 @@ final class WaitReasons {
 
   private Optional<String> describePeer(TestDevice other, ReplicaStatus status) {
     if (!environment.links().canReach(device, other)) {
-      return Optional.of("cannot reach " + other);
+      return Optional.of(
+          "cannot reach "
+              + other
+              + environment
+                  .describeFolders(device.openedFolders())
+                  .map(" and "::concat)
+                  .orElse(""));
     }
     Optional<PeerStatus> peer =
         status.peers().stream().filter(one -> one.peer().equals(other.peerId())).findFirst();
@@ -63,12 +73,16 @@ final class WaitReasons {
       return Optional.of("is not connected to " + other);
     }
     return peer.filter(one -> !one.shared().isEmpty() && !one.isInSync())
-        .map(one -> "is not in sync with " + other + one.lastFault().map(": "::concat).orElse(""));
+        .map(one -> "is not in sync with " + other);
   }
 
   private void describeDatabase(Database database, List<DocumentId> held) {
     if (database.isClosed()) {
-      database.members().trouble().ifPresent(reasons::add);
+      if (database.members().self().isEmpty()) {
+        reasons.add(
+            "is no member of a closed database"
+                + database.members().trouble().map(": "::concat).orElse(""));
+      }
       database
           .members()
           .ownUncounted()

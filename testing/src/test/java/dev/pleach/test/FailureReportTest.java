@@ -6,13 +6,20 @@ import static dev.pleach.test.Apps.shop;
 import static dev.pleach.test.Apps.stock;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.Update;
 import dev.pleach.simulator.CrashPoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import net.jqwik.api.Assume;
 import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
 
 /** Checks the messages of failures. */
 class FailureReportTest {
@@ -61,7 +68,7 @@ class FailureReportTest {
   @Test
   void assertConverged_withoutASharedDatabase_fails() {
     assertFails(
-        "no two devices have a database in common",
+        "ann has no database in common with another device",
         network -> {
           network.device("ann").pleach().database("shop");
           network.device("bob").pleach().database("shop");
@@ -125,7 +132,6 @@ class FailureReportTest {
                     throw new AssertionError("wrong");
                   });
           add(network.device("ann"), 1);
-          network.settle();
         });
   }
 
@@ -143,6 +149,52 @@ class FailureReportTest {
                   });
           add(ann, 1);
           network.settle();
+        });
+  }
+
+  @Test
+  void assertConverged_withOneDeviceOutsideTheDatabase_namesTheDevice() {
+    assertFails(
+        "Ann has no database in common",
+        network -> {
+          add(network.device("ann"), 1);
+          shop(network.device("bob"));
+          network.partition(network.device("Ann"));
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void assertConverged_withAUsedInvite_namesTheReason() {
+    assertFails(
+        "cat: is no member of a closed database: another device has used this invite",
+        network -> {
+          Database hers = network.device("ann").pleach().createClosedDatabase("ann");
+          hers.createCollection("jobs");
+          Invite invite = hers.members().invite(InviteTerms.of(Role.WRITE));
+          network.device("bob").pleach().join(invite);
+          network.settle();
+          network.device("cat").pleach().join(invite);
+          network.assertConverged();
+        });
+  }
+
+  @Test
+  void failedAssumption_isNoFailure() {
+    assertThatThrownBy(() -> TestNetwork.run(7, network -> Assume.that(false)))
+        .isInstanceOf(TestAbortedException.class);
+  }
+
+  @Test
+  void perform_withACollectionFromBeforeARestart_fails() {
+    assertFails(
+        "get its Pleach, databases and collections again",
+        network -> {
+          Collection stale = stock(network.device("ann"));
+          network.perform(
+              List.of(
+                  Step.of("ann crashes", on -> on.device("ann").crash()),
+                  Step.of("ann writes", on -> stale.insertOne(Document.EMPTY))));
         });
   }
 

@@ -23,7 +23,8 @@ class FaultStepsProperties {
   private static Digest run(long seed, List<Step> steps) {
     try (TestNetwork network = TestNetwork.of(seed)) {
       for (String name : NAMES) {
-        Apps.add(network.device(name), 1);
+        TestDevice device = network.device(name);
+        device.onStart(pleach -> Apps.add(device, 1));
       }
       network.perform(steps);
       network.recover();

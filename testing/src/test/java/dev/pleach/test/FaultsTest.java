@@ -113,6 +113,35 @@ class FaultsTest {
   }
 
   @Test
+  void crashAtEachWrite_ofATransaction_leavesAllOrNothing() {
+    shop(ann).createCollection("orders");
+    network.disconnectAll();
+    for (CrashPoint point : CrashPoint.values()) {
+      for (int write = 1; ; write++) {
+        ann.crashAtWrite(write, point);
+        try {
+          sellInOneTransaction(ann);
+          break; // The operation has fewer writes.
+        } catch (ProcessEndedException e) {
+          ann.start();
+          assertThat(count(ann) + shop(ann).collection("orders").countDocuments()).isEqualTo(10);
+        }
+      }
+    }
+    network.recover();
+    network.assertConverged();
+  }
+
+  private static void sellInOneTransaction(TestDevice device) {
+    shop(device)
+        .commit(
+            tx -> {
+              tx.collection("stock").updateOne(Apps.SPADE, Update.inc("count", -1));
+              tx.collection("orders").insertOne(Document.EMPTY);
+            });
+  }
+
+  @Test
   void crash_invalidatesEarlierObjects_andRunsTheStartupCodeAgain() {
     List<Long> countsAtStart = new ArrayList<>();
     ann.onStart(pleach -> countsAtStart.add(count(ann)));
@@ -143,6 +172,18 @@ class FaultsTest {
     network.assertConverged();
     assertThat(count(ann)).isEqualTo(13);
     assertThatThrownBy(() -> bob.restore(backup)).hasMessageContaining("snapshot is of ann");
+  }
+
+  @Test
+  void restore_ofASnapshotWithEmptiedTables_lacksLaterWrites() {
+    network.disconnectAll();
+    shop(ann).eraseCollection("stock");
+    DeviceSnapshot backup = ann.snapshot();
+    add(ann, 1);
+
+    ann.restore(backup);
+
+    assertThat(count(ann)).isZero();
   }
 
   @Test

@@ -305,11 +305,11 @@ final class HouseRules {
         .as("8. no Java serialisation, no polymorphic typing");
   }
 
-  /** Rule 8, second half: test libraries stay with tests; the test kit is made of two of them. */
+  /** Rule 8, second half: only the two libraries for tests may use test frameworks. */
   ArchRule noTestLibraryInTheProduct() {
     return noClasses()
         .that()
-        .resideOutsideOfPackage(in("testkit"))
+        .resideOutsideOfPackages(in("testkit"), in("test"))
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(

@@ -73,7 +73,11 @@ class JarsTest {
   }
 
   private static String artifact(Path module) {
-    return module.endsWith("starter") ? "pleach" : "pleach-" + module.getFileName();
+    return switch (module.getFileName().toString()) {
+      case "starter" -> "pleach";
+      case "testing" -> "pleach-test";
+      default -> "pleach-" + module.getFileName();
+    };
   }
 
   private static String row(MatchResult row, Jars measured) {

@@ -39,6 +39,7 @@ class ModulePathTest {
           "dev.pleach.re2j",
           "dev.pleach.docdb",
           "dev.pleach.simulator",
+          "dev.pleach.test",
           "dev.pleach.testkit",
           "dev.pleach.adapter.file",
           "dev.pleach.adapter.inmem",

@@ -18,11 +18,6 @@ public final class Workers {
 
   private Workers() {}
 
-  /** Returns a scheduler on a daemon thread that ends while it is idle. */
-  public static Scheduler onOwnThread() {
-    return Scheduler.onOwnThread(NAME, Workers::log);
-  }
-
   /** Returns a new {@linkplain Scheduler#newWorker worker} that logs the failures of its tasks. */
   public static Scheduler newWorker(Scheduler parent) {
     return parent.newWorker(NAME, Workers::log);
