@@ -1,0 +1,77 @@
+package dev.pleach.test.model;
+
+import dev.pleach.simulator.SeededRandom;
+import java.io.IOException;
+import java.util.Set;
+
+/**
+ * Lists the kinds of step. To add a feature to the tester, add a {@link Feature}, its actions here,
+ * and its checks.
+ */
+enum Action {
+  WRITE(10, Edits::write),
+  MEET(9, NetworkActions::meet),
+  MEET_CUT_OFF(3, NetworkActions::meetCutOff),
+  CHANGE_PARTITIONS(1, NetworkActions::changePartitions),
+  RESTART(2, DeviceActions::restart),
+
+  APPLY_OPERATOR(10, Edits::applyOperator, Feature.OPERATORS),
+  DELETE_OR_INSERT(6, Edits::deleteOrInsert, Feature.DELETE),
+  EDIT_TEXT(8, Edits::editText, Feature.TEXTS),
+  EDIT_TREE(8, Edits::editTree, Feature.TREES),
+  TRANSFER(7, Edits::transfer, Feature.TRANSACTIONS),
+  UNDO_OR_REDO(7, Edits::undoOrRedo, Feature.UNDO),
+
+  ERASE(3, Removals::erase, Feature.ERASE),
+  ERASE_BLINDLY(4, Removals::eraseBlindly, Feature.BLIND_ERASE),
+  PURGE(4, Removals::purge, Feature.PURGE),
+  DROP_COLLECTION(3, Removals::dropCollection, Feature.DROP_COLLECTION),
+  DROP_EVERYWHERE(2, Removals::dropEverywhere, Feature.DROP_EVERYWHERE),
+  ERASE_COLLECTION(2, Removals::eraseCollection, Feature.ERASE_COLLECTION),
+
+  FETCH_COLLECTION(1, SharingActions::fetchCollection, Feature.PARTIAL_DEVICE),
+  CHANGE_ROLE(3, SharingActions::changeRole, Feature.MEMBERS),
+  ATTACH(4, SharingActions::attach, Feature.ATTACHMENTS),
+  BACK_UP(4, SharingActions::backUp, Feature.BACKUPS),
+  SYNC_FOLDER(7, SharingActions::syncFolder, Feature.FOLDER),
+  MEET_HOST(7, SharingActions::meetHost, Feature.HOSTING),
+  JOIN_LATE(2, SharingActions::joinLate, Feature.LATE_JOINERS),
+  COPY_STORE(2, SharingActions::copyStore, Feature.COPIED_STORES),
+
+  SET_SCHEMA(4, QueryChecks::setSchema, Feature.SCHEMAS),
+  CHANGE_INDEX(4, QueryChecks::changeIndex, Feature.INDEXES),
+
+  SNAPSHOT_OR_RESTORE(5, DeviceActions::snapshotOrRestore, Feature.SNAPSHOTS),
+  CRASH(5, DeviceActions::crash, Feature.CRASHES),
+  FILL_OR_FREE_DISK(4, DeviceActions::fillOrFreeDisk, Feature.FULL_DISK),
+  CHANGE_TIME(3, DeviceActions::changeTime, Feature.CLOCKS),
+  DEGRADE_NETWORK(3, NetworkActions::degrade, Feature.FRAME_LOSS);
+
+  /** Performs an action, and draws the action's arguments from its own random numbers. */
+  interface Body {
+    void perform(Run run, SeededRandom random) throws IOException;
+  }
+
+  private final int weight;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Each body is a reference to a static method.
+  private final Body body;
+
+  @SuppressWarnings("ImmutableEnumChecker") // The set is immutable.
+  private final Set<Feature> required;
+
+  Action(int weight, Body body, Feature... required) {
+    this.weight = weight;
+    this.body = body;
+    this.required = Set.of(required);
+  }
+
+  /** Returns the relative frequency of this action in a scenario with the given features. */
+  int weight(Set<Feature> features) {
+    return features.containsAll(required) ? weight : 0;
+  }
+
+  void perform(Run run, SeededRandom random) throws IOException {
+    body.perform(run, random);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Member;
+import dev.pleach.replica.Replica;
+
+/** Provides the conditions and the formatting that several checks share. */
+final class Checks {
+  private Checks() {}
+
+  /** Returns true if a device has changes that it does not show yet. */
+  static boolean isWithholding(Run run, Peer peer) {
+    Replica replica = peer.device.pleach().replica();
+    var held = replica.documentsAwaitingTransactions();
+    var awaited = replica.erasures().awaitedEditions();
+    peer.database().kept(); // The blocking call ends with an exception if the device crashes.
+    return !run.network.await(held).isEmpty() || !run.network.await(awaited).isEmpty();
+  }
+
+  /** Returns true if the device believes that it may write. */
+  static boolean mayWrite(Peer peer) {
+    Database database = peer.database();
+    return !database.isClosed()
+        || database.members().self().flatMap(Member::role).filter(Role::mayWrite).isPresent();
+  }
+
+  static boolean showsOnlyAcceptedWrites(Peer peer) {
+    Database database = peer.database();
+    return !database.isClosed() || database.members().ownUncounted().isEmpty();
+  }
+
+  /** Formats a value without the long byte strings of its padding. */
+  static String brief(Object value) {
+    return value.toString().replaceAll("[A-Za-z0-9+/=_-]{60,}", "...");
+  }
+}

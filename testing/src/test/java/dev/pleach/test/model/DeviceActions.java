@@ -1,0 +1,79 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.simulator.CrashPoint;
+import dev.pleach.simulator.SeededRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Performs the faults of single devices. */
+final class DeviceActions {
+  private DeviceActions() {}
+
+  static void restart(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    boolean crashes = random.chance(0.5);
+    run.log(peer + (crashes ? " loses power and starts" : " restarts"));
+    run.network.settle();
+    Map<String, List<Document>> before = peer.readAll();
+    if (crashes) {
+      peer.device.crash();
+    }
+    peer.device.restart();
+    run.network.settle();
+    Map<String, List<Document>> after = peer.readAll();
+    // A restart lets a device finish the work that a full disk had stopped, and read its folder.
+    run.check(
+        before.equals(after) || run.has(Feature.FULL_DISK) || run.has(Feature.FOLDER),
+        Invariant.RESTART_CHANGES_NOTHING,
+        () -> peer + " showed " + Checks.brief(before) + ", and now " + Checks.brief(after));
+    run.checkSettled();
+  }
+
+  static void crash(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    int writes = random.between(1, 4);
+    CrashPoint point = random.pick(List.of(CrashPoint.values()));
+    run.log(peer + " will crash at write " + writes + " from now, " + point);
+    peer.device.crashAtWrite(writes, point);
+  }
+
+  static void snapshotOrRestore(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    if (random.chance(0.3) || peer.snapshot.isEmpty()) {
+      run.log(peer + " takes a snapshot");
+      peer.snapshot = Optional.of(peer.device.snapshot());
+    } else {
+      run.log(peer + " is restored from its snapshot");
+      run.model.heldBy(peer.name()).clear();
+      run.model.restored.add(peer.name());
+      peer.device.restore(peer.snapshot.orElseThrow());
+    }
+  }
+
+  static void fillOrFreeDisk(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    peer.isDiskFull = !peer.isDiskFull;
+    run.log(peer + (peer.isDiskFull ? " fills its disk" : " frees its disk and restarts"));
+    if (peer.isDiskFull) {
+      peer.device.fillDisk();
+    } else {
+      peer.device.freeDisk();
+      peer.device.restart();
+    }
+  }
+
+  static void changeTime(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    if (random.chance(0.25)) {
+      run.log("25 hours pass");
+      run.network.pass(Duration.ofHours(25));
+    } else {
+      int hours = random.pick(List.of(0, 1, -1, 100, -100_000));
+      run.log("the clock of " + peer + " is off by " + hours + " hours");
+      peer.device.setClockOffset(Duration.ofHours(hours));
+    }
+  }
+}

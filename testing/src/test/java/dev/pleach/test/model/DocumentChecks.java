@@ -1,0 +1,99 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.Document;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Compares the owner's final documents with the model. */
+final class DocumentChecks {
+  private final Run run;
+  private final Model model;
+
+  /** False while a member lacks the right to write, so that some of its writes do not count. */
+  private final boolean doAllWritesCount;
+
+  DocumentChecks(Run run, boolean doAllWritesCount) {
+    this.run = run;
+    this.model = run.model;
+    this.doAllWritesCount = doAllWritesCount;
+  }
+
+  void checkDurability(List<Write> required) {
+    for (Write write : required) {
+      Set<Write> seenAtDemotion = model.demoted.get(write.author());
+      if (doAllWritesCount || seenAtDemotion == null || seenAtDemotion.contains(write)) {
+        Document document = run.owner().read(write.place()).orElse(Document.EMPTY);
+        run.check(
+            model.writesIn(document).contains(write),
+            Invariant.DURABILITY,
+            () -> write + " is lost; the document is " + document);
+      }
+    }
+  }
+
+  void checkDocument(Place place) {
+    Document document = run.owner().read(place).orElse(Document.EMPTY);
+    List<Write> writes = model.writesIn(document);
+    run.check(
+        writes.stream().noneMatch(model.refused::contains),
+        Invariant.EXACTLY_ONCE,
+        () -> "a refused write counts in " + document);
+    if (document.isEmpty() || model.recreatedByUndo.contains(place)) {
+      return;
+    }
+    run.check(
+        document.get("inserted").isPresent() || !doAllWritesCount,
+        Invariant.WHOLE_DOCUMENTS,
+        () -> place + " has lost the fields of its insert: " + document);
+    run.check(
+        new HashSet<>(writes).size() == writes.size(),
+        Invariant.EXACTLY_ONCE,
+        () -> "a push counts twice in " + document);
+    long sum = writes.stream().mapToLong(Write::amount).sum();
+    // A document that was inserted again lacks the counter too.
+    boolean needsOtherFeature =
+        model.undone.contains(place)
+            && model.recreated.contains(place)
+            && !run.has(Feature.MISSING_COUNTER);
+    run.check(
+        document.int64("sum").orElse(0) == sum || needsOtherFeature,
+        Invariant.EXACTLY_ONCE,
+        () -> "the increments of the logged writes add up to " + sum + " in " + document);
+    if (!model.undone.contains(place) && !model.recreated.contains(place)) {
+      checkCausality(document, writes);
+      writes.forEach(write -> checkAddition(place, document, writes, write));
+    }
+  }
+
+  private void checkCausality(Document document, List<Write> writes) {
+    for (Write write : writes) {
+      run.check(
+          write.replaced().isEmpty() || !write.replaced().equals(document.text("last")),
+          Invariant.CAUSALITY,
+          () -> write + " has replaced the field 'last', but its old value is back: " + document);
+    }
+  }
+
+  /** Checks that a letter or a tree node is there once, unless a write has deleted it. */
+  private void checkAddition(Place place, Document document, List<Write> writes, Write write) {
+    String added = model.added.get(write);
+    if (added == null) {
+      return;
+    }
+    boolean isLetter = model.deletedLetters.containsKey(write);
+    boolean mayBePruned = !isLetter && model.prunedTrees.contains(place);
+    boolean isDeleted =
+        writes.stream().anyMatch(one -> added.equals(model.deletedLetters.get(one)));
+    String shown = isLetter ? document.text("text").orElse("") : document.toString();
+    int first = shown.indexOf(added);
+    run.check(
+        first == shown.lastIndexOf(added) && (first >= 0 || isDeleted || mayBePruned),
+        Invariant.EXACTLY_ONCE,
+        () -> added + " of " + write + " is not there exactly once: " + document);
+    run.check(
+        first < 0 || !isDeleted,
+        Invariant.CAUSALITY,
+        () -> "the deleted letter " + added + " is back: " + document);
+  }
+}

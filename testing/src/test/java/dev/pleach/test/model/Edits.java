@@ -1,0 +1,285 @@
+package dev.pleach.test.model;
+
+import dev.pleach.crdt.TreePlace;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.DuplicateIdException;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UndoManager;
+import dev.pleach.docdb.Update;
+import dev.pleach.simulator.SeededRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+/** Performs the actions that edit documents. */
+final class Edits {
+  /** Each write types another CJK letter, so that a text shows which writes count in it. */
+  private static final int FIRST_LETTER = 0x4e00;
+
+  /** Exceeds one frame, so that an interrupted meeting can deliver a part of a transaction. */
+  private static final int PADDING_BYTES = 70_000;
+
+  private static final List<String> OPERATORS =
+      List.of(
+          "{'$set': {'v': N}}",
+          "{'$set': {'v': 'sN'}}",
+          "{'$set': {'v': {'k': N}}}",
+          "{'$set': {'v.k': N}}",
+          "{'$set': {'list': [N, 7]}}",
+          "{'$set': {'list.0': N}}",
+          "{'$unset': {'v': ''}}",
+          "{'$unset': {'list': ''}}",
+          "{'$inc': {'v': N}}",
+          "{'$inc': {'list.$[]': N}}",
+          "{'$mul': {'v': N}}",
+          "{'$min': {'v': N}}",
+          "{'$max': {'v': N}}",
+          "{'$rename': {'v': 'w'}}",
+          "{'$rename': {'w': 'v'}}",
+          "{'$currentDate': {'w': true}}",
+          "{'$setOnInsert': {'w': N}}",
+          "{'$push': {'list': N}}",
+          "{'$push': {'list': {'$each': [N, 0], '$position': 0, '$slice': 4}}}",
+          "{'$push': {'list': {'$each': [N], '$sort': 1}}}",
+          "{'$addToSet': {'list': N}}",
+          "{'$pull': {'list': N}}",
+          "{'$pullAll': {'list': [N, 1]}}",
+          "{'$pop': {'list': 1}}",
+          "{'$move': {'list': {'$from': 0, '$to': 1}}}");
+
+  private Edits() {}
+
+  static Document newDocument(Place place) {
+    return Document.of("_id", place.id(), "inserted", true, "rank", 0);
+  }
+
+  /** Sets the field that the indexes, schemas and live queries look at. */
+  static void write(Run run, SeededRandom random) {
+    int rank = random.nextInt(6);
+    update(run, random, "sets rank " + rank, (write, seen) -> Update.set("rank", rank));
+  }
+
+  static void applyOperator(Run run, SeededRandom random) {
+    String json = random.pick(OPERATORS).replace("N", "" + random.nextInt(4)).replace('\'', '"');
+    update(run, random, "applies " + json, (write, seen) -> Update.parse(Document.parse(json)));
+  }
+
+  static void editText(Run run, SeededRandom random) {
+    double position = random.nextDouble();
+    boolean replaces = random.chance(0.3);
+    update(
+        run,
+        random,
+        replaces ? "replaces a letter" : "types a letter",
+        (write, seen) -> {
+          String text = seen.text("text").orElse("");
+          int at = (int) (position * (text.length() + 1));
+          int deleted = replaces && at < text.length() ? 1 : 0;
+          String letter = Character.toString(FIRST_LETTER + write.number());
+          run.model.added.put(write, letter);
+          run.model.deletedLetters.put(write, text.substring(at, at + deleted));
+          return Update.editText("text", at, deleted, letter);
+        });
+  }
+
+  static void editTree(Run run, SeededRandom random) {
+    int kind = random.nextInt(6);
+    SeededRandom choice = random.split("nodes");
+    update(
+        run,
+        random,
+        kind < 3 ? "adds a node" : kind < 5 ? "moves a node" : "deletes a node",
+        (write, seen) -> {
+          List<String> nodes = nodeIds(seen.list("tree").orElse(List.of()));
+          TreePlace target =
+              nodes.isEmpty() || choice.chance(0.3)
+                  ? TreePlace.top()
+                  : TreePlace.into(choice.pick(nodes));
+          if (kind < 3 || nodes.isEmpty()) {
+            String id = "[node " + write.number() + "]";
+            run.model.added.put(write, id);
+            return Update.addNode("tree", Document.of("_id", id), target);
+          }
+          if (kind < 5) {
+            return Update.moveNode("tree", choice.pick(nodes), target);
+          }
+          run.model.prunedTrees.add(write.place());
+          return Update.unset("tree." + choice.pick(nodes));
+        });
+  }
+
+  private static List<String> nodeIds(List<Value> nodes) {
+    List<String> ids = new ArrayList<>();
+    for (Value value : nodes) {
+      Document node = Document.of(((Value.MapValue) value).entries());
+      ids.add(node.text("_id").orElseThrow());
+      ids.addAll(nodeIds(node.list("children").orElse(List.of())));
+    }
+    return ids;
+  }
+
+  /** Makes a tracked update of a drawn document on a drawn device, or inserts the document. */
+  static void update(
+      Run run, SeededRandom random, String what, BiFunction<Write, Document, Update> change) {
+    update(run, run.drawPeer(random), Place.draw(random), what, change);
+  }
+
+  static void update(
+      Run run, Peer peer, Place place, String what, BiFunction<Write, Document, Update> change) {
+    Optional<Document> seen = peer.read(place);
+    if (seen.isEmpty()) {
+      insert(run, peer, place);
+      return;
+    }
+    Write write = track(run, peer, place, seen.orElseThrow());
+    run.log(peer + " " + what + " in " + place + " as " + write.token());
+    Update update = write.with(change.apply(write, seen.orElseThrow()));
+    Collection collection = peer.find(place.collection()).orElseThrow();
+    commit(run, write, () -> collection.updateOne(place.filter(), update).matchedCount() == 1);
+  }
+
+  private static Write track(Run run, Peer peer, Place place, Document seen) {
+    Write write =
+        new Write(
+            run.model.writes.size() + 1,
+            peer.name(),
+            place,
+            peer.database().scope(place.collection()).scopeId(),
+            peer.find(place.collection()).orElseThrow().documentId(place.id()),
+            seen.text("last"));
+    run.model.writes.put(write.token(), write);
+    return write;
+  }
+
+  private static void commit(Run run, Write write, BooleanSupplier call) {
+    try {
+      (call.getAsBoolean() ? run.model.heldBy(write.author()) : run.model.refused).add(write);
+    } catch (RuntimeException e) {
+      if (Run.isRefusal(e)) {
+        run.model.refused.add(write);
+      }
+      throw e;
+    }
+  }
+
+  /** Inserts a missing document, and creates its collection again if the device has lost it. */
+  private static void insert(Run run, Peer peer, Place place) {
+    boolean isHere = peer.find(place.collection()).isPresent();
+    if (!isHere && peer.database().collectionNames().contains(place.collection())) {
+      return; // The device does not keep the collection.
+    }
+    run.log(peer + (isHere ? " inserts " : " creates the collection and inserts ") + place);
+    run.model.recreated.add(place);
+    try {
+      peer.database().createCollection(place.collection()).insertOne(newDocument(place));
+    } catch (DuplicateIdException e) {
+      run.logResult("the document exists");
+    }
+  }
+
+  static void deleteOrInsert(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    Place place = Place.draw(random);
+    if (peer.read(place).isEmpty()) {
+      insert(run, peer, place);
+      return;
+    }
+    run.log(peer + " deletes " + place);
+    run.model.recreated.add(place);
+    try {
+      peer.find(place.collection())
+          .orElseThrow()
+          .findOneAndDelete(place.filter(), Sort.ascending("_id"))
+          .ifPresent(document -> run.model.removed.addAll(run.model.writesIn(document)));
+    } catch (RuntimeException e) {
+      if (!Run.isRefusal(e)) {
+        run.model.removeAll(place);
+      }
+      throw e;
+    }
+  }
+
+  /** Transfers money between the two collections, and makes a tracked update besides. */
+  static void transfer(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    Place place = Place.draw(random);
+    int rank = random.nextInt(6);
+    // A full host is sent the same bytes every few seconds, which would only cost time.
+    boolean isPadded = random.chance(0.4) && !run.has(Feature.HOSTING);
+    byte[] padding = new byte[isPadded ? PADDING_BYTES : 0];
+    random.fill(padding);
+    Optional<Document> seen = peer.read(place);
+    if (seen.isEmpty()
+        || Place.COLLECTIONS.stream()
+            .anyMatch(name -> peer.read(new Place(name, Place.ACCOUNT)).isEmpty())) {
+      return;
+    }
+    Write write = track(run, peer, place, seen.orElseThrow());
+    run.log(
+        peer + " transfers money and sets rank " + rank + " in " + place + " as " + write.token());
+    Filter account = Filter.eq("_id", Place.ACCOUNT);
+    Update credit =
+        Update.combine(Update.inc("balance", write.amount()), Update.set("padding", padding));
+    boolean[] matched = {false};
+    commit(
+        run,
+        write,
+        () -> {
+          peer.database()
+              .commit(
+                  tx -> {
+                    tx.collection(Place.JOBS)
+                        .updateOne(account, Update.inc("balance", -write.amount()));
+                    tx.collection(Place.NOTES).updateOne(account, credit);
+                    Update update = write.with(Update.set("rank", rank));
+                    Collection collection = tx.collection(place.collection());
+                    matched[0] = collection.updateOne(place.filter(), update).matchedCount() == 1;
+                  });
+          return matched[0];
+        });
+  }
+
+  static void undoOrRedo(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    boolean isUndo = random.chance(0.7);
+    if (peer.undo.isEmpty()) {
+      return;
+    }
+    UndoManager manager = peer.undo.orElseThrow();
+    run.log(peer + (isUndo ? " undoes" : " redoes"));
+    List<Optional<Document>> before = Place.ALL.stream().map(peer::read).toList();
+    try {
+      run.logResult(String.valueOf(isUndo ? manager.undo() : manager.redo()));
+      for (int i = 0; i < before.size(); i++) {
+        recordUndo(run.model, Place.ALL.get(i), before.get(i), peer.read(Place.ALL.get(i)));
+      }
+    } catch (RuntimeException e) {
+      if (!Run.isRefusal(e)) {
+        Place.ALL.forEach(run.model::removeAll);
+        run.model.undone.addAll(Place.ALL);
+        run.model.recreatedByUndo.addAll(Place.ALL);
+      }
+      throw e;
+    }
+  }
+
+  private static void recordUndo(
+      Model model, Place place, Optional<Document> before, Optional<Document> after) {
+    if (before.equals(after)) {
+      return;
+    }
+    model.undone.add(place);
+    if (before.isPresent() != after.isPresent()) {
+      model.recreatedByUndo.add(place);
+    }
+    List<Write> kept = after.map(model::writesIn).orElse(List.of());
+    before.map(model::writesIn).orElse(List.of()).stream()
+        .filter(write -> !kept.contains(write))
+        .forEach(model.removed::add);
+  }
+}

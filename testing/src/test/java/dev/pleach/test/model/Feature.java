@@ -1,0 +1,48 @@
+package dev.pleach.test.model;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Names the features and faults from which a scenario draws three or four. */
+enum Feature {
+  OPERATORS,
+  DELETE,
+  TEXTS,
+  TREES,
+  TRANSACTIONS,
+  UNDO,
+  /** Begins with documents that lack the counter, so that the first increment creates it. */
+  MISSING_COUNTER,
+  ERASE,
+  /** Erases an id that the device does not have. */
+  BLIND_ERASE,
+  PURGE,
+  DROP_COLLECTION,
+  DROP_EVERYWHERE,
+  ERASE_COLLECTION,
+  PARTIAL_DEVICE,
+  /** Uses a closed database, and changes roles and removes members. */
+  MEMBERS,
+  SCHEMAS,
+  INDEXES,
+  LIVE_QUERIES,
+  ATTACHMENTS,
+  BACKUPS,
+  FOLDER,
+  HOSTING,
+  LATE_JOINERS,
+  COPIED_STORES,
+  SNAPSHOTS,
+  CRASHES,
+  FULL_DISK,
+  CLOCKS,
+  FRAME_LOSS;
+
+  /** Parses names that are joined by {@code +}. */
+  static Set<Feature> parse(String names) {
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    Stream.of(names.split("\\+", -1)).map(Feature::valueOf).forEach(features::add);
+    return features;
+  }
+}

@@ -1,0 +1,169 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Member;
+import dev.pleach.docdb.Members;
+import dev.pleach.test.ScenarioFailure;
+import dev.pleach.test.TestDevice;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Ends all faults of a run, lets all devices meet, and checks the final state. */
+final class FinalChecks {
+  private final Run run;
+  private final Model model;
+
+  FinalChecks(Run run) {
+    this.run = run;
+    this.model = run.model;
+  }
+
+  void check() {
+    run.log("all faults end, and all devices meet");
+    run.network.recover();
+    run.network.settle();
+    Set<String> writers = writers();
+    if (writers.size() < run.peers.size()) {
+      checkState(peer -> writers.contains(peer.name()), false);
+      run.log(Run.OWNER + " gives all members their rights back");
+      restoreRights(writers);
+    }
+    run.log("a fresh device joins");
+    run.join("fresh", Role.WRITE, "*");
+    run.network.settle();
+    checkState(peer -> true, true);
+  }
+
+  /** Returns the devices that may write according to the owner. */
+  private Set<String> writers() {
+    Set<String> names = new HashSet<>();
+    run.peers.forEach(peer -> names.add(peer.name()));
+    if (run.has(Feature.MEMBERS)) {
+      names.retainAll(
+          run.owner().database().members().list().stream()
+              .filter(member -> member.role().filter(Role::mayWrite).isPresent())
+              .filter(member -> !member.isInvited())
+              .map(Member::name)
+              .toList());
+    }
+    return names;
+  }
+
+  /** A late joiner whose invite has expired or was lost with a restore leaves the run. */
+  private void restoreRights(Set<String> writers) {
+    Members members = run.owner().database().members();
+    for (Peer peer : List.copyOf(run.peers)) {
+      if (!writers.contains(peer.name()) && model.demoted.containsKey(peer.name())) {
+        members.grant(peer.name(), Role.ADMIN, List.of());
+      } else if (!writers.contains(peer.name())) {
+        run.peers.remove(peer);
+      }
+    }
+    run.network.settle();
+  }
+
+  private void checkState(Predicate<Peer> isCompared, boolean doAllWritesCount) {
+    List<Peer> compared = run.peers.stream().filter(isCompared).toList();
+    for (Peer peer : compared) {
+      Place.COLLECTIONS.forEach(peer.database()::createCollection);
+    }
+    checkConvergence(compared);
+    run.checkSettled();
+    Set<String> names = new HashSet<>();
+    compared.forEach(peer -> names.add(peer.name()));
+    DocumentChecks documents = new DocumentChecks(run, doAllWritesCount);
+    documents.checkDurability(model.mustSurvive(names::contains));
+    Place.ALL.forEach(documents::checkDocument);
+    checkAccounts();
+    for (Peer peer : compared) {
+      checkErased(peer);
+      if (doAllWritesCount) {
+        checkAttachments(peer);
+      }
+    }
+  }
+
+  private void checkConvergence(List<Peer> compared) {
+    if (compared.size() < 2) {
+      return;
+    }
+    TestDevice[] others =
+        compared.stream().skip(2).map(peer -> peer.device).toArray(TestDevice[]::new);
+    try {
+      run.network.assertConverged(compared.get(0).device, compared.get(1).device, others);
+    } catch (ScenarioFailure e) {
+      if (!e.reason().startsWith("the devices have not converged")) {
+        throw e;
+      }
+      run.check(false, Invariant.CONVERGENCE, () -> Checks.brief(e.reason()));
+    }
+  }
+
+  /** Erasing a collection or restoring a snapshot may remove one half of a transfer on purpose. */
+  private void checkAccounts() {
+    if (!model.erasedScopes.isEmpty()) {
+      return;
+    }
+    List<Long> balances =
+        Place.COLLECTIONS.stream()
+            .map(name -> run.owner().read(new Place(name, Place.ACCOUNT)))
+            .flatMap(Optional::stream)
+            .map(account -> account.int64("balance").orElse(0))
+            .toList();
+    boolean areAllHere = balances.size() == Place.COLLECTIONS.size();
+    // All devices may have dropped their copies of a collection.
+    run.check(
+        areAllHere || run.has(Feature.DROP_COLLECTION),
+        Invariant.DURABILITY,
+        () -> "an account that nobody has deleted is lost");
+    long expected = (long) balances.size() * Place.OPENING_BALANCE;
+    run.check(
+        !areAllHere
+            || !model.restored.isEmpty()
+            || balances.stream().mapToLong(Long::longValue).sum() == expected,
+        Invariant.ATOMICITY,
+        () -> "the balances " + balances + " do not add up to " + expected);
+  }
+
+  private void checkErased(Peer peer) {
+    for (Write write : model.mustBeGone()) {
+      run.check(
+          !peer.device.diskContains(write.token()),
+          Invariant.ERASED_IS_GONE,
+          () -> "the erased " + write + " is on the disk of " + peer);
+    }
+  }
+
+  /** A restored device may have lost the only copy of the bytes after it had sent the document. */
+  private void checkAttachments(Peer peer) {
+    if (!model.restored.isEmpty()) {
+      return;
+    }
+    for (Place place : Place.ALL) {
+      Optional<Document> document = peer.read(place);
+      document.flatMap(one -> one.attachment("photo")).ifPresent(photo -> read(peer, place, photo));
+    }
+  }
+
+  private void read(Peer peer, Place place, Attachment photo) {
+    try (InputStream in = peer.device.pleach().attachments().open(photo)) {
+      run.check(
+          Arrays.equals(in.readAllBytes(), model.attachments.get(photo)),
+          Invariant.ATTACHMENTS_READABLE,
+          () -> peer + " reads other bytes from the attachment of " + place);
+    } catch (IOException e) {
+      run.check(
+          false,
+          Invariant.ATTACHMENTS_READABLE,
+          () -> peer + " cannot read the attachment of " + place + ": " + e.getMessage());
+    }
+  }
+}

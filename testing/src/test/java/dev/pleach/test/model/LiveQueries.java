@@ -1,0 +1,100 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ChangeEvent;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Find;
+import dev.pleach.docdb.ResultChange;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.WatchStart;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Follows one collection with a watch and a live list, and compares both with their queries. */
+final class LiveQueries {
+  private static final Filter FILTER = Filter.lte("rank", 3);
+
+  private final Run run;
+  private final Peer peer;
+  private final Collection collection;
+  private final Map<Value, Document> watched = new HashMap<>();
+  private final List<Document> list = new ArrayList<>();
+
+  private LiveQueries(Run run, Peer peer, Collection collection) {
+    this.run = run;
+    this.peer = peer;
+    this.collection = collection;
+  }
+
+  /** Opens the queries of new collections, and forgets those of dropped or erased collections. */
+  static void openMissing(Run run, Peer peer) {
+    peer.liveQueries.values().removeIf(LiveQueries::hasEnded);
+    for (String name : peer.database().collectionsHere()) {
+      if (!peer.liveQueries.containsKey(name)) {
+        LiveQueries queries = new LiveQueries(run, peer, peer.database().collection(name));
+        queries.collection.watch(FILTER, WatchStart.EXISTING, queries::changed);
+        queries.listQuery().watch(queries::listChanged);
+        peer.liveQueries.put(name, queries);
+      }
+    }
+  }
+
+  private boolean hasEnded() {
+    try {
+      collection.countDocuments();
+      return false;
+    } catch (UnknownCollectionException e) {
+      return true;
+    }
+  }
+
+  private Find listQuery() {
+    return collection.find(FILTER).sort(Sort.descending("sum")).limit(1);
+  }
+
+  private void changed(ChangeEvent event) {
+    Optional<Document> last = Optional.ofNullable(watched.get(event.id()));
+    run.check(
+        event.before().equals(last),
+        Invariant.EVENT_SEQUENCE,
+        () -> peer + " had " + last + ", and gets " + event);
+    watched.compute(event.id(), (id, old) -> event.after().orElse(null));
+  }
+
+  private void listChanged(List<Document> documents, List<ResultChange> changes) {
+    changes.forEach(change -> change.applyTo(list));
+    run.check(
+        list.equals(documents),
+        Invariant.EVENT_SEQUENCE,
+        () -> "the changes on " + peer + " lead to " + list + " instead of " + documents);
+  }
+
+  static void checkAll(Peer peer) {
+    List.copyOf(peer.liveQueries.values()).forEach(LiveQueries::check);
+  }
+
+  private void check() {
+    run.network.pass(Duration.ZERO);
+    if (!peer.liveQueries.containsValue(this) || hasEnded()) {
+      return;
+    }
+    List<Document> all = collection.find(FILTER).toList();
+    run.check(
+        new HashSet<>(all).equals(new HashSet<>(watched.values())),
+        Invariant.LIVE_EQUALS_QUERY,
+        () -> "the watch of " + peer + " has " + watched.values() + " instead of " + all);
+    List<Document> first = listQuery().toList();
+    run.check(
+        first.equals(list),
+        Invariant.LIVE_EQUALS_QUERY,
+        () -> "the live list of " + peer + " has " + list + " instead of " + first);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Records what a scenario has done, and derives which writes must survive. The model does not
+ * predict merges: it only knows which writes a device has shown, and which writes were removed on
+ * purpose.
+ */
+final class Model {
+  /** All tracked writes by token, including the writes that were never acknowledged. */
+  final Map<String, Write> writes = new LinkedHashMap<>();
+
+  /** Writes that were refused with an exception, and must count nowhere. */
+  final Set<Write> refused = new HashSet<>();
+
+  /** Writes that a delete or an undo has removed. A concurrent edit may keep such a write. */
+  final Set<Write> removed = new HashSet<>();
+
+  /** Documents that were deleted or inserted again, which may replace their fields. */
+  final Set<Place> recreated = new HashSet<>();
+
+  /** Documents in which undo has changed something. */
+  final Set<Place> undone = new HashSet<>();
+
+  /** Documents that undo has deleted or brought back; docs/HISTORY.md allows duplicates then. */
+  final Set<Place> recreatedByUndo = new HashSet<>();
+
+  /** Letters and tree nodes that each write has added. */
+  final Map<Write, String> added = new LinkedHashMap<>();
+
+  /** Letters that each write has deleted. */
+  final Map<Write, String> deletedLetters = new LinkedHashMap<>();
+
+  /** Documents from which a tree node was deleted. */
+  final Set<Place> prunedTrees = new HashSet<>();
+
+  final List<Erasure> erasures = new ArrayList<>();
+  final Set<ScopeId> erasedScopes = new HashSet<>();
+  final Set<String> purgedCollections = new HashSet<>();
+  final Map<Attachment, byte[]> attachments = new HashMap<>();
+
+  /** For each member that has lost the right to write, the writes that the owner had seen. */
+  final Map<String, Set<Write>> demoted = new HashMap<>();
+
+  /** Devices that were restored from a snapshot, and may have lost unsent work. */
+  final Set<String> restored = new HashSet<>();
+
+  /** The writes that each device has acknowledged or shown, and has not discarded since. */
+  private final Map<String, Set<Write>> held = new TreeMap<>();
+
+  /**
+   * Describes a call that erases a document.
+   *
+   * @param shown the writes that the document showed
+   */
+  record Erasure(
+      String author, Place place, DocumentId document, List<Write> shown, boolean isAcknowledged) {
+    boolean covers(Write write) {
+      return write.document().equals(document) || shown.contains(write);
+    }
+  }
+
+  /** Returns the tracked writes in a document's log, in order and with any duplicates. */
+  List<Write> writesIn(Document document) {
+    return document.list("log").orElse(List.of()).stream()
+        .map(token -> writes.get(((Value.Text) token).value()))
+        .toList();
+  }
+
+  Set<Write> heldBy(String device) {
+    return held.computeIfAbsent(device, any -> new LinkedHashSet<>());
+  }
+
+  /** Returns the writes that some device holds and that nobody has removed or erased. */
+  List<Write> mustSurvive(Predicate<String> isParticipating) {
+    return held.entrySet().stream()
+        .filter(entry -> isParticipating.test(entry.getKey()))
+        .flatMap(entry -> entry.getValue().stream())
+        .distinct()
+        .filter(write -> !removed.contains(write) && !mayBeErased(write))
+        .toList();
+  }
+
+  private boolean mayBeErased(Write write) {
+    // A purge changes the document's id too, so the id no longer tells which erasure applies.
+    boolean isPurged = purgedCollections.contains(write.place().collection());
+    return erasedScopes.contains(write.scope())
+        || erasures.stream()
+            .anyMatch(one -> one.covers(write) || (isPurged && one.place().equals(write.place())));
+  }
+
+  /** Returns the writes that an erasure must have removed everywhere. */
+  List<Write> mustBeGone() {
+    List<Erasure> certain =
+        erasures.stream()
+            .filter(Erasure::isAcknowledged)
+            .filter(one -> !restored.contains(one.author()) && !demoted.containsKey(one.author()))
+            .toList();
+    return writes.values().stream()
+        .filter(write -> certain.stream().anyMatch(one -> one.covers(write)))
+        .toList();
+  }
+
+  /** Assumes that a call with an unknown result has removed all writes of a document. */
+  void removeAll(Place place) {
+    writes.values().stream().filter(write -> write.place().equals(place)).forEach(removed::add);
+  }
+}

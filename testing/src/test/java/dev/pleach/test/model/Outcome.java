@@ -1,0 +1,13 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Digest;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Holds the result of a scenario.
+ *
+ * @param violations the first violation of each invariant
+ * @param steps one line for each step
+ */
+record Outcome(Map<Invariant, String> violations, List<String> steps, Digest traceHash) {}

@@ -1,0 +1,75 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UndoManager;
+import dev.pleach.test.DeviceSnapshot;
+import dev.pleach.test.TestDevice;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Holds a device of a scenario together with the state of the application on the device. */
+final class Peer {
+  final TestDevice device;
+
+  /** The live queries of the current process, by collection. */
+  final Map<String, LiveQueries> liveQueries = new TreeMap<>();
+
+  Optional<UndoManager> undo = Optional.empty();
+  Optional<DeviceSnapshot> snapshot = Optional.empty();
+  Optional<byte[]> backup = Optional.empty();
+  boolean isDiskFull;
+
+  private final DatabaseId databaseId;
+
+  Peer(TestDevice device, DatabaseId databaseId) {
+    this.device = device;
+    this.databaseId = databaseId;
+    device.onStart(
+        pleach -> {
+          liveQueries.clear();
+          undo = Optional.empty();
+        });
+  }
+
+  String name() {
+    return device.name();
+  }
+
+  Database database() {
+    return device.pleach().database(databaseId);
+  }
+
+  /** Returns a collection if it is on the device, without fetching the collection. */
+  Optional<Collection> find(String collection) {
+    Database database = database();
+    return database.collectionsHere().contains(collection)
+        ? Optional.of(database.collection(collection))
+        : Optional.empty();
+  }
+
+  Optional<Document> read(Place place) {
+    return find(place.collection()).flatMap(collection -> collection.findById(place.id()));
+  }
+
+  /** Returns all documents on the device, by collection. */
+  Map<String, List<Document>> readAll() {
+    Map<String, List<Document>> all = new LinkedHashMap<>();
+    Database database = database();
+    for (String name : database.collectionsHere()) {
+      all.put(name, database.collection(name).find().sort(Sort.ascending("_id")).toList());
+    }
+    return all;
+  }
+
+  @Override
+  public String toString() {
+    return name();
+  }
+}

@@ -1,0 +1,34 @@
+package dev.pleach.test.model;
+
+import dev.pleach.docdb.Filter;
+import dev.pleach.simulator.SeededRandom;
+import java.util.List;
+
+/** Names one of the few documents on which all scenarios concentrate. */
+record Place(String collection, String id) {
+  static final String JOBS = "jobs";
+  static final String NOTES = "notes";
+  static final List<String> COLLECTIONS = List.of(JOBS, NOTES);
+
+  /** The id of the document in each collection between which transactions transfer money. */
+  static final String ACCOUNT = "account";
+
+  static final int OPENING_BALANCE = 100;
+
+  static final List<Place> ALL =
+      List.of(new Place(JOBS, "x"), new Place(JOBS, "y"), new Place(NOTES, "x"));
+
+  /** Draws the first document in two of three cases. */
+  static Place draw(SeededRandom random) {
+    return random.chance(0.5) ? ALL.get(0) : random.pick(ALL);
+  }
+
+  Filter filter() {
+    return Filter.eq("_id", id);
+  }
+
+  @Override
+  public String toString() {
+    return collection + "/" + id;
+  }
+}

@@ -1,0 +1,117 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
+import dev.pleach.docdb.Misfit;
+import dev.pleach.docdb.Sort;
+import dev.pleach.simulator.SeededRandom;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Changes indexes and schemas, and compares everything that is derived with a scan. */
+final class QueryChecks {
+  private static final List<Index> INDEXES =
+      List.of(Index.ascending("rank"), Index.ascending("log"), Index.ascending("rank").then("sum"));
+
+  private static final List<Filter> FILTERS =
+      List.of(Filter.gte("rank", 3), Filter.eq("rank", 0), Filter.gt("log", "<write 2"));
+
+  private QueryChecks() {}
+
+  static void changeIndex(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    String name = Place.draw(random).collection();
+    Index index = random.pick(INDEXES);
+    boolean creates = random.chance(0.8);
+    peer.find(name)
+        .ifPresent(
+            collection -> {
+              run.log(
+                  peer + (creates ? " creates" : " drops") + " the index " + index + " of " + name);
+              if (creates) {
+                collection.createIndex(index);
+              } else {
+                collection.dropIndex(index);
+              }
+              compareIndexesWithScan(run, peer, collection);
+            });
+  }
+
+  static void setSchema(Run run, SeededRandom random) {
+    Peer peer = run.drawPeer(random);
+    String name = Place.draw(random).collection();
+    int maximum = random.between(2, 4);
+    Document rank = Document.of("rank", Document.of("maximum", maximum));
+    peer.find(name)
+        .ifPresent(
+            collection -> {
+              run.log(peer + " sets a schema of " + name + " with rank <= " + maximum);
+              collection.setSchema(Document.of("version", maximum, "properties", rank));
+            });
+  }
+
+  /** Checks a device of a settled network. */
+  static void check(Run run, Peer peer) {
+    for (String name : peer.database().collectionsHere()) {
+      Collection collection = peer.database().collection(name);
+      if (run.has(Feature.INDEXES)) {
+        compareIndexesWithScan(run, peer, collection);
+      }
+      if (run.has(Feature.SCHEMAS)) {
+        compareMisfitsWithScan(run, peer, collection);
+      }
+    }
+    LiveQueries.checkAll(peer);
+    checkStatus(run, peer);
+  }
+
+  private static void compareIndexesWithScan(Run run, Peer peer, Collection collection) {
+    List<Document> all = collection.find().sort(Sort.ascending("_id")).toList();
+    for (Filter filter : FILTERS) {
+      List<Document> found = collection.find(filter).toList();
+      List<Document> expected = all.stream().filter(filter::matches).toList();
+      run.check(
+          found.size() == expected.size() && new HashSet<>(found).containsAll(expected),
+          Invariant.INDEX_EQUALS_SCAN,
+          () -> peer + " finds " + found + " instead of " + expected);
+    }
+  }
+
+  private static void compareMisfitsWithScan(Run run, Peer peer, Collection collection) {
+    long maximum = collection.schema().int64("properties.rank.maximum").orElse(Long.MAX_VALUE);
+    Set<Value> found;
+    try (Stream<Misfit> misfits = collection.misfits()) {
+      found = misfits.map(Misfit::id).collect(Collectors.toSet());
+    }
+    Set<Value> expected =
+        collection.find().toList().stream()
+            .filter(document -> document.int64("rank").orElse(0) > maximum)
+            .map(document -> document.id().orElseThrow())
+            .collect(Collectors.toSet());
+    run.check(
+        found.equals(expected),
+        Invariant.INDEX_EQUALS_SCAN,
+        () -> peer + " lists the misfits " + found + " instead of " + expected);
+  }
+
+  /** Has an effect only while the device is connected, because only then can it be in sync. */
+  static void checkStatus(Run run, Peer peer) {
+    if (Checks.isWithholding(run, peer)) {
+      CompletableFuture<Void> inSync =
+          peer.device.pleach().replica().awaitInSync().toCompletableFuture();
+      run.network.pass(Duration.ZERO);
+      run.check(
+          !inSync.isDone() || !Checks.isWithholding(run, peer),
+          Invariant.TRUTHFUL_STATUS,
+          () -> peer + " reports being in sync, but " + peer.device.waitingFor());
+    }
+  }
+}

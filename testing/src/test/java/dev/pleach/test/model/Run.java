@@ -1,0 +1,240 @@
+package dev.pleach.test.model;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.HostTerms;
+import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.NotAMemberException;
+import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.port.StorageException;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.simulator.ProcessEndedException;
+import dev.pleach.simulator.SeededRandom;
+import dev.pleach.test.ScenarioFailure;
+import dev.pleach.test.TestDevice;
+import dev.pleach.test.TestNetwork;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Executes one scenario on a simulated network, and collects the violated invariants. */
+final class Run {
+  static final String OWNER = "ann";
+
+  /** Is small enough for the host to become full during a scenario. */
+  private static final long HOST_QUOTA_BYTES = 4_000;
+
+  final TestNetwork network;
+  final Model model = new Model();
+  final List<Peer> peers = new ArrayList<>();
+
+  private final Scenario scenario;
+  private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
+  private final List<String> steps = new ArrayList<>();
+
+  interface Call {
+    void run() throws IOException;
+  }
+
+  private Run(Scenario scenario) {
+    this.scenario = scenario;
+    this.network = TestNetwork.of(scenario.seed());
+  }
+
+  static Outcome execute(Scenario scenario) {
+    Run run = new Run(scenario);
+    try (TestNetwork network = run.network) {
+      run.setUp();
+      for (Scenario.Operation operation : scenario.operations()) {
+        run.attempt(() -> operation.action().perform(run, SeededRandom.of(operation.seed())));
+        run.observeAll();
+      }
+      new FinalChecks(run).check();
+    } catch (RuntimeException | ScenarioFailure e) {
+      run.reportException(e);
+    }
+    return new Outcome(run.violations, run.steps, run.network.traceHash());
+  }
+
+  private void setUp() {
+    TestDevice first = network.device(OWNER);
+    Database database =
+        has(Feature.MEMBERS)
+            ? first.pleach().createClosedDatabase(OWNER)
+            : first.pleach().createDatabase();
+    peers.add(new Peer(first, database.id()));
+    for (String name : Place.COLLECTIONS) {
+      database
+          .createCollection(name)
+          .insertOne(Document.of("_id", Place.ACCOUNT, "balance", Place.OPENING_BALANCE));
+    }
+    for (Place place : Place.ALL) {
+      Document document =
+          Edits.newDocument(place).with("text", "Dear ").with("list", List.of(1, 2));
+      database
+          .collection(place.collection())
+          .insertOne(has(Feature.MISSING_COUNTER) ? document : document.with("sum", 0));
+    }
+    join("bob", Role.ADMIN, "*");
+    join("cat", Role.WRITE, has(Feature.PARTIAL_DEVICE) ? Place.JOBS : "*");
+    if (has(Feature.HOSTING)) {
+      HostTerms terms =
+          new HostTerms(
+              (peer, token) -> CompletableFuture.completedFuture(Optional.of(token)),
+              HOST_QUOTA_BYTES,
+              1);
+      database.hostAt(host().onStart(pleach -> pleach.hostFor(terms)).address().text(), OWNER);
+    }
+    network.settle();
+    network.disconnectAll();
+    observeAll();
+  }
+
+  /** Adds a device with an invite of the owner. The device gets data when it meets a member. */
+  Peer join(String name, Role role, String keptCollections) {
+    Database database = owner().database();
+    Invite invite =
+        database.isClosed()
+            ? database.members().invite(InviteTerms.of(role).withName(name))
+            : database.invite();
+    boolean fetches = has(Feature.ATTACHMENTS) && name.equals("bob");
+    TestDevice device = network.device(name, options -> options.keepsAttachments(fetches));
+    device.pleach().join(invite, name, List.of(keptCollections));
+    return add(device, database.id());
+  }
+
+  Peer add(TestDevice device, DatabaseId database) {
+    Peer peer = new Peer(device, database);
+    peers.add(peer);
+    return peer;
+  }
+
+  boolean has(Feature feature) {
+    return scenario.features().contains(feature);
+  }
+
+  Peer owner() {
+    return peers.get(0);
+  }
+
+  TestDevice host() {
+    return network.device("host");
+  }
+
+  /** Draws a device. The choice among the first three does not depend on later devices. */
+  Peer drawPeer(SeededRandom random) {
+    int first = random.nextInt(3);
+    int later = random.nextInt(12);
+    return peers.get(later >= 3 && later < 3 * (peers.size() - 2) ? 2 + later / 3 : first);
+  }
+
+  void log(String step) {
+    steps.add(step);
+  }
+
+  /** Extends the line of the current step. */
+  void logResult(String result) {
+    steps.add((steps.isEmpty() ? "" : steps.remove(steps.size() - 1)) + " -> " + result);
+  }
+
+  void check(boolean holds, Invariant invariant, Supplier<String> message) {
+    if (!holds && !violations.containsKey(invariant)) {
+      violations.put(invariant, message.get());
+      log("!! " + invariant + " is violated");
+    }
+  }
+
+  /** Runs a call that an injected fault or a documented refusal may end. */
+  void attempt(Call call) {
+    try {
+      call.run();
+    } catch (IOException | RuntimeException e) {
+      if (isInjected(e) || isRefusal(e)) {
+        logResult(e.getClass().getSimpleName());
+      } else {
+        reportException(e);
+      }
+    }
+    peers.forEach(this::startIfDown);
+  }
+
+  private void reportException(Throwable thrown) {
+    String what = thrown instanceof ScenarioFailure known ? known.reason() : thrown.toString();
+    Throwable root = causes(thrown).reduce((outer, inner) -> inner).orElseThrow();
+    List<StackTraceElement> frames = Stream.of(root.getStackTrace()).limit(8).toList();
+    boolean isEndless = what.startsWith("the network does not settle");
+    check(
+        false,
+        isEndless ? Invariant.SETTLES : Invariant.DOCUMENTED_EXCEPTIONS,
+        () -> what + " at " + frames);
+  }
+
+  private static Stream<Throwable> causes(Throwable thrown) {
+    return Stream.iterate(thrown, cause -> cause != null, Throwable::getCause);
+  }
+
+  private boolean isInjected(Throwable thrown) {
+    boolean mayFailToStore = has(Feature.FULL_DISK) || has(Feature.CRASHES);
+    return causes(thrown)
+        .anyMatch(
+            cause ->
+                cause instanceof ProcessEndedException
+                    || (mayFailToStore
+                        && (cause instanceof StoreException || cause instanceof StorageException)));
+  }
+
+  /** Returns true for the exceptions with which Pleach refuses a call and changes nothing. */
+  static boolean isRefusal(Throwable thrown) {
+    return thrown instanceof NotAllowedException
+        || thrown instanceof NotAMemberException
+        || thrown instanceof UnknownCollectionException
+        || thrown instanceof InvalidQueryException
+        || thrown instanceof InvalidDocumentException;
+  }
+
+  private void startIfDown(Peer peer) {
+    if (!peer.device.isRunning()) {
+      peer.isDiskFull = false;
+      peer.device.freeDisk();
+      peer.device.start();
+    }
+  }
+
+  private void observeAll() {
+    for (Peer peer : peers) {
+      attempt(() -> observe(peer));
+    }
+  }
+
+  /** Records the writes that a device shows, and opens the live queries that the device lacks. */
+  void observe(Peer peer) {
+    for (List<Document> documents : peer.readAll().values()) {
+      documents.forEach(document -> model.heldBy(peer.name()).addAll(model.writesIn(document)));
+    }
+    if (has(Feature.UNDO) && peer.undo.isEmpty() && !peer.database().collectionsHere().isEmpty()) {
+      peer.undo = Optional.of(peer.database().undoManager());
+    }
+    if (has(Feature.LIVE_QUERIES)) {
+      LiveQueries.openMissing(this, peer);
+    }
+  }
+
+  /** Checks the invariants that hold whenever the network has settled. */
+  void checkSettled() {
+    for (Peer peer : peers) {
+      attempt(() -> QueryChecks.check(this, peer));
+    }
+  }
+}

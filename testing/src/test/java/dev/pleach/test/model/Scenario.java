@@ -1,0 +1,52 @@
+package dev.pleach.test.model;
+
+import dev.pleach.simulator.SeededRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Describes a run completely: the same scenario always gives the same outcome. */
+record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
+  static final int OPERATIONS = 50;
+
+  /** Has a seed of its own, so that removing other operations does not change its arguments. */
+  record Operation(Action action, long seed) {}
+
+  /** Draws three or four features. More features at once would dilute each other. */
+  static Scenario draw(long seed) {
+    SeededRandom random = SeededRandom.of(seed).split("features");
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    for (int count = random.between(3, 4); features.size() < count; ) {
+      features.add(random.pick(List.of(Feature.values())));
+    }
+    return draw(seed, features);
+  }
+
+  static Scenario draw(long seed, Set<Feature> features) {
+    List<Action> weighted = new ArrayList<>();
+    for (Action action : Action.values()) {
+      weighted.addAll(Collections.nCopies(action.weight(features), action));
+    }
+    SeededRandom random = SeededRandom.of(seed).split("operations");
+    List<Operation> operations = new ArrayList<>();
+    while (operations.size() < OPERATIONS) {
+      operations.add(new Operation(random.pick(weighted), random.nextLong()));
+    }
+    return new Scenario(seed, features, operations);
+  }
+
+  Scenario withoutOperations(int from, int to) {
+    List<Operation> rest = new ArrayList<>(operations);
+    rest.subList(from, Math.min(to, rest.size())).clear();
+    return new Scenario(seed, features, rest);
+  }
+
+  Scenario without(Feature feature) {
+    Set<Feature> rest = EnumSet.noneOf(Feature.class);
+    features.stream().filter(one -> one != feature).forEach(rest::add);
+    return new Scenario(
+        seed, rest, operations.stream().filter(one -> one.action().weight(rest) > 0).toList());
+  }
+}
