@@ -82,6 +82,10 @@
       <artifactId>pleach-simulator</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pleach</groupId>
+      <artifactId>pleach-test</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -40,6 +40,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-test</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach</artifactId>
     </dependency>
   </dependencies>

@@ -30,6 +30,7 @@ class CodeOnPagesTest {
         "QUERIES.md",
         "STORES.md",
         "SYNC-FOLDERS.md",
+        "TESTING.md",
         "TEXTS.md",
         "TRANSACTIONS.md",
         "TRANSPORT.md",
