@@ -3,7 +3,6 @@ package dev.pleach.docdb.internal.lane;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaClosedException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,11 +14,6 @@ import java.util.function.Supplier;
  * never end, so it is refused. Any thread may call.
  */
 public final class EngineLane implements ForwardingScheduler {
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  /** The number of consecutive check intervals without a task after which a waiting call fails. */
-  private static final int IDLE_CHECKS_MAX = 30;
-
   private final Scheduler scheduler;
   private final TrackingScheduler tracker;
   private volatile boolean closed;
@@ -85,22 +79,10 @@ public final class EngineLane implements ForwardingScheduler {
    * runs the empty task, so a long wait for the network is not mistaken for a stalled scheduler.
    */
   private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
-    long started = tracker.tasksStarted();
-    int idleChecks = 0;
-    while (!await(result, CHECK_INTERVAL)) {
+    StallDetector detector = new StallDetector(tracker);
+    while (!await(result, StallDetector.CHECK_INTERVAL)) {
       requireOpen(result);
-      long startedNow = tracker.tasksStarted();
-      idleChecks = !tracker.isRunningTask() && startedNow == started ? idleChecks + 1 : 0;
-      started = startedNow;
-      if (idleChecks >= IDLE_CHECKS_MAX) {
-        throw new IllegalStateException(
-            "a blocking call cannot finish, because the scheduler in PleachOptions has run no task"
-                + " for "
-                + CHECK_INTERVAL.multipliedBy(IDLE_CHECKS_MAX).getSeconds()
-                + " seconds; the call may still take effect if the scheduler resumes. If the"
-                + " waiting thread runs the scheduler's tasks, override Scheduler.await, make the"
-                + " call on another thread, or use TestNetwork from pleach-test");
-      }
+      detector.check();
       run(() -> {});
     }
   }

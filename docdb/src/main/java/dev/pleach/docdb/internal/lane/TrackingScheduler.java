@@ -3,13 +3,13 @@ package dev.pleach.docdb.internal.lane;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Records which thread runs a scheduler's task, and how many tasks have started. Thread-safe. */
 public final class TrackingScheduler implements ForwardingScheduler {
   private final Scheduler inner;
-  private final AtomicLong tasksStarted = new AtomicLong();
+  private final AtomicInteger tasksStarted = new AtomicInteger();
   private volatile @Nullable Thread current;
 
   public TrackingScheduler(Scheduler inner) {
@@ -50,7 +50,8 @@ public final class TrackingScheduler implements ForwardingScheduler {
     return current != null;
   }
 
-  long tasksStarted() {
+  /** Returns the number of started tasks, which may overflow. */
+  int tasksStarted() {
     return tasksStarted.get();
   }
 }
