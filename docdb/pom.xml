@@ -52,6 +52,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pleach</groupId>
+      <artifactId>pleach-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-inmem</artifactId>
       <scope>test</scope>
     </dependency>

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.docdb.internal.lane.EngineThread;
+import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
@@ -397,7 +397,7 @@ public final class Database {
     if (!readable.isDone()) {
       // The timer is on a worker, because the engine drops its timers when it closes.
       Scheduler.Cancellation timer =
-          EngineThread.newWorker(engine.lane(), "pleach-timer")
+          Tasks.newWorker(engine.lane(), "pleach-timer")
               .runAfter(timeout, () -> readable.cancel(false));
       var unused = readable.whenComplete((catalogue, failure) -> timer.cancel());
     }

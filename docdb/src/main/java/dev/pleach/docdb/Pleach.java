@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.EngineThread;
+import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.lane.TrackingScheduler;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.RemoteStorage;
@@ -56,13 +57,12 @@ public final class Pleach implements AutoCloseable {
     thread = options.scheduler().isPresent() ? Optional.empty() : Optional.of(new EngineThread());
     TrackingScheduler tracker =
         new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
-    events = EngineThread.newWorker(tracker, "pleach-events");
+    events = Tasks.newWorker(tracker, "pleach-events");
     keeper =
         options.keepsAttachments()
             ? Optional.of(
                 new AttachmentKeeper(
-                    EngineThread.newWorker(tracker, "pleach-attachments"),
-                    options.roomForAttachments()))
+                    Tasks.newWorker(tracker, "pleach-attachments"), options.roomForAttachments()))
             : Optional.empty();
     try {
       Replica replica = openReplica(tracker);
@@ -565,14 +565,14 @@ public final class Pleach implements AutoCloseable {
       engine.replica().close();
       engine.lane().close();
       end();
-      storages.forEach(storage -> EngineThread.runSafely(storage::close));
+      storages.forEach(storage -> Tasks.runAndLogFailure(storage::close));
       afterClose.run();
     }
   }
 
   /** Closes the transports and threads. A transport that fails to close does not stop the rest. */
   private void end() {
-    options.transports().forEach(transport -> EngineThread.runSafely(transport::close));
+    options.transports().forEach(transport -> Tasks.runAndLogFailure(transport::close));
     hasEnded = true;
     thread.ifPresent(EngineThread::close);
   }

@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.SigningKey;
-import dev.pleach.docdb.internal.lane.EngineThread;
+import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerAddress;
@@ -343,7 +343,7 @@ public record PleachOptions(
       admission =
           transport ->
               scheduler
-                  .map(given -> EngineThread.newWorker(given, "pleach-admission"))
+                  .map(given -> Tasks.newWorker(given, "pleach-admission"))
                   .map(worker -> Admission.of(transport, check, Admission.TIMEOUT, worker))
                   .orElseGet(() -> Admission.of(transport, check));
       return this;

@@ -2,10 +2,10 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.ledger.Collector;
 import dev.pleach.replica.internal.ledger.Hold;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +26,13 @@ import java.util.concurrent.CompletionStage;
  * <p>For any number of threads. Stages complete on the engine's lane, unless storages take part.
  */
 public final class ChunkSets {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final ChunkTable table;
   private final Collector collector;
   private final List<StorageWorker> storages;
 
-  ChunkSets(Lane lane, ChunkTable table, Collector collector, List<StorageWorker> storages) {
+  ChunkSets(
+      EngineExecutor lane, ChunkTable table, Collector collector, List<StorageWorker> storages) {
     this.lane = lane;
     this.table = table;
     this.collector = collector;

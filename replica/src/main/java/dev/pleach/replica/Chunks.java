@@ -3,8 +3,8 @@ package dev.pleach.replica;
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +25,7 @@ public final class Chunks {
   /** So many are well put together: they share a disk sync. */
   public static final int TOGETHER = ChunkTable.TOGETHER;
 
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
   private final List<StorageWorker> storages;
 
@@ -34,7 +34,7 @@ public final class Chunks {
    *
    * @param storages are asked before peers
    */
-  Chunks(Lane lane, Engine engine, List<StorageWorker> storages) {
+  Chunks(EngineExecutor lane, Engine engine, List<StorageWorker> storages) {
     this.storages = storages;
     this.lane = lane;
     this.engine = engine;

@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.remote.StorageWorker;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
@@ -14,12 +14,13 @@ final class Closing {
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private final Scheduler scheduler;
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
   private final Collection<StorageWorker> storages;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  Closing(Scheduler scheduler, Lane lane, Engine engine, Collection<StorageWorker> storages) {
+  Closing(
+      Scheduler scheduler, EngineExecutor lane, Engine engine, Collection<StorageWorker> storages) {
     this.scheduler = scheduler;
     this.lane = lane;
     this.engine = engine;

@@ -4,7 +4,7 @@ import dev.pleach.crdt.DataType;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -18,12 +18,12 @@ import java.util.function.Function;
  * @param <O> the ops that change it
  */
 public final class DocumentHandle<V, O> {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
   private final DocumentName name;
   private final DataType<?, V, O> type;
 
-  DocumentHandle(Lane lane, Engine engine, DocumentName name, DataType<?, V, O> type) {
+  DocumentHandle(EngineExecutor lane, Engine engine, DocumentName name, DataType<?, V, O> type) {
     this.lane = lane;
     this.engine = engine;
     this.name = name;
@@ -43,7 +43,7 @@ public final class DocumentHandle<V, O> {
    */
   public CompletionStage<V> edit(Function<V, O> edit) {
     return engine
-        .submit(lane, List.of(LocalEdit.of(name, type, edit)))
+        .submit(List.of(LocalEdit.of(name, type, edit)))
         .thenApply(results -> results.get(0));
   }
 
@@ -58,6 +58,6 @@ public final class DocumentHandle<V, O> {
    * @param watcher called on the engine's lane; must return soon
    */
   public CompletionStage<Subscription> watch(Consumer<V> watcher) {
-    return lane.call(() -> engine.watch(lane, name, type, watcher));
+    return lane.call(() -> engine.watch(name, type, watcher));
   }
 }

@@ -5,9 +5,9 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.erasure.Eraser;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -35,11 +35,11 @@ import java.util.function.Function;
  * dev.pleach.port.StoreException}. Many documents are erased in several commits.
  */
 public final class Erasures {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
   private final Erased erased;
 
-  Erasures(Lane lane, Engine engine) {
+  Erasures(EngineExecutor lane, Engine engine) {
     this.lane = lane;
     this.engine = engine;
     this.erased = engine.committer().erased();

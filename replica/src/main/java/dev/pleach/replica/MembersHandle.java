@@ -13,7 +13,7 @@ import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,11 +29,11 @@ import java.util.function.Function;
  * NotAllowedException} where the members have not given this device the right.
  */
 public final class MembersHandle {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
   private final DatabaseId database;
 
-  MembersHandle(Lane lane, Engine engine, DatabaseId database) {
+  MembersHandle(EngineExecutor lane, Engine engine, DatabaseId database) {
     this.lane = lane;
     this.engine = engine;
     this.database = database;
@@ -135,7 +135,7 @@ public final class MembersHandle {
    */
   public CompletionStage<Void> write(BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
     return engine
-        .writeMembers(lane, database, log -> entries.apply(log.entries(), log.state()))
+        .writeMembers(database, log -> entries.apply(log.entries(), log.state()))
         .thenAccept(done -> {});
   }
 
@@ -150,7 +150,6 @@ public final class MembersHandle {
   public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> only) {
     return engine
         .writeMembers(
-            lane,
             database,
             log ->
                 log.entries()
@@ -162,7 +161,6 @@ public final class MembersHandle {
   public CompletionStage<Void> removeDevice(PublicKey device) {
     return engine
         .writeMembers(
-            lane,
             database,
             log ->
                 log.entries().removeDevice(log.state(), device, engine.seenOfDevice(log, device)))

@@ -50,7 +50,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   private Replica(ReplicaPorts given, ReplicaOptions options) {
     super(given, options);
-    failStop.failure().thenAccept(this::stop);
+    lane.failure().thenAccept(this::stop);
   }
 
   private void stop(Throwable cause) {
@@ -80,7 +80,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * takes no more calls, and what it had acknowledged is in the store. Never completes otherwise.
    */
   public CompletionStage<Throwable> failure() {
-    return failStop.failure();
+    return lane.failure();
   }
 
   /**
@@ -165,7 +165,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    *     UnknownScopeException}, or with {@link dev.pleach.port.StoreException}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    return engine.submit(lane, edits.stream().map(LocalEdit::of).toList());
+    return engine.submit(edits.stream().map(LocalEdit::of).toList());
   }
 
   /**
@@ -173,7 +173,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * documents, which then need not stay in memory until all are written.
    */
   public CompletionStage<List<List<Cid>>> editMany(List<DocumentEdit> edits) {
-    return engine.submit(lane, edits.stream().map(LocalEdit::untold).toList());
+    return engine.submit(edits.stream().map(LocalEdit::untold).toList());
   }
 
   /** Begins edits that peers show together. */
@@ -262,7 +262,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * @throws IllegalStateException on another thread
    */
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
-    failStop.requireLane();
+    lane.assertOnEngineThread();
     return engine.shown(document);
   }
 
@@ -272,7 +272,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * @throws IllegalStateException on another thread
    */
   public List<Block> historyOnLane(DocumentId document) {
-    failStop.requireLane();
+    lane.assertOnEngineThread();
     return engine.history(document);
   }
 
@@ -298,12 +298,12 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    */
   public CompletionStage<Subscription> subscribe(
       ScopeId scope, DocumentVisitor visit, DocumentListener listener) {
-    return lane.call(() -> engine.subscribe(lane, scope, visit::visit, listener));
+    return lane.call(() -> engine.subscribe(scope, visit::visit, listener));
   }
 
   /** Subscribes to what happens to the documents of a scope from now on. */
   public CompletionStage<Subscription> subscribe(ScopeId scope, DocumentListener listener) {
-    return lane.call(() -> engine.subscribe(lane, scope, listener));
+    return lane.call(() -> engine.subscribe(scope, listener));
   }
 
   /**
@@ -324,7 +324,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
-    return lane.until(result -> engine.awaitChanges(scope, after, max, result));
+    return lane.callWithFuture(result -> engine.awaitChanges(scope, after, max, result));
   }
 
   /**

@@ -8,12 +8,10 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.FailStop;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.engine.Problems;
 import dev.pleach.replica.internal.peers.Pool;
 import dev.pleach.replica.internal.scope.Selection;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.util.List;
@@ -28,17 +26,14 @@ import java.util.function.Function;
 /** The calls of a {@link Replica} that are about its peers, and the engine that all calls reach. */
 abstract class ReplicaPeers {
   final ReplicaPorts ports;
-  final Lane lane;
+  final EngineExecutor lane;
   final Engine engine;
-  final FailStop failStop;
   private final Problems problems = new Problems();
 
   ReplicaPeers(ReplicaPorts given, ReplicaOptions options) {
-    this.failStop = new FailStop(given.scheduler());
-    TimedLane timed = new TimedLane(failStop, given.ticker());
-    this.ports = given.with(problems.watched(given.store()), timed);
-    this.lane = new Lane(timed);
-    this.engine = new Engine(ports, timed, options);
+    this.lane = new EngineExecutor(given.scheduler(), given.ticker());
+    this.ports = given.with(problems.watched(given.store()), lane);
+    this.engine = new Engine(ports, lane, options);
     engine.committer().events().listen(problems);
   }
 
@@ -222,12 +217,14 @@ abstract class ReplicaPeers {
    */
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
-    return lane.until(result -> engine.links().receipts().await(all, peers, timeout, result));
+    return lane.callWithFuture(
+        result -> engine.links().receipts().await(all, peers, timeout, result));
   }
 
   /** As {@link #awaitPeers(List, int, Duration)}, for all that is here of a document now. */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
-    return lane.until(result -> engine.links().receipts().await(document, peers, timeout, result));
+    return lane.callWithFuture(
+        result -> engine.links().receipts().await(document, peers, timeout, result));
   }
 
   /**

@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.peers.Pool;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ReplicationPool implements AutoCloseable {
   private final Topic topic;
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Pool pool;
 
-  ReplicationPool(Topic topic, Lane lane, Pool pool) {
+  ReplicationPool(Topic topic, EngineExecutor lane, Pool pool) {
     this.topic = topic;
     this.lane = lane;
     this.pool = pool;

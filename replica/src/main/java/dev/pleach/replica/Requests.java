@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.peers.RequestExchange;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -17,10 +17,10 @@ public final class Requests {
   /** Longest request, and longest answer: with its head it fits the shortest frame. */
   public static final int BYTES_MAX = RequestExchange.BYTES_MAX;
 
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Engine engine;
 
-  Requests(Lane lane, Engine engine) {
+  Requests(EngineExecutor lane, Engine engine) {
     this.lane = lane;
     this.engine = engine;
   }
@@ -34,7 +34,7 @@ public final class Requests {
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] own = request.clone();
-    return lane.until(result -> engine.links().requests().ask(peer, own, timeout, result));
+    return lane.callWithFuture(result -> engine.links().requests().ask(peer, own, timeout, result));
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.replica.internal.commit.Rehearsal;
-import dev.pleach.replica.internal.engine.Lane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -17,11 +17,11 @@ import java.util.function.BooleanSupplier;
  * call; results complete on the engine's lane.
  */
 public final class Transaction {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Rehearsal rehearsal;
   private boolean isOver; // for the lane
 
-  Transaction(Lane lane, Rehearsal rehearsal) {
+  Transaction(EngineExecutor lane, Rehearsal rehearsal) {
     this.lane = lane;
     this.rehearsal = rehearsal;
   }

@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.replica.internal.engine.Lane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.view.OpenView;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +26,10 @@ public final class View {
   /** Longest name, in UTF-16 units. */
   public static final int NAME_CHARS_MAX = 256;
 
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final OpenView view;
 
-  View(Lane lane, OpenView view) {
+  View(EngineExecutor lane, OpenView view) {
     this.lane = lane;
     this.view = view;
   }

@@ -244,7 +244,7 @@ public final class JdkMethods {
   }
 
   /** The classes of lambdas have no names in a page. */
-  @InsteadOf(named = "dev.pleach.replica.internal.turns.TimedLane")
+  @InsteadOf(named = "dev.pleach.replica.internal.turns.EngineExecutor")
   public static String name(Object task) {
     return "a task";
   }

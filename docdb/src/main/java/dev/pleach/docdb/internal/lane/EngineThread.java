@@ -4,12 +4,9 @@ import dev.pleach.port.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -17,56 +14,47 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A scheduler on a thread of its own, a second one that only keeps time, and a third for work
- * beside the lane, from when there is some. All are daemons: a program that forgets to close its
- * databases can still end, and what was acknowledged is durable.
+ * Runs the engine's tasks and timers on one thread, and the work of {@link #beside} on a second.
+ * Both are daemon threads, so a program that does not close its databases can still exit.
+ * Thread-safe.
  */
 public final class EngineThread implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
 
-  private final ExecutorService lane = Executors.newSingleThreadExecutor(named("pleach-engine"));
-  private final ExecutorService side = Executors.newSingleThreadExecutor(named("pleach-beside"));
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(named("pleach-timer"));
+  /** Timers share the executor of the tasks, so a due timer can be cancelled until it starts. */
+  private final ScheduledThreadPoolExecutor executor =
+      new ScheduledThreadPoolExecutor(
+          1,
+          task -> {
+            Thread thread = new Thread(task, "pleach-engine");
+            thread.setDaemon(true);
+            return thread;
+          });
 
-  /** Creates a worker of a scheduler that logs the exceptions of its tasks. */
-  public static Scheduler newWorker(Scheduler parent, String name) {
-    return parent.newWorker(name, failure -> LOG.error("a task failed", failure));
-  }
+  private final Scheduler side =
+      Scheduler.onOwnThread("pleach-beside", e -> LOG.error("a task failed", e));
 
-  private static ThreadFactory named(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+  public EngineThread() {
+    executor.setRemoveOnCancelPolicy(true);
+    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   @Override
   public void run(Runnable task) {
-    try {
-      lane.execute(() -> runSafely(task));
-    } catch (RejectedExecutionException e) {
-      LOG.debug("dropped a task: the engine's thread has ended");
-    }
-  }
-
-  public static void runSafely(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException | Error e) {
-      LOG.error("a task failed", e);
-    }
+    runAfter(Duration.ZERO, task);
   }
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
     try {
-      Future<?> waiting =
-          timer.schedule(
-              () -> run(task), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-      return () -> waiting.cancel(false);
+      Future<?> scheduled =
+          executor.schedule(
+              () -> Tasks.runAndLogFailure(task),
+              TimeUnit.NANOSECONDS.convert(delay),
+              TimeUnit.NANOSECONDS);
+      return () -> scheduled.cancel(false);
     } catch (RejectedExecutionException e) {
+      LOG.debug("dropped a task, because the engine's thread has ended");
       return () -> {};
     }
   }
@@ -75,20 +63,16 @@ public final class EngineThread implements Scheduler, AutoCloseable {
   public <T> Supplier<T> beside(Supplier<T> work) {
     AtomicBoolean isBegun = new AtomicBoolean();
     CompletableFuture<T> result = new CompletableFuture<>();
-    try {
-      side.execute(
-          () -> {
-            try {
-              if (isBegun.compareAndSet(false, true)) {
-                result.complete(work.get());
-              }
-            } catch (RuntimeException | Error e) {
-              result.completeExceptionally(e);
+    side.run(
+        () -> {
+          try {
+            if (isBegun.compareAndSet(false, true)) {
+              result.complete(work.get());
             }
-          });
-    } catch (RejectedExecutionException e) {
-      return work;
-    }
+          } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+          }
+        });
     return () -> isBegun.compareAndSet(false, true) ? work.get() : joined(result);
   }
 
@@ -103,11 +87,9 @@ public final class EngineThread implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Ends the threads once what was handed in has run; what waits for its time is dropped. */
+  /** Ends the thread after the tasks that are due, and drops the timers that are not. */
   @Override
   public void close() {
-    timer.shutdownNow();
-    side.shutdown();
-    lane.shutdown();
+    executor.shutdown();
   }
 }

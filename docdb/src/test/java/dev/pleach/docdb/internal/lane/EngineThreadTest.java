@@ -3,6 +3,8 @@ package dev.pleach.docdb.internal.lane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.port.Scheduler;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,28 @@ class EngineThreadTest {
       begun.join();
 
       assertThatThrownBy(result::get).isSameAs(failure);
+    }
+  }
+
+  @Test
+  void runAfter_cancelledWhileDueBehindAnotherTask_doesNotRun() {
+    try (EngineThread thread = new EngineThread()) {
+      CompletableFuture<Void> release = new CompletableFuture<>();
+      CompletableFuture<String> first = new CompletableFuture<>();
+      thread.run(release::join);
+      Scheduler.Cancellation timer =
+          thread.runAfter(Duration.ZERO, () -> first.complete("cancelled"));
+      // Gives an implementation with a separate timer thread the time to queue the task.
+      thread
+          .newWorker("test", failure -> {})
+          .runAfter(Duration.ofMillis(50), () -> begun.complete(null));
+      begun.join();
+
+      timer.cancel();
+      thread.run(() -> first.complete("next"));
+      release.complete(null);
+
+      assertThat(first.join()).isEqualTo("next");
     }
   }
 

@@ -10,7 +10,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.OwnEntry;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class LocalCommits {
   /** The new documents of a request with so many edits do not stay in memory. */
   private static final int MANY = 64;
 
-  private final TimedLane scheduler;
+  private final EngineExecutor scheduler;
   private final ReplicaOptions options;
   private final HotDocuments documents;
   private final Committer committer;
@@ -43,7 +43,10 @@ public final class LocalCommits {
   private volatile Optional<ReplicaClosedException> stopped = Optional.empty();
 
   public LocalCommits(
-      TimedLane scheduler, ReplicaOptions options, HotDocuments documents, Committer committer) {
+      EngineExecutor scheduler,
+      ReplicaOptions options,
+      HotDocuments documents,
+      Committer committer) {
     this.scheduler = scheduler;
     this.options = options;
     this.documents = documents;

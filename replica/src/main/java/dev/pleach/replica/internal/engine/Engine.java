@@ -61,7 +61,7 @@ import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.view.Views;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class Engine {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private final ReplicaPorts ports;
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Scopes scopes;
   private final Subscriptions subscriptions = new Subscriptions();
   private final HotDocuments documents;
@@ -106,7 +106,7 @@ public final class Engine {
   private final ErasureLists erasures;
   private Optional<Collector> collector = Optional.empty();
 
-  public Engine(ReplicaPorts ports, TimedLane lane, ReplicaOptions options) {
+  public Engine(ReplicaPorts ports, EngineExecutor lane, ReplicaOptions options) {
     this.ports = ports;
     this.lane = lane;
     OwnAuthor author = new OwnAuthor(ports.keys(), ports.store());
@@ -215,9 +215,9 @@ public final class Engine {
 
   /** Writes entries into a member log, from any thread. */
   public CompletionStage<List<Boolean>> writeMembers(
-      Lane lane, DatabaseId database, Function<LiveLog, List<byte[]>> entries) {
+      DatabaseId database, Function<LiveLog, List<byte[]>> entries) {
     return lane.call(() -> MemberEntry.of(memberLog(database), entries))
-        .thenCompose(edit -> submit(lane, List.of(edit)));
+        .thenCompose(edit -> submit(List.of(edit)));
   }
 
   /** Returns the newest blocks that are here of a member, by scope. */
@@ -247,7 +247,7 @@ public final class Engine {
   }
 
   /** Takes edits from any thread. */
-  public <R> CompletionStage<List<R>> submit(Lane lane, List<LocalEdit<R>> edits) {
+  public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
     return lane.isOpen()
         ? commits.submit(edits)
         : CompletableFuture.failedFuture(new ReplicaClosedException());
@@ -422,26 +422,22 @@ public final class Engine {
   }
 
   public Subscription subscribe(
-      Lane lane,
-      ScopeId scope,
-      BiConsumer<DocumentId, DocumentSnapshot> visit,
-      DocumentListener listener) {
+      ScopeId scope, BiConsumer<DocumentId, DocumentSnapshot> visit, DocumentListener listener) {
     scopes.require(scope);
     for (DocumentId document : committer.documentsOf(scope)) {
       readSound(document).ifPresent(state -> visit.accept(document, state));
     }
-    return subscribe(lane, scope, listener);
+    return subscribe(scope, listener);
   }
 
-  public Subscription subscribe(Lane lane, ScopeId scope, DocumentListener listener) {
+  public Subscription subscribe(ScopeId scope, DocumentListener listener) {
     scopes.require(scope);
     subscriptions.ofScopes().add(scope, listener);
     return () -> lane.call(() -> unsubscribe(scope, listener));
   }
 
   /** Shows one document now and after each change. */
-  public <V> Subscription watch(
-      Lane lane, DocumentName name, DataType<?, V, ?> type, Consumer<V> watcher) {
+  public <V> Subscription watch(DocumentName name, DataType<?, V, ?> type, Consumer<V> watcher) {
     scopes.require(name.scope());
     watcher.accept(read(name, type));
     // No trim here: a change is told in the middle of a commit.

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +25,7 @@ final class OwnUncounted {
   /** Documents whose ids are read at a time. */
   private static final int PAGE = 256;
 
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Committer committer;
   private final ArrayDeque<ScopeId> left;
   private final Map<ScopeId, List<DocumentId>> found = new TreeMap<>();
@@ -33,7 +33,7 @@ final class OwnUncounted {
       new CompletableFuture<>();
   private byte[] from = new byte[0];
 
-  private OwnUncounted(TimedLane lane, Committer committer, List<ScopeId> scopes) {
+  private OwnUncounted(EngineExecutor lane, Committer committer, List<ScopeId> scopes) {
     this.lane = lane;
     this.committer = committer;
     this.left = new ArrayDeque<>(scopes);
@@ -41,7 +41,7 @@ final class OwnUncounted {
 
   /** Returns them by collection; without those where there is none. */
   static CompletionStage<Map<ScopeId, List<DocumentId>>> in(
-      TimedLane lane, Committer committer, List<ScopeId> scopes) {
+      EngineExecutor lane, Committer committer, List<ScopeId> scopes) {
     OwnUncounted search = new OwnUncounted(lane, committer, scopes);
     search.turn();
     return search.result;

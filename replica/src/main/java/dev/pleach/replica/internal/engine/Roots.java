@@ -15,7 +15,7 @@ import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoreTime;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,7 +44,7 @@ final class Roots {
   /** Documents whose ids are read at a time. */
   private static final int PAGE = 256;
 
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Ticker ticker;
   private final HeadStore heads;
   private final Committer committer;
@@ -55,7 +55,7 @@ final class Roots {
   private boolean closed;
 
   Roots(
-      TimedLane lane,
+      EngineExecutor lane,
       Ticker ticker,
       Committer committer,
       HotDocuments documents,

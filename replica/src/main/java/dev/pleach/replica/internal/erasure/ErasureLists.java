@@ -19,7 +19,7 @@ import dev.pleach.replica.internal.store.Arrivals;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
 
   static final int DOCUMENTS_PER_STEP = 32;
 
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Committer committer;
   private final Consumer<ScopeId> leave;
   private final NextEditions editions;
@@ -78,7 +78,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
    * @param leave leaves a scope and drops its views
    */
   public ErasureLists(
-      TimedLane lane,
+      EngineExecutor lane,
       Committer committer,
       LocalCommits commits,
       WallClock clock,

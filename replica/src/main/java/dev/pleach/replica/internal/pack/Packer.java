@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.DocumentRows.Placed;
 import dev.pleach.replica.internal.store.Packs;
 import dev.pleach.replica.internal.store.StoreFormat;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class Packer {
 
   private final Store store;
   private final DocumentRows rows;
-  private final TimedLane lane;
+  private final EngineExecutor lane;
 
   /** The document that is being packed, and what is to be done next for it. */
   private @Nullable DocumentId current;
@@ -62,7 +62,7 @@ final class Packer {
   /** What is left of its blocks that are in no pack. */
   private List<Placed> loose = List.of();
 
-  Packer(Store store, DocumentRows rows, TimedLane lane) {
+  Packer(Store store, DocumentRows rows, EngineExecutor lane) {
     this.store = store;
     this.rows = rows;
     this.lane = lane;

@@ -15,7 +15,7 @@ import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,7 +63,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private boolean isDue;
   private boolean isOver;
 
-  public RestingDocuments(TimedLane lane, Ticker ticker, Committer committer) {
+  public RestingDocuments(EngineExecutor lane, Ticker ticker, Committer committer) {
     this.scheduler = lane;
     this.ticker = ticker;
     this.committer = committer;

@@ -4,7 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ final class Audiences {
   private final Map<PeerLink, NamedScopes> asked = new LinkedHashMap<>();
   private final Map<ScopeId, Set<PeerLink>> byScope = new LinkedHashMap<>();
 
-  Audiences(ReplicaPorts ports, TimedLane lane, StoredReplica replica) {
+  Audiences(ReplicaPorts ports, EngineExecutor lane, StoredReplica replica) {
     this.ports = ports;
     this.replica = replica;
     this.searches = new ScopeSearches(lane, ports.ticker(), replica);

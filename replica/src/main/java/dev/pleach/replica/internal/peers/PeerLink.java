@@ -22,7 +22,7 @@ import dev.pleach.replica.internal.chunk.ChunkExchange;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.TurnResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -113,7 +113,7 @@ public final class PeerLink {
   private Runnable whenThrownOut = () -> {};
   private Consumer<SessionOutput> whenNaming = output -> {};
   private final Consumer<Runnable> runBehind;
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private long bytesIn;
   private long bytesOut;
   private long blocksIn;
@@ -129,7 +129,7 @@ public final class PeerLink {
    */
   PeerLink(
       ReplicaPorts ports,
-      TimedLane lane,
+      EngineExecutor lane,
       Consumer<Runnable> runBehind,
       Connection connection,
       StoredReplica replica,

@@ -21,9 +21,9 @@ import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Inbox;
 import dev.pleach.replica.internal.turns.PeerAccount;
-import dev.pleach.replica.internal.turns.TimedLane;
 import dev.pleach.replica.internal.turns.TurnResult;
 import dev.pleach.replica.internal.turns.Turns;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private static final int PEERS_TOLD_MAX = 16;
 
   private final ReplicaPorts ports;
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final StoredReplica replica;
   private final PeerLink.BlockSink sink;
   private final Replicators replicators;
@@ -69,7 +69,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   public PeerLinks(
       ReplicaPorts ports,
-      TimedLane lane,
+      EngineExecutor lane,
       StoredReplica replica,
       PeerLink.BlockSink sink,
       Replicators replicators,

@@ -12,7 +12,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +43,7 @@ public final class Receipts implements ReplicaEvents.Listener {
   private static final Duration AGAIN_FIRST = Duration.ofSeconds(1);
   private static final Duration AGAIN_MAX = Duration.ofSeconds(30);
 
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Store store;
   private final StoredReplica replica;
   private final Function<Collection<ScopeId>, List<PeerLink>> links;
@@ -98,7 +98,7 @@ public final class Receipts implements ReplicaEvents.Listener {
   }
 
   Receipts(
-      TimedLane lane,
+      EngineExecutor lane,
       Store store,
       StoredReplica replica,
       Function<Collection<ScopeId>, List<PeerLink>> links) {

@@ -4,7 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.scope.StoredReplica;
-import dev.pleach.replica.internal.turns.TimedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,7 +21,7 @@ final class ScopeSearches {
   /** Scopes that are tried first; a search that waits holds a reference to each. */
   private static final int LIKELY_MAX = 4_096;
 
-  private final TimedLane lane;
+  private final EngineExecutor lane;
   private final Ticker ticker;
   private final StoredReplica replica;
 
@@ -31,7 +31,7 @@ final class ScopeSearches {
   private final Map<NamedScopes, Search> older = new LinkedHashMap<>();
   private boolean isDue;
 
-  ScopeSearches(TimedLane lane, Ticker ticker, StoredReplica replica) {
+  ScopeSearches(EngineExecutor lane, Ticker ticker, StoredReplica replica) {
     this.lane = lane;
     this.ticker = ticker;
     this.replica = replica;

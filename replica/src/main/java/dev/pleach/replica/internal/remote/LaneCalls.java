@@ -2,8 +2,8 @@ package dev.pleach.replica.internal.remote;
 
 import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaClosedException;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -11,11 +11,11 @@ import java.util.function.Supplier;
 
 /** Runs tasks on the engine's lane and waits for them, from a thread that may wait. */
 public final class LaneCalls {
-  private final Lane lane;
+  private final EngineExecutor lane;
   private final Store store;
   private final DocumentRows rows;
 
-  public LaneCalls(Lane lane, Store store, DocumentRows rows) {
+  public LaneCalls(EngineExecutor lane, Store store, DocumentRows rows) {
     this.lane = lane;
     this.store = store;
     this.rows = rows;
@@ -40,7 +40,7 @@ public final class LaneCalls {
 
   private <T> T get(CompletableFuture<T> result) {
     try {
-      lane.await(result);
+      lane.awaitWhileOpen(result);
       return result.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

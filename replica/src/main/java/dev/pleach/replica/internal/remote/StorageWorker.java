@@ -20,9 +20,9 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Lane;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
 import java.time.Instant;
@@ -118,7 +118,11 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    * @param isPublic true if everybody who can see the storage may read what is written there
    */
   public StorageWorker(
-      RemoteStorage storage, boolean isPublic, ReplicaPorts ports, Engine engine, Lane lane) {
+      RemoteStorage storage,
+      boolean isPublic,
+      ReplicaPorts ports,
+      Engine engine,
+      EngineExecutor lane) {
     this.storage = storage;
     this.isPublic = isPublic;
     this.ports = ports;

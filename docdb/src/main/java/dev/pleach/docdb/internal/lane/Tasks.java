@@ -1,0 +1,30 @@
+package dev.pleach.docdb.internal.lane;
+
+import dev.pleach.port.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the failures of tasks that have no caller to report to. */
+public final class Tasks {
+  private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
+
+  private Tasks() {}
+
+  /** Creates a worker of a scheduler that logs the exceptions of its tasks. */
+  public static Scheduler newWorker(Scheduler parent, String name) {
+    return parent.newWorker(name, Tasks::log);
+  }
+
+  /** Runs a task now, and logs its exception or error instead of throwing. */
+  public static void runAndLogFailure(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      log(e);
+    }
+  }
+
+  private static void log(Throwable failure) {
+    LOG.error("a task failed", failure);
+  }
+}

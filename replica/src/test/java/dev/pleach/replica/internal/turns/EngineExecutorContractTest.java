@@ -1,0 +1,13 @@
+package dev.pleach.replica.internal.turns;
+
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Ticker;
+import dev.pleach.testkit.tck.SchedulerTck;
+
+/** Checks the executor together with {@link Scheduler#onOwnThread}, which all workers use too. */
+class EngineExecutorContractTest extends SchedulerTck {
+  @Override
+  protected Scheduler create() {
+    return new EngineExecutor(Scheduler.onOwnThread("engine", failure -> {}), Ticker.system());
+  }
+}
