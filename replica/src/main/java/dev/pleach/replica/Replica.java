@@ -263,7 +263,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    */
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
     lane.assertOnEngineThread();
-    return engine.shown(document);
+    return engine.readDuringCommit(document);
   }
 
   /**

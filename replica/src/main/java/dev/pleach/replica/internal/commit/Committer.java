@@ -524,7 +524,7 @@ public final class Committer {
       DocumentId id = name.documentId();
       DocumentSnapshot before = known.orElseGet(() -> documents.empty(name).snapshot());
       DocumentSnapshot now = documents.open(name).snapshot();
-      DocumentSnapshot after = holds.shown(id).orElse(now);
+      DocumentSnapshot after = holds.shown(id).map(HotDocument::snapshot).orElse(now);
       Frontier heads = store.heads().heads(id);
       subscriptions.tell(
           new DocumentChange(name.scope(), id, false, before, after, heads, List.of()));

@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.commit;
 
-import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -117,7 +116,7 @@ public final class Holds implements ReplicaEvents.Listener {
   }
 
   /** Returns what a document shows, if it is held. */
-  public Optional<DocumentSnapshot> shown(DocumentId document) {
+  public Optional<HotDocument> shown(DocumentId document) {
     return Optional.ofNullable(held().get(document))
         .flatMap(hold -> name(document).map(name -> at(name, hold.shown())));
   }
@@ -229,7 +228,7 @@ public final class Holds implements ReplicaEvents.Listener {
                 name.scope(),
                 id,
                 false,
-                at(name, shown),
+                at(name, shown).snapshot(),
                 document.snapshot(),
                 committer.store().heads().heads(id),
                 added.stream().map(committer.scopes().access(name.scope())::opened).toList()));
@@ -361,14 +360,14 @@ public final class Holds implements ReplicaEvents.Listener {
     return committer.rows().entry(document).map(DocumentRows.Entry::name);
   }
 
-  private DocumentSnapshot at(DocumentName name, Frontier heads) {
+  private HotDocument at(DocumentName name, Frontier heads) {
     HotDocument then = documents.empty(name);
     if (!heads.isEmpty()) {
       List<Block> history = committer.blocks().history(name.documentId());
       Set<Cid> below = below(history, heads);
       then.merge(history.stream().filter(block -> below.contains(block.cid())).toList());
     }
-    return then.snapshot();
+    return then;
   }
 
   private static List<Block> beyond(List<Block> history, Frontier heads) {

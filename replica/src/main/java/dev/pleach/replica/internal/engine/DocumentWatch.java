@@ -6,7 +6,6 @@ import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.internal.commit.Subscriptions;
 import dev.pleach.replica.internal.store.Erased;
-import java.util.function.Consumer;
 
 /**
  * Listens to the document of one key, under whatever name that has. For the engine's lane alone.
@@ -15,19 +14,15 @@ final class DocumentWatch implements DocumentListener {
   private final Subscriptions.Listeners<DocumentId> listeners;
   private final Erased erased;
   private final DocumentName first;
-  private final Consumer<DocumentName> changed;
+  private final Runnable changed;
   private DocumentId watched;
 
   /**
    * Begins.
    *
-   * @param changed is given the name that holds the document, after each change
+   * @param changed runs after each change
    */
-  DocumentWatch(
-      Subscriptions subscriptions,
-      Erased erased,
-      DocumentName first,
-      Consumer<DocumentName> changed) {
+  DocumentWatch(Subscriptions subscriptions, Erased erased, DocumentName first, Runnable changed) {
     this.listeners = subscriptions.ofDocuments();
     this.erased = erased;
     this.first = first;
@@ -44,7 +39,7 @@ final class DocumentWatch implements DocumentListener {
       watched = now.documentId();
       listeners.add(watched, this);
     }
-    changed.accept(now);
+    changed.run();
   }
 
   boolean end() {

@@ -39,7 +39,6 @@ import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DataTypes;
-import dev.pleach.replica.internal.commit.HotDocument;
 import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
@@ -100,6 +99,7 @@ public final class Engine {
   private final ChangeReaders changes;
   private final Views views;
   private final RestingDocuments resting;
+  private final DocumentReader reader;
   private final Roots roots;
   private final Recount recount;
   private final MemberChanges members;
@@ -132,7 +132,8 @@ public final class Engine {
     changes = new ChangeReaders(scopes, new MovedDocuments(ports.store().indexes()));
     events.listen(changes);
     resting = new RestingDocuments(lane, ports.ticker(), committer);
-    views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, this::shown);
+    reader = new DocumentReader(documents, resting, committer.holds(), stored.erased());
+    views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, reader::visible);
     committer.follow(views);
     events.listen(views);
     events.listen(new Comparisons(ports.scheduler(), links));
@@ -308,7 +309,7 @@ public final class Engine {
     if (collector.isPresent()) {
       throw new IllegalStateException("the sets of chunks are open already");
     }
-    Collector made = new Collector(ports, committer, this::readMerged, finder, limit);
+    Collector made = new Collector(ports, committer, this::readLatest, finder, limit);
     collector = Optional.of(made);
     stored.events().listen(made);
     return made;
@@ -391,29 +392,26 @@ public final class Engine {
     ports.store().commit(Batch.ofStates(List.of(record)));
   }
 
+  /** Returns the visible state of a document. Must not be called during a commit. */
   public Optional<DocumentSnapshot> read(DocumentId document) {
     documents.trim();
-    return shown(document);
+    return reader.visible(document);
   }
 
-  private Optional<DocumentSnapshot> readMerged(DocumentId document) {
-    documents.trim();
-    return resting.read(document);
-  }
-
-  /** As {@link #read}, in the middle of a commit too, where no document may leave memory. */
-  public Optional<DocumentSnapshot> shown(DocumentId document) {
-    return committer.holds().shown(document).or(() -> resting.read(document));
-  }
-
-  private HotDocument open(DocumentName name) {
-    documents.trim();
-    return documents.open(stored.erased().current(name));
-  }
-
-  /** Returns what a document shows by its type. */
+  /** Returns the visible state of a typed document. Must not be called during a commit. */
   public <V> V read(DocumentName name, DataType<?, V, ?> type) {
-    return open(name).view(type);
+    documents.trim();
+    return reader.visible(name, type);
+  }
+
+  /** Returns the visible state of a document without evicting any document from the cache. */
+  public Optional<DocumentSnapshot> readDuringCommit(DocumentId document) {
+    return reader.visible(document);
+  }
+
+  private Optional<DocumentSnapshot> readLatest(DocumentId document) {
+    documents.trim();
+    return reader.latest(document);
   }
 
   /** Returns the types that documents can be made of. */
@@ -440,13 +438,9 @@ public final class Engine {
   public <V> Subscription watch(DocumentName name, DataType<?, V, ?> type, Consumer<V> watcher) {
     scopes.require(name.scope());
     watcher.accept(read(name, type));
-    // No trim here: a change is told in the middle of a commit.
     DocumentWatch watch =
         new DocumentWatch(
-            subscriptions,
-            stored.erased(),
-            name,
-            now -> watcher.accept(documents.open(now).view(type)));
+            subscriptions, stored.erased(), name, () -> watcher.accept(reader.visible(name, type)));
     return () -> lane.call(watch::end);
   }
 

@@ -1,0 +1,53 @@
+package dev.pleach.replica.internal.engine;
+
+import dev.pleach.crdt.DataType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.replica.internal.commit.Holds;
+import dev.pleach.replica.internal.commit.HotDocument;
+import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.store.Erased;
+import java.util.Optional;
+
+/**
+ * Decides which state of a document a reader sees. The <i>visible</i> state leaves out the received
+ * parts of an incomplete transaction; the <i>latest</i> state includes all stored blocks.
+ *
+ * <p>The methods may load a document into the cache but never evict one, so they are safe during a
+ * commit. Other callers call {@link HotDocuments#trim} first. Only tasks of the engine may call.
+ */
+final class DocumentReader {
+  private final HotDocuments documents;
+  private final RestingDocuments snapshots;
+  private final Holds holds;
+  private final Erased erased;
+
+  DocumentReader(HotDocuments documents, RestingDocuments snapshots, Holds holds, Erased erased) {
+    this.documents = documents;
+    this.snapshots = snapshots;
+    this.holds = holds;
+    this.erased = erased;
+  }
+
+  /** Returns the visible state, or empty if the document has no stored block. */
+  Optional<DocumentSnapshot> visible(DocumentId document) {
+    return holds.shown(document).map(HotDocument::snapshot).or(() -> latest(document));
+  }
+
+  /**
+   * Returns the visible state as a data type presents it, or the type's empty state.
+   *
+   * @param first the name of the document before any erasure
+   */
+  <V> V visible(DocumentName first, DataType<?, V, ?> type) {
+    DocumentName name = erased.current(first);
+    return holds.shown(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
+  }
+
+  /** Returns the latest state, or empty if the document has no stored block. */
+  Optional<DocumentSnapshot> latest(DocumentId document) {
+    return snapshots.read(document);
+  }
+}
