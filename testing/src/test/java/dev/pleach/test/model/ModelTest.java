@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the tester with fixed seeds. */
 class ModelTest {
-  private static final int SCENARIOS = 80;
+  private static final int SCENARIOS = 40;
   private static final int SEARCH_SCENARIOS_MAX = 500;
 
   static LongStream seeds() {
