@@ -1,0 +1,18 @@
+package dev.pleach.dag;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a type or member that is public only because another module of Pleach uses it.
+ *
+ * <p>Applications should not use a marked element, and the Javadoc omits the element. A program
+ * that already uses the element continues to compile and run.
+ */
+@Documented
+@Retention(RetentionPolicy.CLASS)
+@Target({ElementType.TYPE, ElementType.METHOD, ElementType.CONSTRUCTOR, ElementType.FIELD})
+public @interface InternalApi {}
