@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** The libp2p transport, over Netty. */
+/** Provides the libp2p transport, implemented with Netty. */
 @NullMarked
 module dev.pleach.adapter.libp2p {
   requires static transitive org.jspecify;

@@ -1,4 +1,4 @@
-# Rules for R8, which Android's build takes from this jar.
+# Rules for R8. The Android build reads them from this jar.
 
 # Netty finds fields, methods, constructors and type arguments of its classes by reflection.
 -keepnames class io.netty.**
@@ -7,7 +7,7 @@
 -keepnames class dev.pleach.adapter.libp2p.** extends io.netty.channel.ChannelHandlerAdapter
 -keepattributes Signature, InnerClasses, EnclosingMethod, RuntimeVisibleAnnotations
 
-# It names many libraries, and parts of later JDKs, that it uses only if they are there.
+# Netty refers to many libraries, and to APIs of later JDKs, that it uses only if they are present.
 -dontwarn io.netty.**
 -dontwarn java.lang.foreign.**
 -dontwarn reactor.blockhound.**

@@ -10,20 +10,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What can be chosen about the libp2p transport.
+ * The configuration of the libp2p transport.
  *
- * @param listen multiaddrs to listen on, such as {@code /ip4/0.0.0.0/tcp/4001} for TCP, and that
- *     with {@code /ws} or {@code /wss} for WebSocket, port 0 takes any; a relay's with {@code
- *     /p2p/<relay>/p2p-circuit} to be reached through it; empty to dial only
- * @param agentVersion what we say we are, at most 128 characters
- * @param limits limits that differ from their defaults
- * @param tls certificate and key, to listen on {@code /wss}
- * @param relay whether peers may be dialled through us
- * @param gossip whether short messages under topics are sent, heard and passed on
- * @param mdns whether peers of a topic are looked for on the local networks where we listen
- * @param origins web origins whose pages may connect over WebSocket; empty for all. Other programs
- *     than browsers may always connect.
- * @param announce where others reach us, if that is not where we listen; see {@link #withAnnounce}
+ * @param listen the multiaddrs to listen on, such as {@code /ip4/0.0.0.0/tcp/4001} for TCP. Append
+ *     {@code /ws} or {@code /wss} for WebSocket. Port 0 selects any free port. To be reachable
+ *     through a relay, give the relay's address followed by {@code /p2p/<relay>/p2p-circuit}. If
+ *     the list is empty, the transport only dials.
+ * @param agentVersion the agent name that is sent to peers, at most 128 characters
+ * @param limits the limits that differ from their defaults
+ * @param tls the certificate and key for listening on {@code /wss}
+ * @param relay whether peers can be dialled through this node
+ * @param gossip whether short messages on topics are sent, received and forwarded
+ * @param mdns whether the peers of a topic are discovered on the local networks on which this node
+ *     listens
+ * @param origins the web origins whose pages may connect over WebSocket, or an empty list to allow
+ *     all origins. Programs other than browsers may always connect.
+ * @param announce the addresses at which peers reach this node, if they differ from the listen
+ *     addresses; see {@link #withAnnounce}
  */
 public record Libp2pOptions(
     List<PeerAddress> listen,
@@ -37,113 +40,155 @@ public record Libp2pOptions(
     List<PeerAddress> announce) {
 
   /**
-   * PEM files.
+   * The paths of the PEM files for TLS.
    *
-   * @param certificate the certificate, and those up to a root
-   * @param key its private key, without a password
+   * @param certificate the certificate, with its chain up to a root certificate
+   * @param key the private key of the certificate, without a password
    */
   public record TlsFiles(Path certificate, Path key) {}
 
-  /** Limits on what strangers can make us do; the unit ends the name. */
+  /**
+   * The limits on the resources that untrusted peers can consume. Each name includes the unit of
+   * the limit.
+   */
   public enum Limit {
-    /** From the accepted or dialled connection to the proven peer. */
+    /** The maximum time from accepting or dialling a connection until the peer is authenticated. */
     SET_UP_MILLIS_MAX(10_000),
-    /** Read in all before the peer is proven. */
+    /** The maximum total number of bytes that are read before the peer is authenticated. */
     SET_UP_BYTES_MAX(65_536),
-    /** Inbound connections whose peer is not proven yet; one more ends the oldest of them. */
+    /**
+     * The maximum number of inbound connections whose peer is not yet authenticated. A further
+     * connection causes the oldest one to be closed.
+     */
     SET_UP_CONNECTIONS_MAX(4_096),
     /**
-     * The same, of one IPv4 address or IPv6 /64 network.
+     * The maximum number of unauthenticated inbound connections from one IPv4 address or IPv6 /64
+     * network.
      *
-     * @deprecated Behind one address there may be a whole office, so this changes nothing.
+     * @deprecated This limit has no effect, because an entire office may share one address.
      */
     @Deprecated
     SET_UP_CONNECTIONS_PER_IP_MAX(16),
     /**
-     * Connections with proven peers; inbound ones beyond it are refused. On Linux this limit and
-     * that of set-ups are lower if the process may not open as many files.
+     * The maximum number of connections to authenticated peers. Further inbound connections are
+     * refused. On Linux, this limit and {@link #SET_UP_CONNECTIONS_MAX} are reduced if the process
+     * may not open enough files.
      */
     CONNECTIONS_MAX(16_384),
-    /** For connecting to one address. */
+    /** The timeout for connecting to one address. */
     DIAL_ADDRESS_MILLIS_MAX(5_000),
-    /** From the call of dial to its result. */
+    /** The maximum time from a call of {@code dial} to its result. */
     DIAL_MILLIS_MAX(10_000),
     /**
-     * For the peer's own connection to come, after it gave up ours because both dialled at once.
+     * The maximum time to wait for the peer's inbound connection, after the peer has closed our
+     * connection because both sides dialled at the same time.
      */
     SIMULTANEOUS_DIAL_MILLIS_MAX(1_000),
-    /** For agreeing on the protocol of a stream. */
+    /** The timeout for negotiating the protocol of a stream. */
     STREAM_NEGOTIATION_MILLIS_MAX(10_000),
-    /** Silence after which a peer is asked for a sign of life. */
+    /** The time without incoming data after which a keep-alive ping is sent to the peer. */
     SILENCE_MILLIS_MAX(30_000),
-    /** For giving a sign of life. */
+    /** The timeout for the response to a keep-alive ping. */
     ANSWER_MILLIS_MAX(10_000),
-    /** Streams of one peer that are open. */
+    /** The maximum number of open inbound streams per peer. */
     INBOUND_STREAMS_MAX(256),
-    /** The same while nothing was read from any of them. */
+    /**
+     * The maximum number of open inbound streams per peer while no data has been read from any of
+     * its streams.
+     */
     INBOUND_STREAMS_UNREAD_MAX(16),
-    /** Our streams that the peer has not acknowledged. */
+    /** The maximum number of outbound streams that the peer has not acknowledged. */
     UNACKNOWLEDGED_STREAMS_MAX(256),
-    /** Our streams before the first answer; js-libp2p cuts us off above 10. */
+    /**
+     * The maximum number of outbound streams before the peer's first response. js-libp2p closes the
+     * connection if there are more than 10.
+     */
     EARLY_STREAMS_MAX(4),
-    /** Our streams that wait until they may be opened. */
+    /** The maximum number of outbound streams that are waiting to be opened. */
     WAITING_STREAMS_MAX(256),
-    /** Received on all streams of a peer and not consumed. */
+    /**
+     * The maximum number of bytes, over all streams of a peer, that are received but not consumed.
+     */
     UNREAD_BYTES_MAX(16 * 1024 * 1024),
-    /** Frames without data, beyond what traffic explains. */
+    /**
+     * The maximum rate of frames without data, in addition to the allowance that data frames add.
+     */
     CONTROL_FRAMES_PER_SECOND_MAX(100),
-    /** On one stream, from which on a write says "not now". */
+    /** The number of unsent bytes on one stream at which a write signals backpressure. */
     STREAM_UNSENT_BYTES_HIGH(256 * 1024),
-    /** Streams of a peer that ask for pings. */
+    /** The maximum number of inbound ping streams per peer. */
     PING_STREAMS_MAX(2),
     /**
-     * For the answer to a ping.
+     * The timeout for the response to a ping.
      *
-     * @deprecated This transport answers pings and sends none, so the limit has no effect.
+     * @deprecated This transport responds to pings but sends none, so the limit has no effect.
      */
     @Deprecated
     PING_MILLIS_MAX(10_000),
-    /** Streams of a peer that ask who we are, or tell who it is. */
+    /**
+     * The maximum number of inbound identify streams per peer. The limit also applies to identify
+     * push streams.
+     */
     IDENTIFY_STREAMS_MAX(2),
-    /** Between two pushes of a peer. */
+    /** The minimum interval between two identify pushes from one peer. */
     PUSH_INTERVAL_MILLIS_MIN(5_000),
-    /** Silence on a stream of ping or identify. */
+    /** The idle timeout of a ping or identify stream. */
     STREAM_IDLE_MILLIS_MAX(60_000),
-    /** Frames taken for sending, from which on a connection says it is blocked. */
+    /**
+     * The total size of queued outgoing frames at which a connection reports that it is blocked.
+     */
     FRAMES_UNSENT_BYTES_HIGH(1024 * 1024),
-    /** The same, at which a caller that does not wait is cut off. */
+    /**
+     * The total size of queued outgoing frames at which the connection is closed, because the
+     * caller ignores backpressure.
+     */
     FRAMES_UNSENT_BYTES_MAX(8 * 1024 * 1024),
     /**
-     * Frames handed to a listener that has not returned from hearing of them.
+     * The maximum number of frames that were passed to a listener whose callback has not returned.
      *
-     * @deprecated A listener is given one frame at a time, so this changes nothing.
+     * @deprecated This limit has no effect, because a listener receives one frame at a time.
      */
     @Deprecated
     FRAMES_UNHEARD_MAX(64),
-    /** Addresses of a peer at a relay that are dialled at a time, to reach it without the relay. */
+    /**
+     * The maximum number of addresses of a relayed peer that are dialled at a time to establish a
+     * direct connection.
+     */
     DIRECT_ADDRESSES_MAX(8),
-    /** How often that is tried in a row, on one connection; each ten minutes there is another. */
+    /**
+     * The maximum number of consecutive attempts to replace one relayed connection by a direct one.
+     * The attempts are repeated every ten minutes.
+     */
     DIRECT_ATTEMPTS_MAX(3),
-    /** For one such attempt. */
+    /** The timeout for one attempt to establish a direct connection. */
     DIRECT_ATTEMPT_MILLIS_MAX(5_000),
-    /** Addresses dialled in one minute because a stranger named them. */
+    /**
+     * The maximum number of addresses supplied by untrusted peers that are dialled in one minute.
+     */
     DIRECT_DIALS_PER_MINUTE_MAX(256),
-    /** As a relay: peers that can be dialled through us. */
+    /** On a relay, the maximum number of peers that can be dialled through this node. */
     RELAY_RESERVATIONS_MAX(512),
-    /** The same, of one IPv4 address or IPv6 /64 network. */
+    /** On a relay, the maximum number of reservations from one IPv4 address or IPv6 /64 network. */
     RELAY_RESERVATIONS_PER_IP_MAX(32),
-    /** As a relay: until a peer must ask again. */
+    /** On a relay, the time after which a reservation expires unless the peer renews it. */
     RELAY_RESERVATION_SECONDS_MAX(3_600),
-    /** As a relay: topics of which several peers are here, who hear each other through us. */
+    /**
+     * On a relay, the maximum number of topics whose messages are forwarded because several
+     * connected peers subscribe to them.
+     */
     RELAY_TOPICS_MAX(10_000),
-    /** As a relay: connections at whose one end or other a peer is. */
+    /** On a relay, the maximum number of relayed connections that have one peer at either end. */
     RELAYED_PER_PEER_MAX(32),
     /**
-     * As a relay: how long a connection may last. The default, 2,147,483,647, is for ever; on
-     * connections that are limited, here or by the next, js-libp2p and go-libp2p hold back.
+     * On a relay, the maximum duration of a relayed connection. The default, 2,147,483,647, means
+     * unlimited. js-libp2p and go-libp2p restrict their use of connections that are limited by this
+     * value or by {@link #RELAYED_BYTES_MAX}.
      */
     RELAYED_SECONDS_MAX(Integer.MAX_VALUE),
-    /** As a relay: what may pass on a connection in each direction; the default is for no limit. */
+    /**
+     * On a relay, the maximum number of bytes in each direction of a relayed connection. The
+     * default means unlimited.
+     */
     RELAYED_BYTES_MAX(Integer.MAX_VALUE);
 
     private final int preset;
@@ -152,7 +197,7 @@ public record Libp2pOptions(
       this.preset = preset;
     }
 
-    /** Returns the default. */
+    /** Returns the default value of this limit. */
     public int preset() {
       return preset;
     }
@@ -160,14 +205,14 @@ public record Libp2pOptions(
 
   private static final int AGENT_CHARS_MAX = 128;
 
-  /** Checks and copies. */
+  /** Validates the arguments and copies the collections. */
   public Libp2pOptions {
     listen = List.copyOf(listen);
     limits = Map.copyOf(limits);
     origins = List.copyOf(origins);
     announce = announce.stream().map(Libp2pOptions::asMultiaddr).distinct().toList();
     if (agentVersion.length() > AGENT_CHARS_MAX) {
-      throw new IllegalArgumentException("agentVersion has at most 128 characters");
+      throw new IllegalArgumentException("agentVersion must have at most 128 characters");
     }
     limits.forEach(
         (limit, value) -> {
@@ -177,7 +222,7 @@ public record Libp2pOptions(
         });
   }
 
-  /** With the addresses to listen on as those that are announced. */
+  /** Creates options that announce the listen addresses. */
   public Libp2pOptions(
       List<PeerAddress> listen,
       String agentVersion,
@@ -190,7 +235,7 @@ public record Libp2pOptions(
     this(listen, agentVersion, limits, tls, relay, gossip, mdns, origins, List.of());
   }
 
-  /** With web pages of all origins. */
+  /** Creates options that allow web pages of all origins. */
   public Libp2pOptions(
       List<PeerAddress> listen,
       String agentVersion,
@@ -202,7 +247,7 @@ public record Libp2pOptions(
     this(listen, agentVersion, limits, tls, relay, gossip, mdns, List.of());
   }
 
-  /** With mDNS. */
+  /** Creates options with mDNS enabled. */
   public Libp2pOptions(
       List<PeerAddress> listen,
       String agentVersion,
@@ -213,7 +258,7 @@ public record Libp2pOptions(
     this(listen, agentVersion, limits, tls, relay, gossip, true);
   }
 
-  /** With gossip and mDNS. */
+  /** Creates options with gossip and mDNS enabled. */
   public Libp2pOptions(
       List<PeerAddress> listen,
       String agentVersion,
@@ -223,28 +268,28 @@ public record Libp2pOptions(
     this(listen, agentVersion, limits, tls, relay, true);
   }
 
-  /** Without certificate and key, and no relay. */
+  /** Creates options without TLS files, for a node that is not a relay. */
   public Libp2pOptions(List<PeerAddress> listen, String agentVersion, Map<Limit, Integer> limits) {
     this(listen, agentVersion, limits, Optional.empty(), false);
   }
 
-  /** Listens nowhere; every limit at its default. */
+  /** Returns options with no listen addresses and with every limit at its default. */
   public static Libp2pOptions defaults() {
     return new Libp2pOptions(List.of(), "pleach", Map.of());
   }
 
-  /** These options with other addresses to listen on. */
+  /** Returns a copy of these options with the given listen addresses. */
   public Libp2pOptions withListen(PeerAddress... addresses) {
     return new Libp2pOptions(
         List.of(addresses), agentVersion, limits, tls, relay, gossip, mdns, origins, announce);
   }
 
-  /** These options with another name for ourselves. */
+  /** Returns a copy of these options with the given agent name. */
   public Libp2pOptions withAgentVersion(String version) {
     return new Libp2pOptions(listen, version, limits, tls, relay, gossip, mdns, origins, announce);
   }
 
-  /** These options with one limit changed. */
+  /** Returns a copy of these options with one limit changed. */
   public Libp2pOptions withLimit(Limit limit, int value) {
     Map<Limit, Integer> changed = new EnumMap<>(Limit.class);
     changed.putAll(limits);
@@ -253,32 +298,42 @@ public record Libp2pOptions(
         listen, agentVersion, changed, tls, relay, gossip, mdns, origins, announce);
   }
 
-  /** These options with certificate and key, to listen on {@code /wss}. */
+  /** Returns a copy of these options with a certificate and key for listening on {@code /wss}. */
   public Libp2pOptions withTls(TlsFiles files) {
     return new Libp2pOptions(
         listen, agentVersion, limits, Optional.of(files), relay, gossip, mdns, origins, announce);
   }
 
-  /** These options for a relay: peers that nobody can dial may be dialled through us. */
+  /**
+   * Returns a copy of these options for a relay. Peers that cannot be dialled directly can then be
+   * dialled through this node.
+   */
   public Libp2pOptions asRelay() {
     return new Libp2pOptions(
         listen, agentVersion, limits, tls, true, gossip, mdns, origins, announce);
   }
 
-  /** These options without gossip: {@link dev.pleach.port.Transport#broadcaster} is empty. */
+  /**
+   * Returns a copy of these options with gossip disabled. {@link
+   * dev.pleach.port.Transport#broadcaster} is then empty.
+   */
   public Libp2pOptions withoutGossip() {
     return new Libp2pOptions(
         listen, agentVersion, limits, tls, relay, false, mdns, origins, announce);
   }
 
-  /** These options without mDNS: nothing is sent to the local network but to known peers. */
+  /**
+   * Returns a copy of these options with mDNS disabled. Nothing is then sent on the local network,
+   * except to known peers.
+   */
   public Libp2pOptions withoutMdns() {
     return new Libp2pOptions(
         listen, agentVersion, limits, tls, relay, gossip, false, origins, announce);
   }
 
   /**
-   * These options, with which only pages of these web origins may connect; without any, all may.
+   * Returns a copy of these options that allows only pages of the given web origins to connect. If
+   * no origin is given, all pages may connect.
    */
   public Libp2pOptions withOrigins(WebOrigin... allowed) {
     return new Libp2pOptions(
@@ -286,14 +341,16 @@ public record Libp2pOptions(
   }
 
   /**
-   * These options, with the addresses at which others reach us through a proxy, a router or the
-   * port of a container. {@link dev.pleach.port.Transport#listenAddresses}, and so invites, and all
-   * that peers are told name these instead of the sockets. Relays where we listen are named
-   * besides, and mDNS goes on naming the sockets.
+   * Returns a copy of these options with the addresses at which peers reach this node through a
+   * proxy, a router or the port of a container. These addresses replace the socket addresses in
+   * {@link dev.pleach.port.Transport#listenAddresses}, and therefore in invites, and in all
+   * messages to peers. The addresses of relays on which this node listens are included in addition.
+   * mDNS continues to advertise the socket addresses.
    *
    * @param addresses multiaddrs, or URLs such as {@code wss://node.example.org} and {@code
    *     tcp://203.0.113.7:4001}
-   * @throws IllegalArgumentException if nobody could dial one; the message says what to write
+   * @throws IllegalArgumentException if an address cannot be dialled; the message explains the
+   *     expected format
    */
   public Libp2pOptions withAnnounce(PeerAddress... addresses) {
     return new Libp2pOptions(

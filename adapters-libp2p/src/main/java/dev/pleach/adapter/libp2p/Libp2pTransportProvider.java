@@ -11,13 +11,15 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
- * The libp2p transport, by the name {@code libp2p}. Each {@link Libp2pOptions.Limit} is a setting
- * of the same name, such as {@code SILENCE_MILLIS_MAX}; {@code TLS_CERTIFICATE} and {@code TLS_KEY}
- * name the PEM files with which it listens on {@code /wss}, {@code RELAY=true} makes it a relay,
- * and with {@code GOSSIP=false} it has no {@link Transport#broadcaster}, with {@code MDNS=false} it
- * looks for nobody on the local network. {@code ORIGIN} names the {@link WebOrigin}s whose pages
- * may connect, and {@code ANNOUNCE} the addresses of {@link Libp2pOptions#withAnnounce}, each with
- * {@code |} between them.
+ * Creates the libp2p transport from settings; the provider name is {@code libp2p}.
+ *
+ * <p>Each {@link Libp2pOptions.Limit} is a setting of the same name, such as {@code
+ * SILENCE_MILLIS_MAX}. {@code TLS_CERTIFICATE} and {@code TLS_KEY} are the PEM files for listening
+ * on {@code /wss}. {@code RELAY=true} makes the transport a relay. With {@code GOSSIP=false} the
+ * transport has no {@link Transport#broadcaster}. {@code MDNS=false} disables discovery on the
+ * local network. {@code ORIGIN} lists the {@link WebOrigin}s whose pages may connect, and {@code
+ * ANNOUNCE} lists the addresses for {@link Libp2pOptions#withAnnounce}. Both lists use {@code |} as
+ * the separator.
  */
 public final class Libp2pTransportProvider implements TransportProvider {
   private static final String CERTIFICATE = "TLS_CERTIFICATE";

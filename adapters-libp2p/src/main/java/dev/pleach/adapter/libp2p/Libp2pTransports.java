@@ -12,29 +12,33 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes transports over the libp2p wire protocols. */
+/** Creates transports that use the libp2p wire protocols. */
 public final class Libp2pTransports {
   private static final Logger LOG = LoggerFactory.getLogger(Libp2pTransports.class);
 
   private Libp2pTransports() {}
 
   /**
-   * Makes a transport over TCP or WebSocket, Noise and yamux that speaks {@code /pleach/sync/1}
-   * with its like, and answers ping and identify to any libp2p peer. It owns its threads; {@link
-   * Transport#close} ends them and waits for it. Not to be closed from inside a listener's call.
+   * Creates a transport that uses TCP or WebSocket, Noise and yamux. The transport runs {@code
+   * /pleach/sync/1} with other Pleach peers, and responds to ping and identify requests from any
+   * libp2p peer.
    *
-   * @param identity our key; its public half is our PeerId
+   * <p>The transport owns its threads. {@link Transport#close} stops them and waits for them to
+   * end. Do not close the transport from a listener callback.
+   *
+   * @param identity the key of this node; its public key is the node's PeerId
    */
   public static Transport create(SigningKey identity, Libp2pOptions options) {
     return create(identity, options, Entropy.system(), Ticker.system());
   }
 
   /**
-   * As {@link #create(SigningKey, Libp2pOptions)}, with a given clock and source of chance.
+   * Creates a transport like {@link #create(SigningKey, Libp2pOptions)}, with the given clock and
+   * source of randomness.
    *
-   * @param identity our key; its public half is our PeerId
-   * @param entropy gives keys and ping questions; must be unpredictable
-   * @param ticker measures time limits
+   * @param identity the key of this node; its public key is the node's PeerId
+   * @param entropy the source of keys and ping payloads; must be unpredictable
+   * @param ticker the clock for timeouts
    */
   public static Transport create(
       SigningKey identity, Libp2pOptions options, Entropy entropy, Ticker ticker) {
