@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The kinds of part a multiaddr is made of: code and name of the multicodec table, and how the
- * value looks in bytes and as text.
+ * The protocols that can occur in a multiaddr. Each has a code and a name from the multicodec
+ * table, and a format for its value in binary and string form.
  */
 enum AddressPart {
   IP4(4, "ip4", Value.IP4),
@@ -32,7 +32,7 @@ enum AddressPart {
   HTTP_PATH(481, "http-path", Value.PERCENT),
   MEMORY(777, "memory", Value.TEXT);
 
-  /** How a value looks. */
+  /** The format of a protocol's value. */
   enum Value {
     NONE(0),
     PORT(2),
@@ -43,7 +43,7 @@ enum AddressPart {
     PERCENT(-1),
     BASE64URL(-1);
 
-    /** Bytes of the binary form; -1 when the value carries its length before it. */
+    /** The size of the binary form in bytes, or -1 if the value has a length prefix. */
     final int size;
 
     Value(int size) {
@@ -57,7 +57,7 @@ enum AddressPart {
   static {
     Arrays.stream(values()).forEach(part -> BY_CODE.put((long) part.code, part));
     Arrays.stream(values()).forEach(part -> BY_NAME.put(part.text, part));
-    BY_NAME.put("ipfs", P2P); // the old name, still printed by some
+    BY_NAME.put("ipfs", P2P); // The old name, which some peers still print.
   }
 
   final int code;

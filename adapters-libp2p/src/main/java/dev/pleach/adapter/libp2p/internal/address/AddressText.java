@@ -11,11 +11,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** The values of multiaddr parts, from text to bytes and back. */
+/** Converts the values of multiaddr parts between their string form and their binary form. */
 final class AddressText {
   private AddressText() {}
 
-  /** The bytes of a value given as text. */
+  /** Parses the string form of a value and returns its binary form. */
   static byte[] parse(AddressPart kind, String text) throws WireFault {
     byte[] value =
         switch (kind.value) {
@@ -32,7 +32,9 @@ final class AddressText {
     return value;
   }
 
-  /** Refuses a value that has no text form, such as a name with a slash in it. */
+  /**
+   * Throws {@link WireFault} if the value has no string form, such as a name that contains a slash.
+   */
   static void check(AddressPart kind, byte[] value) throws WireFault {
     switch (kind.value) {
       case TEXT -> checkName(kind, value);
@@ -47,7 +49,7 @@ final class AddressText {
     }
   }
 
-  /** The text of a value that {@link #check} let pass. */
+  /** Returns the string form of a value that has passed {@link #check}. */
   static String print(AddressPart kind, byte[] value) {
     return switch (kind.value) {
       case NONE -> "";
@@ -79,7 +81,10 @@ final class AddressText {
     return ip;
   }
 
-  /** A decimal without sign and leading zeros, for "010" is read as octal elsewhere. */
+  /**
+   * Parses a decimal number without a sign or leading zeros, because other parsers read "010" as
+   * octal.
+   */
   private static int number(String text, int max, String what) throws WireFault {
     boolean plain = text.matches("0|[1-9][0-9]{0,4}");
     if (!plain || Integer.parseInt(text) > max) {
@@ -90,7 +95,7 @@ final class AddressText {
 
   private static byte[] parseIp6(String text) throws WireFault {
     WireFault fault = WireFault.malformed("'" + text + "' is not an IPv6 address");
-    // With a colon and only these characters the JDK parses a literal and asks no name server.
+    // With a colon and only these characters, the JDK parses a literal and makes no DNS query.
     if (text.indexOf(':') < 0 || !text.matches("[0-9a-fA-F:.]{2,45}")) {
       throw fault;
     }
@@ -102,7 +107,7 @@ final class AddressText {
     }
   }
 
-  /** The JDK turns ::ffff:a.b.c.d into an IPv4 address; turn it back. */
+  /** Restores the form ::ffff:a.b.c.d, which the JDK converts to an IPv4 address. */
   private static byte[] mapped(byte[] ip4) {
     return ByteBuffer.allocate(16).position(10).putShort((short) 0xffff).put(ip4).array();
   }
@@ -111,7 +116,7 @@ final class AddressText {
     String text = utf8(value);
     boolean printable = text.chars().noneMatch(c -> c == '/' || c <= ' ' || c == 127);
     if (text.isEmpty() || text.length() > 255 || !printable) {
-      throw WireFault.malformed("multiaddr part '" + kind.text + "' has a bad name");
+      throw WireFault.malformed("multiaddr part '" + kind.text + "' has an invalid name");
     }
   }
 

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads where others reach us, as an operator writes it: a multiaddr or a URL. */
+/**
+ * Parses an address that an operator has configured for announcing to peers, given as a multiaddr
+ * or a URL.
+ */
 public final class Announced {
   private static final String HOST = "([a-z0-9._-]+|\\[[0-9a-f:.]+\\])";
   private static final Pattern URL =
@@ -20,15 +23,16 @@ public final class Announced {
           "(?:(tcp|wss?|https?)://)?" + HOST + "(?::([0-9]{1,5}))?(?:/([^?#%]*))?",
           Pattern.CASE_INSENSITIVE);
   private static final String EXAMPLES =
-      "write one such as wss://node.example.org, tcp://203.0.113.7:4001 or"
+      "use an address such as wss://node.example.org, tcp://203.0.113.7:4001 or"
           + " /dns/node.example.org/tcp/4001";
 
   private Announced() {}
 
   /**
-   * Returns the address, with the peer id that it may end with.
+   * Parses an address, and preserves the peer id at its end if there is one.
    *
-   * @throws IllegalArgumentException if nobody could dial it; the message says what to write
+   * @throws IllegalArgumentException if the address cannot be dialled; the message explains the
+   *     expected format
    */
   public static Multiaddr parse(String text) {
     Multiaddr address;
@@ -38,7 +42,8 @@ public final class Announced {
       throw wrong(text, e.text() + "; " + EXAMPLES);
     }
     if (address.relay().isPresent()) {
-      throw wrong(text, "the address of a relay is one to listen at, and is then named by itself");
+      throw wrong(
+          text, "give a relay address as a listen address; it is then announced automatically");
     }
     TcpTarget target = address.tcpTarget().orElseThrow(() -> wrong(text, EXAMPLES));
     if (target.port() == 0 || target.ip().filter(InetAddress::isAnyLocalAddress).isPresent()) {
@@ -47,16 +52,19 @@ public final class Announced {
     return address;
   }
 
-  /** As above, without the peer id, which has to be ours. */
+  /**
+   * Parses an address like {@link #parse}, and removes the peer id. The peer id, if present, must
+   * be {@code self}.
+   */
   public static Multiaddr of(String text, PeerId self) {
     Multiaddr address = parse(text);
     if (address.peerMultihash().filter(id -> !Arrays.equals(id, self.multihash())).isPresent()) {
-      throw wrong(text, "this peer is " + self + "; leave /p2p/ and the id away");
+      throw wrong(text, "this peer is " + self + "; omit /p2p/ and the id");
     }
     try {
       return address.withoutPeer();
     } catch (WireFault impossible) {
-      throw new IllegalStateException("a part of a good address", impossible);
+      throw new IllegalStateException("a prefix of a valid address must be valid", impossible);
     }
   }
 
@@ -76,7 +84,7 @@ public final class Announced {
     String host = host(url.group(2).toLowerCase(Locale.ROOT)) + "/tcp/";
     if (scheme.equals("tcp")) {
       if (port.isEmpty() || !path.isEmpty()) {
-        throw wrong(text, "TCP has a port and no path, as in " + tcp);
+        throw wrong(text, "a TCP address must have a port and no path, as in " + tcp);
       }
       return host + port.get();
     }
@@ -96,6 +104,7 @@ public final class Announced {
   }
 
   private static IllegalArgumentException wrong(String text, String remedy) {
-    return new IllegalArgumentException("'" + text + "' is no address to announce: " + remedy);
+    return new IllegalArgumentException(
+        "'" + text + "' is not a valid address to announce: " + remedy);
   }
 }

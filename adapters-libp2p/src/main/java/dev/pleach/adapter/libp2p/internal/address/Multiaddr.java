@@ -15,22 +15,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * A self-describing network address such as {@code /ip4/127.0.0.1/tcp/4001/p2p/12D3Koo…}.
  *
- * <p>Binary form: {@code (uvarint code ‖ value)*}, where a value of variable size has its length as
- * a uvarint before it. Equal addresses have equal binary forms; two texts may mean one address
- * ({@code /ipfs/} and {@code /p2p/}, long and short IPv6).
+ * <p>The binary form is {@code (uvarint code ‖ value)*}, where a value of variable size is prefixed
+ * with its length as a uvarint. Equal addresses have equal binary forms. Two different strings may
+ * denote the same address ({@code /ipfs/} and {@code /p2p/}, or the long and short IPv6 notations).
  */
 public final class Multiaddr {
   public static final int BYTES_MAX = 512;
   static final int PARTS_MAX = 16;
   static final int TEXT_CHARS_MAX = 1_024;
 
-  /** The kinds of part of an address that leads to a TCP socket of the peer itself. */
+  /** Matches the protocol sequences of addresses that lead directly to a TCP socket of the peer. */
   private static final Pattern TCP_TARGET =
       Pattern.compile(
           "(/ip4|(/ip6zone)?/ip6|/dns|/dns4|/dns6)/tcp"
               + "((/ws|/wss|/tls(/sni)?/ws)(/http-path)?)?(/p2p)?");
 
-  /** One part: its kind and the bytes of its value. */
+  /** One part of an address: a protocol and its binary value. */
   private record Part(AddressPart kind, byte[] value) {}
 
   private final List<Part> parts;
@@ -41,7 +41,7 @@ public final class Multiaddr {
     this.bytes = bytes;
   }
 
-  /** Reads the text form; the fault says which part is wrong. */
+  /** Parses the string form. The message of the exception identifies the invalid part. */
   public static Multiaddr parse(String text) throws WireFault {
     if (text.length() > TEXT_CHARS_MAX) {
       throw WireFault.tooLarge("multiaddr text length", text.length(), TEXT_CHARS_MAX);
@@ -69,7 +69,7 @@ public final class Multiaddr {
     return of(parts);
   }
 
-  /** Reads the binary form, which must fill the bytes. */
+  /** Decodes the binary form, which must occupy the entire array. */
   public static Multiaddr decode(byte[] bytes) throws WireFault {
     if (bytes.length > BYTES_MAX) {
       throw WireFault.tooLarge("multiaddr size", bytes.length, BYTES_MAX);
@@ -83,7 +83,7 @@ public final class Multiaddr {
               .orElseThrow(() -> WireFault.malformed("multiaddr code " + code + " is unknown"));
       long size = kind.value.size >= 0 ? kind.value.size : Varint.read(in);
       if (size > in.remaining()) {
-        throw WireFault.malformed("multiaddr part '" + kind.text + "' is cut off");
+        throw WireFault.malformed("multiaddr part '" + kind.text + "' is truncated");
       }
       byte[] value = new byte[(int) size];
       in.get(value);
@@ -94,8 +94,9 @@ public final class Multiaddr {
   }
 
   /**
-   * The same from a list of a peer's. An address of a later kind is no fault of the peer; it is of
-   * no use to us either.
+   * Decodes an address from a list that a peer sent, or returns an empty optional if decoding
+   * fails. An address with a newer protocol is not an error of the peer, but this node cannot use
+   * the address.
    */
   public static Optional<Multiaddr> ifKnown(byte[] bytes) {
     try {
@@ -131,7 +132,7 @@ public final class Multiaddr {
     return new Multiaddr(parts, out.array());
   }
 
-  /** The address of a TCP socket; the host is printed as it is, without a look-up. */
+  /** Returns the address of a TCP socket. The IP address is used as it is, without a DNS lookup. */
   public static Multiaddr ofTcp(InetSocketAddress socket) {
     byte[] ip = socket.getAddress().getAddress();
     byte[] port = {(byte) (socket.getPort() >> 8), (byte) socket.getPort()};
@@ -143,25 +144,29 @@ public final class Multiaddr {
     }
   }
 
-  /** A fresh copy of the binary form. */
+  /** Returns a new copy of the binary form. */
   public byte[] encode() {
     return bytes.clone();
   }
 
-  /** The multihash of the peer this address leads to: the last part, if that is a peer. */
+  /**
+   * Returns the multihash of the target peer, or an empty optional if the last part is not a peer
+   * id.
+   */
   public Optional<byte[]> peerMultihash() {
     Part last = parts.get(parts.size() - 1);
     return last.kind == AddressPart.P2P ? Optional.of(last.value.clone()) : Optional.empty();
   }
 
-  /** This address without a peer at its end. */
+  /** Returns this address without a trailing peer id. */
   public Multiaddr withoutPeer() throws WireFault {
     return peerMultihash().isPresent() ? of(parts.subList(0, parts.size() - 1)) : this;
   }
 
   /**
-   * The relay, when this is {@code <address of the relay>/p2p/<relay>/p2p-circuit} and perhaps
-   * {@code /p2p/<peer>}, and the relay can be dialled by TCP.
+   * Returns the address of the relay if this address is {@code <address of the
+   * relay>/p2p/<relay>/p2p-circuit}, optionally followed by {@code /p2p/<peer>}, and the relay can
+   * be dialled over TCP.
    */
   public Optional<Multiaddr> relay() {
     int circuit = parts.indexOf(part(AddressPart.P2P_CIRCUIT).orElse(parts.get(0)));
@@ -174,11 +179,14 @@ public final class Multiaddr {
       boolean isNamed = relay.peerMultihash().flatMap(PeerIds::keyOf).isPresent();
       return isNamed && relay.tcpTarget().isPresent() ? Optional.of(relay) : Optional.empty();
     } catch (WireFault impossible) {
-      throw new IllegalStateException("a part of a good address", impossible);
+      throw new IllegalStateException("a prefix of a valid address must be valid", impossible);
     }
   }
 
-  /** This address, which is a {@link #tcpTarget}, with another host and port. */
+  /**
+   * Returns a copy of this address with another host and port. This address must have a {@link
+   * #tcpTarget}.
+   */
   public Multiaddr at(InetSocketAddress socket) throws WireFault {
     List<Part> moved = new ArrayList<>(ofTcp(socket).parts);
     int tcp = parts.indexOf(part(AddressPart.TCP).orElseThrow());
@@ -195,9 +203,9 @@ public final class Multiaddr {
   }
 
   /**
-   * Host and port, when this is {@code /ip4|ip6|dns…/tcp/port}, perhaps {@code /ws}, {@code /wss}
-   * or {@code /tls/ws}, perhaps {@code /p2p/…}, and nothing else: what leads to a TCP socket of the
-   * peer itself. A name is left unresolved.
+   * Returns the host and port if this address leads directly to a TCP socket of the peer. Such an
+   * address consists of {@code /ip4|ip6|dns…/tcp/port}, optionally {@code /ws}, {@code /wss} or
+   * {@code /tls/ws}, optionally {@code /p2p/…}, and nothing else. A host name is not resolved.
    */
   public Optional<TcpTarget> tcpTarget() {
     StringBuilder kinds = new StringBuilder();
@@ -245,7 +253,7 @@ public final class Multiaddr {
     return Arrays.hashCode(bytes);
   }
 
-  /** The text form that {@link #parse} reads back to an equal address. */
+  /** Returns the string form, which {@link #parse} converts back to an equal address. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

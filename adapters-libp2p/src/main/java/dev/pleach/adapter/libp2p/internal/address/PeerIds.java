@@ -7,32 +7,33 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Peer ids as the wire writes them: the multihash of the encoded public key, and its texts.
+ * Encodes and decodes peer ids. On the wire, a peer id is the multihash of the encoded public key.
  *
- * <p>A key message of up to 42 bytes is its own hash ({@code 00 ‖ length ‖ message}; Ed25519: 38
- * bytes, {@code 12D3Koo…}); longer ones are hashed ({@code 12 20 ‖ SHA-256}, {@code Qm…}). Both are
- * read, since addresses of strangers may hold them; a peer that we talk to has an Ed25519 key.
+ * <p>A key message of up to 42 bytes uses the identity hash ({@code 00 ‖ length ‖ message}; for
+ * Ed25519 that is 38 bytes, printed as {@code 12D3Koo…}). Longer messages are hashed ({@code 12 20
+ * ‖ SHA-256}, printed as {@code Qm…}). Both forms are accepted, because addresses from untrusted
+ * peers may contain them. A connected peer always has an Ed25519 key.
  */
 public final class PeerIds {
   private static final int IDENTITY_BYTES_MAX = 42;
   private static final int SHA256_BYTES = 32;
 
-  /** {@code type = Ed25519, data = 32 bytes}: what stands before every Ed25519 key. */
+  /** The prefix of every encoded Ed25519 key: {@code type = Ed25519, data = 32 bytes}. */
   private static final byte[] ED25519_PREFIX = {0x08, 0x01, 0x12, 0x20};
 
   private static final byte[] MULTIHASH_PREFIX = {0x00, 0x24};
 
-  /** CID version 1, codec libp2p-key. */
+  /** The prefix for CID version 1 with the codec libp2p-key. */
   private static final byte[] CID_PREFIX = {0x01, 0x72};
 
   private PeerIds() {}
 
-  /** The PublicKey message {@code 08 01 12 20 ‖ 32 bytes}. */
+  /** Encodes a key as the PublicKey message {@code 08 01 12 20 ‖ 32 bytes}. */
   public static byte[] encodeKey(PublicKey key) {
     return concat(ED25519_PREFIX, key.bytes());
   }
 
-  /** Reads a PublicKey message; only the one canonical form of Ed25519 is taken. */
+  /** Decodes a PublicKey message. Only the canonical form of an Ed25519 key is accepted. */
   public static PublicKey decodeKey(byte[] message) throws WireFault {
     int prefix = ED25519_PREFIX.length;
     if (message.length != prefix + 32 || !startsWith(message, ED25519_PREFIX)) {
@@ -42,7 +43,10 @@ public final class PeerIds {
     return PublicKey.of(Arrays.copyOfRange(message, prefix, message.length));
   }
 
-  /** The Ed25519 key inside a multihash; empty when the id is a hash or of another kind of key. */
+  /**
+   * Returns the Ed25519 key in a multihash, or an empty optional if the id is a hash or contains
+   * another type of key.
+   */
   public static Optional<PublicKey> keyOf(byte[] multihash) {
     if (!startsWith(multihash, MULTIHASH_PREFIX)) {
       return Optional.empty();
@@ -55,7 +59,10 @@ public final class PeerIds {
     }
   }
 
-  /** The multihash of a peer id in base58btc ({@code 1…}, {@code Qm…}) or as a CIDv1. */
+  /**
+   * Parses a peer id in base58btc ({@code 1…}, {@code Qm…}) or as a CIDv1, and returns its
+   * multihash.
+   */
   static byte[] parseMultihash(String text) throws WireFault {
     byte[] multihash;
     try {
@@ -90,7 +97,7 @@ public final class PeerIds {
     }
   }
 
-  /** The usual text, base58btc. */
+  /** Returns the usual string form of a peer id, which is base58btc. */
   public static String printMultihash(byte[] multihash) {
     return Multibase.base58(multihash);
   }

@@ -10,11 +10,14 @@ import java.util.Enumeration;
 import java.util.List;
 
 /**
- * How far IP addresses reach. What a stranger names is dialled only if it is public, or on a
- * network that we share with the stranger: else it could point us at our own machines.
+ * Classifies IP addresses as public, special-purpose or on a local network of this machine.
+ *
+ * <p>An address from an untrusted peer is dialled only if the address is public or is on a network
+ * that this node shares with the peer. Otherwise the peer could make this node connect to internal
+ * machines.
  */
 public final class Reach {
-  /** Networks whose addresses are no public ones, by their first bits (RFC 6890 and others). */
+  /** The prefixes of the networks whose addresses are not public (RFC 6890 and others). */
   private static final String[] SPECIAL = {
     "0.0.0.0/8",
     "10.0.0.0/8",
@@ -39,7 +42,7 @@ public final class Reach {
 
   private Reach() {}
 
-  /** Whether the address is one of the public network. */
+  /** Returns whether the address belongs to the public internet. */
   public static boolean isPublic(InetAddress ip) {
     return Arrays.stream(SPECIAL).noneMatch(network -> isIn(ip, network));
   }
@@ -50,11 +53,11 @@ public final class Reach {
       InetAddress base = InetAddress.getByName(network.substring(0, slash));
       return shares(ip, base, Integer.parseInt(network.substring(slash + 1)));
     } catch (java.net.UnknownHostException impossible) {
-      throw new IllegalStateException("a literal", impossible);
+      throw new IllegalStateException("an IP literal must be valid", impossible);
     }
   }
 
-  /** Whether both addresses begin with the same bits, those of a network. */
+  /** Returns whether both addresses have the same network prefix of the given number of bits. */
   public static boolean shares(InetAddress one, InetAddress other, int bits) {
     byte[] a = one.getAddress();
     byte[] b = other.getAddress();
@@ -70,7 +73,10 @@ public final class Reach {
     return true;
   }
 
-  /** Whether the address is a private one on a network that this machine is on, but not itself. */
+  /**
+   * Returns whether the address is a private address on one of this machine's networks, other than
+   * the machine's own address.
+   */
   public static boolean isBesideUs(InetAddress ip) {
     boolean isPrivate = ip.isSiteLocalAddress() || isIn(ip, "fc00::/7");
     try {
@@ -83,7 +89,10 @@ public final class Reach {
     }
   }
 
-  /** Returns the network interfaces of this machine; Android answers null where it shows none. */
+  /**
+   * Returns the network interfaces of this machine. Returns an empty list if Android returns null
+   * because no interface is visible.
+   */
   public static List<NetworkInterface> interfaces() throws SocketException {
     Enumeration<NetworkInterface> all = NetworkInterface.getNetworkInterfaces();
     return all == null ? List.of() : Collections.list(all);

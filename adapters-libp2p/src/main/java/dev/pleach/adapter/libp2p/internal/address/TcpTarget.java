@@ -5,51 +5,51 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * Where a TCP connection goes, and whether a WebSocket carries the bytes on it.
+ * The destination of a TCP connection, with its WebSocket settings if it uses a WebSocket.
  *
- * @param host an IP literal or a name
- * @param family which addresses of the host may be used
- * @param port 0 … 65,535
- * @param webSocket empty for bare TCP
+ * @param host an IP literal or a host name
+ * @param family the addresses of the host that may be used
+ * @param port the port, from 0 to 65,535
+ * @param webSocket the WebSocket settings, or empty for plain TCP
  */
 public record TcpTarget(String host, Family family, int port, Optional<WebSocket> webSocket) {
-  /** The kinds of host, by the part of the multiaddr that names it. */
+  /** The type of host, as given by the multiaddr protocol that specifies the host. */
   public enum Family {
-    /** An IP literal: nothing is looked up. */
+    /** An IP literal, which needs no DNS lookup. */
     LITERAL,
-    /** A name, with all its addresses. */
+    /** A host name, of which all addresses may be used. */
     ANY,
-    /** A name, with its IPv4 addresses. */
+    /** A host name, of which only the IPv4 addresses may be used. */
     IP4,
-    /** A name, with its IPv6 addresses. */
+    /** A host name, of which only the IPv6 addresses may be used. */
     IP6;
 
-    /** Whether an address of the name may be used. */
+    /** Returns whether a resolved address of the host name may be used. */
     public boolean allows(InetAddress ip) {
       return this == ANY || (ip.getAddress().length == 4) == (this == IP4);
     }
   }
 
   /**
-   * A WebSocket.
+   * The settings of a WebSocket connection.
    *
-   * @param secure whether it runs over TLS
-   * @param server the name that the server's certificate must have
-   * @param path begins with a slash, and is not escaped
+   * @param secure whether the connection uses TLS
+   * @param server the name that the server's certificate must contain
+   * @param path the unescaped path, which begins with a slash
    */
   public record WebSocket(boolean secure, String server, String path) {}
 
-  /** Whether the host is an IP literal. */
+  /** Returns whether the host is an IP literal. */
   public boolean literal() {
     return family == Family.LITERAL;
   }
 
-  /** The address, if the host is a literal: nothing is looked up. */
+  /** Returns the IP address if the host is a literal. Makes no DNS lookup. */
   public Optional<InetAddress> ip() {
     try {
       return literal() ? Optional.of(InetAddress.getByName(host)) : Optional.empty();
     } catch (UnknownHostException e) {
-      return Optional.empty(); // it names a network interface that is not there
+      return Optional.empty(); // The zone refers to a missing network interface.
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Multiaddresses and peer ids, as bytes and as text. */
+/** Parses and encodes multiaddrs and peer ids, in binary form and in string form. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.address;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsing, encoding and limits of {@link Multiaddr}. */
 class MultiaddrTest {
   private static final String PEER = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
@@ -92,7 +93,7 @@ class MultiaddrTest {
 
   @Test
   void bytes_upTo512_pass() throws WireFault {
-    // Two names: code, length (1 and 2 bytes), value; 512 bytes in all.
+    // Two names, each with a code, a length (1 and 2 bytes) and a value, make 512 bytes in total.
     String fits = "/dns/" + "a".repeat(255) + "/dns/" + "b".repeat(251);
     assertThat(Multiaddr.parse(fits).encode()).hasSize(512);
     assertThat(Multiaddr.decode(Multiaddr.parse(fits).encode())).hasToString(fits);
@@ -181,7 +182,7 @@ class MultiaddrTest {
     }
   }
 
-  /** Whatever comes: an address that reads back, or the typed fault. */
+  /** Any input results in either an address that round-trips or a {@link WireFault}. */
   @Property(tries = 5_000)
   void decode_ofAnything_givesAnAddressOrAFault(@ForAll @Size(max = 64) byte[] bytes) {
     try {

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding and parsing of keys and peer ids in {@link PeerIds}. */
 class PeerIdsTest {
   @Test
   void ed25519Vector_encodesAndDerives() throws IOException, WireFault {
@@ -51,7 +52,7 @@ class PeerIdsTest {
     }
   }
 
-  /** As IPNS names are written. */
+  /** IPNS names use base36. */
   @Test
   void base36_isRead() throws WireFault {
     byte[] multihash =

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the classification of IP addresses by {@link Reach}. No address is dialled. */
 class ReachTest {
   @ParameterizedTest
   @ValueSource(
@@ -60,7 +61,10 @@ class ReachTest {
     assertThat(Reach.isPublic(InetAddress.getByName(ip))).isTrue();
   }
 
-  /** What a stranger says about our own machine, or a network we are not on, is not dialled. */
+  /**
+   * An untrusted peer cannot direct a dial to this machine itself or to a network that this machine
+   * is not on.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "::1", "1.1.1.1", "169.254.169.254"})
   void onlyPrivateNetworks_areSharedWithStrangers(String ip) throws UnknownHostException {
