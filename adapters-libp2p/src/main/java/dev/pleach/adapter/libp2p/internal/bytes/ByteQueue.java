@@ -5,16 +5,20 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Bytes waiting in order, held in few large arrays: small pieces are copied together, so that a
- * peer who sends a byte at a time cannot make us hold an object for each. For one thread.
+ * A FIFO queue of bytes that are stored in a few large arrays. Small buffers are copied into a
+ * shared array, so a peer that sends one byte at a time cannot make the queue retain one object per
+ * byte. Not thread-safe.
  */
 public final class ByteQueue {
   private static final int CHUNK_BYTES = 4_096;
 
-  /** Arrays from this size on are kept as they are; smaller ones are copied together. */
+  /** Buffers of at least this size are stored without copying. Smaller buffers are copied. */
   private static final int COPY_BELOW_BYTES = 2_048;
 
-  /** Room that an empty queue keeps: each of thousands of quiet connections has several. */
+  /**
+   * The maximum capacity that an empty queue retains. Each of thousands of idle connections has
+   * several queues.
+   */
   private static final int KEPT_BYTES_MAX = 512;
 
   private final Deque<ByteBuffer> full = new ArrayDeque<>();
@@ -32,8 +36,8 @@ public final class ByteQueue {
   }
 
   /**
-   * Appends the bytes. A piece that fills most of its array is kept without copying, so the caller
-   * must not change the array afterwards.
+   * Appends the bytes. A buffer that fills most of its array is stored without copying, so the
+   * caller must not change the array afterwards.
    */
   public void add(ByteBuffer piece) {
     int count = piece.remaining();
@@ -47,7 +51,7 @@ public final class ByteQueue {
     while (piece.hasRemaining()) {
       if (tailTo == tail.length) {
         closeTail();
-        // The room grows with what waits, so that few small pieces take little.
+        // The capacity grows with the queue size, so a few small buffers use little memory.
         tail = new byte[(int) Math.min(CHUNK_BYTES, Math.max(size, 64))];
         tailFrom = 0;
         tailTo = 0;
@@ -58,8 +62,8 @@ public final class ByteQueue {
     }
   }
 
-  /** Whether keeping the piece keeps at most twice its size alive. */
-  @SuppressWarnings("ByteBufferBackingArray") // only the length of the array is looked at
+  /** Returns whether storing the buffer retains at most twice its size in memory. */
+  @SuppressWarnings("ByteBufferBackingArray") // Only the length of the array is read.
   private static boolean fillsItsArray(ByteBuffer piece) {
     return piece.hasArray() && 2 * piece.remaining() >= piece.array().length;
   }
@@ -73,10 +77,11 @@ public final class ByteQueue {
     tailTo = 0;
   }
 
-  /** Moves the first {@code count} bytes into {@code out}. */
+  /** Removes the first {@code count} bytes from the queue and copies them into {@code out}. */
   public void take(byte[] out, int at, int count) {
     if (count > size) {
-      throw new IllegalArgumentException(count + " bytes asked of " + size);
+      throw new IllegalArgumentException(
+          count + " bytes were requested, but the queue has only " + size);
     }
     size -= count;
     int to = at + count;
@@ -97,13 +102,13 @@ public final class ByteQueue {
     }
     if (size == 0 && tail.length > KEPT_BYTES_MAX) {
       clear();
-    } else if (size == 0) { // the tail is ours alone: fill it again from its start
+    } else if (size == 0) { // The tail array is not shared, so it can be reused.
       tailFrom = 0;
       tailTo = 0;
     }
   }
 
-  /** The byte at {@code index}, left in place. */
+  /** Returns the byte at {@code index} without removing it. */
   public byte peek(int index) {
     int rest = index;
     for (ByteBuffer piece : full) {

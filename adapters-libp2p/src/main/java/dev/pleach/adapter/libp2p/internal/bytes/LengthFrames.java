@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Takes {@code be16 length ‖ body} frames out of a byte stream that comes in arbitrary pieces. A
- * frame that lies whole in the input is not copied. Holds at most one frame.
+ * Extracts {@code be16 length ‖ body} frames from a byte stream that arrives in arbitrary
+ * fragments. A frame that is entirely contained in the input is not copied. At most one frame is
+ * buffered.
  */
 public final class LengthFrames {
   private static final int PREFIX_BYTES = 2;
@@ -18,10 +19,10 @@ public final class LengthFrames {
   private int heldBytes;
 
   /**
-   * The body of the next frame, valid until the next call, or empty when more input is needed; then
-   * the input is used up.
+   * Returns the body of the next frame, which is valid until the next call. Returns an empty
+   * optional if more input is needed; in that case all input has been consumed.
    *
-   * @throws WireFault when the frame is declared longer than {@code bytesMax}
+   * @throws WireFault if the declared length of the frame exceeds {@code bytesMax}
    */
   public Optional<ByteBuffer> next(ByteBuffer in, int bytesMax) throws WireFault {
     if (heldBytes == 0 && in.remaining() >= PREFIX_BYTES) {
@@ -30,7 +31,7 @@ public final class LengthFrames {
         ByteBuffer body = in.position(in.position() + PREFIX_BYTES).slice().limit(size);
         in.position(in.position() + size);
         if (size < FIRST_CAPACITY) {
-          held = NOTHING; // or each of many quiet connections would keep the room of its longest
+          held = NOTHING; // Or each idle connection would retain its largest buffer.
         }
         return Optional.of(body);
       }
@@ -53,7 +54,10 @@ public final class LengthFrames {
     return size;
   }
 
-  /** Holds bytes until there are {@code wanted}; memory grows with what came, not with promises. */
+  /**
+   * Buffers input until {@code wanted} bytes are available. Memory grows with the received bytes,
+   * not with the declared length.
+   */
   private boolean fill(ByteBuffer in, int wanted) {
     int count = Math.min(in.remaining(), Math.max(0, wanted - heldBytes));
     if (held.length < heldBytes + count) {

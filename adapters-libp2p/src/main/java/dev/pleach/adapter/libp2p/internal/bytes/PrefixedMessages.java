@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Takes {@code uvarint length ‖ body} messages out of a stream that comes in pieces. A declared
- * length allocates nothing: bytes are held as they come, and one that is too long is refused as
- * soon as its prefix is there.
+ * Extracts {@code uvarint length ‖ body} messages from a stream that arrives in fragments. No
+ * memory is allocated for a declared length; bytes are buffered as they arrive. A message that is
+ * too long is rejected as soon as its prefix has arrived.
  */
 public final class PrefixedMessages {
   private final String what;
@@ -14,9 +14,9 @@ public final class PrefixedMessages {
   private final ByteQueue received = new ByteQueue();
 
   /**
-   * Begins.
+   * Creates a decoder.
    *
-   * @param bytesMax the longest message, its prefix included
+   * @param bytesMax the maximum size of a message, including its prefix
    */
   public PrefixedMessages(String what, int bytesMax) {
     this.what = what;
@@ -27,12 +27,12 @@ public final class PrefixedMessages {
     received.add(bytes);
   }
 
-  /** Bytes held that are not yet given out. */
+  /** Returns the number of buffered bytes that have not been returned yet. */
   public long size() {
     return received.size();
   }
 
-  /** Takes what was not given out: it belongs to another protocol. */
+  /** Removes and returns the remaining buffered bytes, which belong to another protocol. */
   public byte[] rest() {
     return received.take((int) received.size());
   }
@@ -41,7 +41,10 @@ public final class PrefixedMessages {
     received.clear();
   }
 
-  /** The body of the next message, the caller's own; empty when it is not there whole. */
+  /**
+   * Returns the body of the next message, or an empty optional if the message is incomplete. The
+   * caller owns the returned array.
+   */
   public Optional<byte[]> next() throws WireFault {
     byte[] start = new byte[(int) Math.min(Varint.BYTES_MAX, received.size())];
     for (int i = 0; i < start.length; i++) {

@@ -6,16 +6,18 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Reading and writing protobuf messages field by field, without generated code: readers cap counts
- * while they read, and writers control every byte (signatures cover them).
+ * Reads and writes protobuf messages field by field, without generated code. Readers can therefore
+ * enforce count limits while they read, and writers control every byte, which signatures require.
  *
- * <p>Reading: the last value of a scalar wins, unknown fields are skipped and not kept, groups are
- * a fault. Writing: fields in ascending number, each scalar once.
+ * <p>When a message is read, the last value of a scalar wins, unknown fields are skipped and
+ * discarded, and groups are rejected. Fields are written in ascending order of their numbers, and
+ * each scalar is written once.
  *
- * <p>Google's library would add a megabyte to every application for this; tests compare with it.
+ * <p>Google's library would add a megabyte to every application. The tests compare this class with
+ * that library.
  */
 public final class Protobuf {
-  // Wire types, by https://protobuf.dev/programming-guides/encoding/
+  // Wire types, as defined in https://protobuf.dev/programming-guides/encoding/
   private static final int VARINT = 0;
   private static final int I64 = 1;
   private static final int LEN = 2;
@@ -25,9 +27,9 @@ public final class Protobuf {
 
   private Protobuf() {}
 
-  /** Takes one field of a message. */
+  /** Receives the fields of a message one at a time. */
   public interface FieldReader {
-    /** Reads the value of the field, or answers false, and the field is skipped. */
+    /** Reads the value of the field, or returns false to skip the field. */
     boolean read(int number, Field value) throws WireFault;
   }
 
@@ -38,7 +40,10 @@ public final class Protobuf {
     private final byte[] message;
     private final int end;
 
-    /** The number is the value, or the length of what ends at a place in the message. */
+    /**
+     * Creates a field. {@code number} is the value of a varint, or else the length of the data that
+     * ends at offset {@code end} of the message.
+     */
     private Field(int wireType, long number, byte[] message, int end) {
       this.wireType = wireType;
       this.number = number;
@@ -46,7 +51,7 @@ public final class Protobuf {
       this.end = end;
     }
 
-    /** Bytes, a string or a nested message. */
+    /** Returns the value of a length-delimited field: bytes, a string or a nested message. */
     public byte[] bytes(String what, int bytesMax) throws WireFault {
       expect(what, LEN);
       if (number > bytesMax) {
@@ -55,7 +60,10 @@ public final class Protobuf {
       return Arrays.copyOfRange(message, end - (int) number, end);
     }
 
-    /** A whole number, also an enum's; one above {@code Long.MAX_VALUE} comes out negative. */
+    /**
+     * Returns the value of an integer or enum field. A value above {@code Long.MAX_VALUE} is
+     * returned as a negative number.
+     */
     public long number(String what) throws WireFault {
       expect(what, VARINT);
       return number;
@@ -68,7 +76,7 @@ public final class Protobuf {
     }
   }
 
-  /** Reads a message that fills the bytes. */
+  /** Reads a message that occupies the entire array. */
   public static void read(byte[] message, FieldReader reader) throws WireFault {
     ByteBuffer in = ByteBuffer.wrap(message);
     while (in.hasRemaining()) {
@@ -87,7 +95,7 @@ public final class Protobuf {
           };
       if (type != VARINT) {
         if (number < 0 || number > in.remaining()) {
-          throw WireFault.malformed("protobuf field is cut off");
+          throw WireFault.malformed("protobuf field is truncated");
         }
         in.position(in.position() + (int) number);
       }
@@ -95,7 +103,9 @@ public final class Protobuf {
     }
   }
 
-  /** Unlike a {@link Varint} it has up to 64 bits, and need not be minimal. */
+  /**
+   * Reads a protobuf varint. Unlike a {@link Varint}, it has up to 64 bits and need not be minimal.
+   */
   private static long varint(ByteBuffer in) throws WireFault {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
@@ -105,7 +115,7 @@ public final class Protobuf {
         return value;
       }
     }
-    throw WireFault.malformed("protobuf varint is cut off, or has more than 10 bytes");
+    throw WireFault.malformed("protobuf varint is truncated, or has more than 10 bytes");
   }
 
   /** Writes one message. */
@@ -115,7 +125,7 @@ public final class Protobuf {
     return writer.out.toByteArray();
   }
 
-  /** Appends fields; the caller keeps the ascending order. */
+  /** Appends fields to a message. The caller must write the fields in ascending order. */
   public static final class Writer {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

@@ -3,31 +3,34 @@ package dev.pleach.adapter.libp2p.internal.bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Unsigned varints as libp2p writes them: 7 bits a byte, low group first, at most 9 bytes, minimal
- * form only.
+ * Reads and writes unsigned varints in the libp2p format: 7 bits per byte, least significant group
+ * first, at most 9 bytes, minimal encoding only.
  */
 public final class Varint {
-  /** No uvarint has more bytes: 9 × 7 = 63 bits, so every value is a non-negative long. */
+  /** The maximum size of a uvarint. 9 × 7 = 63 bits, so every value is a non-negative long. */
   static final int BYTES_MAX = 9;
 
-  /** Answer of {@link #tryRead} when the buffer ends inside the varint; the position is unmoved. */
+  /**
+   * The result of {@link #tryRead} if the buffer ends inside the varint. The position is then
+   * unchanged.
+   */
   public static final long INCOMPLETE = -1;
 
   private Varint() {}
 
-  /** Reads one varint that must be there whole. */
+  /** Reads one varint, and throws {@link WireFault} if the varint is incomplete. */
   public static long read(ByteBuffer in) throws WireFault {
     long value = tryRead(in);
     if (value == INCOMPLETE) {
-      throw WireFault.malformed("varint is cut off");
+      throw WireFault.malformed("varint is truncated");
     }
     return value;
   }
 
   /**
-   * Reads one varint, or answers {@link #INCOMPLETE} and leaves the position where it was.
+   * Reads one varint, or returns {@link #INCOMPLETE} and leaves the position unchanged.
    *
-   * @throws WireFault when it has more than 9 bytes or is not minimal
+   * @throws WireFault if the varint has more than 9 bytes or is not minimal
    */
   public static long tryRead(ByteBuffer in) throws WireFault {
     long value = 0;
@@ -56,7 +59,7 @@ public final class Varint {
     return value == 0 ? 1 : (63 - Long.numberOfLeadingZeros(value)) / 7 + 1;
   }
 
-  /** Writes the minimal form; the buffer must have {@link #size} bytes left. */
+  /** Writes the minimal encoding. The buffer must have {@link #size} bytes remaining. */
   public static void write(long value, ByteBuffer out) {
     int size = size(value);
     long rest = value;
@@ -67,7 +70,7 @@ public final class Varint {
     out.put((byte) rest);
   }
 
-  /** {@code LP(body)}: the length of the body as a varint, then the body. */
+  /** Returns {@code LP(body)}: the length of the body as a varint, followed by the body. */
   public static byte[] prefixed(byte[] body) {
     ByteBuffer out = ByteBuffer.allocate(size(body.length) + body.length);
     write(body.length, out);

@@ -1,35 +1,39 @@
 package dev.pleach.adapter.libp2p.internal.bytes;
 
 /**
- * What is wrong with bytes that a stranger sent, or with the time it took to send them: the one
- * typed error of every machine in this package.
+ * Signals that an untrusted peer sent invalid data or did not send data in time. This is the only
+ * exception type that the protocol state machines use to report such errors.
  *
- * <p>It is checked, against the habit of the house, so that the compiler shows every place where
- * strangers' bytes can fail and none can slip through to an event loop. It has no stack trace: it
- * says what the peer did, not where we noticed, and a peer must not be able to make us fill stacks.
+ * <p>Contrary to the convention of this project, the exception is checked. The compiler thus
+ * identifies every place where untrusted input can fail, and no such failure can escape to an event
+ * loop. The exception has no stack trace, because it describes what the peer did, not where that
+ * was detected, and because a peer must not be able to force the cost of filling in stack traces.
  */
 public final class WireFault extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** What kind of fault it is; decides how the connection ends, the text says the rest. */
+  /**
+   * The category of a fault, which determines how the connection is closed. The message gives the
+   * details.
+   */
   public enum Kind {
-    /** The bytes do not follow the protocol. */
+    /** The bytes violate the protocol. */
     MALFORMED,
-    /** One thing exceeds its limit. */
+    /** The size of an item exceeds its limit. */
     TOO_LARGE,
-    /** A number of things, or their rate, exceeds its limit. */
+    /** The number or rate of items exceeds its limit. */
     TOO_MANY,
-    /** Something did not happen in time. */
+    /** An expected event did not happen in time. */
     TIMEOUT,
-    /** The peer proved another identity than the expected one, or none. */
+    /** The peer authenticated with an unexpected identity, or failed to authenticate. */
     UNAUTHENTICATED,
-    /** Our user does not want the other end here. */
+    /** The configuration of this node does not allow the remote side to connect. */
     REFUSED,
-    /** Both sides speak properly and have no protocol in common. */
+    /** Both sides behave correctly, but have no protocol in common. */
     UNSUPPORTED,
-    /** The other end is ourselves. */
+    /** The remote side is this node itself. */
     SELF,
-    /** The peer, or the network, ended the connection. */
+    /** The peer or the network closed the connection. */
     CLOSED
   }
 
@@ -60,7 +64,7 @@ public final class WireFault extends Exception {
     return kind;
   }
 
-  /** The text for a log line or a close reason; there always is one. */
+  /** Returns the message for a log line or a close reason. Never returns null. */
   public String text() {
     return String.valueOf(getMessage());
   }

@@ -1,4 +1,4 @@
-/** Encodings that all protocols share, and the one fault that they end in. */
+/** Provides the encodings that all protocols share, and the exception type for their errors. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.bytes;
 

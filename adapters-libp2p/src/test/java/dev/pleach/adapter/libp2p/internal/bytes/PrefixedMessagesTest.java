@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link PrefixedMessages} rejects very large declared lengths. */
 class PrefixedMessagesTest {
   @Test
   void b10_lengthNearTheGreatestNumber_isRefusedLikeAnyOtherThatIsTooLong() {

@@ -11,7 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Ours beside Google's library. */
+/** Tests {@link Protobuf} by comparing it with Google's protobuf library. */
 class ProtobufProperties {
   @Property
   void fields_areWrittenAsGoogleWritesThem_andReadBackAmongUnknownOnes(

@@ -10,6 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding and decoding of {@link Varint}. */
 class VarintTest {
   @Property
   void read_givesWhatWasWritten(@ForAll @LongRange(min = 0) long value) throws WireFault {
