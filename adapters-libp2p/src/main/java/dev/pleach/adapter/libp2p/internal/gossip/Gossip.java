@@ -28,21 +28,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port's broadcaster over a {@link Router}, which neighbours reach by a {@link Peering} each.
- * All that the router does runs on one lane, away from the threads of the links.
+ * Implements the {@link Broadcaster} port with a {@link Router} and one {@link Peering} per
+ * neighbour. The router runs on a single serial executor, separate from the threads of the links.
  */
 public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, AutoCloseable {
-  /** What we offer and ask for, best first; whoever speaks 1.2 speaks these as well. */
+  /**
+   * The protocol ids that this node offers and requests, in order of preference. Peers that support
+   * version 1.2 also support these versions.
+   */
   public static final List<String> PROTOCOLS = List.of("/meshsub/1.1.0", "/meshsub/1.0.0");
 
-  /** Bytes of messages that were published and are not signed yet; what comes on top is lost. */
+  /**
+   * The maximum total size of published messages that are not yet signed. Further messages are
+   * dropped.
+   */
   static final int UNSIGNED_BYTES_MAX = 8 * 1024 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
   private static final String NAMES_ITSELF_JS = "js-libp2p";
   private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(Router.BEAT_MILLIS);
 
-  /** Runs a task once some time has passed, or never if all is closed. */
+  /** Runs a task after a delay. The task never runs if the host is closed. */
   public interface Timer {
     void later(long millis, Runnable task);
   }
@@ -57,15 +63,17 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
   private final AtomicLong unsignedBytes = new AtomicLong();
   private volatile boolean isClosed;
 
-  // Touched on the lane only.
+  // Accessed only on the serial executor.
   private final Map<String, Set<Listening>> listening = new HashMap<>();
   private final Map<Neighbour, Peering> byNeighbour = new HashMap<>();
 
   /**
-   * Begins.
+   * Creates a broadcaster.
    *
-   * @param carriedMax topics of others whose messages are passed on; 0 but for a relay
-   * @param threads gives threads by their name, which stay their giver's to end
+   * @param carriedMax the maximum number of topics whose messages are forwarded without a local
+   *     subscription; 0 unless this node is a relay
+   * @param threads returns an executor for a thread name; the caller remains responsible for
+   *     shutting the executors down
    */
   public Gossip(
       SigningKey identity,
@@ -85,7 +93,7 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
     this.router = new Router(identity, unixNanos, carriedMax, chance, this);
   }
 
-  // ---- the port
+  // ---- Broadcaster methods
 
   @Override
   public Subscription subscribe(Topic topic, Listener listener) {
@@ -124,7 +132,7 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
     int size = message.length;
     if (size > MESSAGE_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a message has up to " + MESSAGE_BYTES_MAX + " bytes, got " + size);
+          "a message must have at most " + MESSAGE_BYTES_MAX + " bytes, got " + size);
     }
     if (unsignedBytes.addAndGet(size) > UNSIGNED_BYTES_MAX || isClosed) {
       unsignedBytes.addAndGet(-size);
@@ -138,14 +146,14 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
         });
   }
 
-  // ---- links, on their threads
+  // ---- link events, on the threads of the links
 
-  /** Answers one of {@link #PROTOCOLS} on a link. */
+  /** Returns the inbound handler for one of {@link #PROTOCOLS} on a link. */
   public StreamProtocol protocol(String id, Link link) {
     return new StreamProtocol(id, 1, 0, stream -> peering(link).hear(stream));
   }
 
-  /** A peer has said what it is. */
+  /** Handles a peer's identify message, and starts gossip if the peer supports it. */
   public void identified(Link link, Identify said) {
     if (!Collections.disjoint(said.protocols(), PROTOCOLS)) {
       Peering peering = peering(link);
@@ -192,7 +200,7 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
         });
   }
 
-  // ---- what the router says, on the lane
+  // ---- router output, on the serial executor
 
   @Override
   public boolean send(Neighbour to, Rpc rpc) {
@@ -205,9 +213,9 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
     listening.getOrDefault(topic, Set.of()).forEach(own -> own.offer(from, message));
   }
 
-  // ---- time
+  // ---- heartbeats
 
-  /** Begins the heartbeats. */
+  /** Starts the heartbeats. */
   public void start() {
     beatAt(ticker.nanos() + BEAT_NANOS);
   }
@@ -219,13 +227,13 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
         () -> {
           if (!isClosed) {
             lane.run(router::beat);
-            // As many as there are seconds, but none is made up for after a pause.
+            // There is one heartbeat per second, but those missed during a pause are skipped.
             beatAt(Math.max(dueNanos, ticker.nanos() - BEAT_NANOS) + BEAT_NANOS);
           }
         });
   }
 
-  /** Ends the heartbeats. To be called when all links have ended. */
+  /** Stops the heartbeats. Call this method after all links have closed. */
   @Override
   public void close() {
     isClosed = true;

@@ -8,12 +8,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands messages to one listener, one at a time and away from the thread that routes them. */
+/**
+ * Queues messages for one listener, and delivers them one at a time on a thread other than the
+ * router's thread.
+ */
 final class Listening {
-  /** Messages that wait for a listener that is slow; what comes on top is lost to it. */
+  /**
+   * The maximum total size of the messages queued for a slow listener. Further messages are dropped
+   * for that listener.
+   */
   static final int WAITING_BYTES_MAX = 4 * 1024 * 1024;
 
-  /** What one costs besides its own bytes. */
+  /** The memory overhead of one queued message, in addition to its own bytes. */
   static final int ENTRY_BYTES = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(Listening.class);

@@ -8,10 +8,11 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Names a message: by its author and the author's number for it.
+ * The id of a gossip message: its author and the author's sequence number for the message.
  *
- * <p>On the wire it is {@code from ‖ seqno}, as the specification has it. js-libp2p leaves out the
- * first two bytes of {@code from}, which say that a key and no hash follows.
+ * <p>On the wire, the id is {@code from ‖ seqno}, as in the specification. js-libp2p uses a short
+ * form that omits the first two bytes of {@code from}, which indicate that a key follows instead of
+ * a hash.
  */
 record MessageId(PeerId author, long seqno) implements Comparable<MessageId> {
   static final int SEQNO_BYTES = 8;
@@ -27,7 +28,10 @@ record MessageId(PeerId author, long seqno) implements Comparable<MessageId> {
     return isShort ? Arrays.copyOfRange(whole.array(), OMITTED_BYTES, BYTES) : whole.array();
   }
 
-  /** Reads either form; a network may have ids of another kind, which say nothing to us. */
+  /**
+   * Decodes the full or the short form. Returns an empty optional for other id formats, which some
+   * networks use.
+   */
   static Optional<MessageId> decode(byte[] bytes) {
     byte[] whole = isShort(bytes) ? PeerIds.concat(new byte[] {0x00, 0x24}, bytes) : bytes;
     if (whole.length != BYTES) {
@@ -42,7 +46,10 @@ record MessageId(PeerId author, long seqno) implements Comparable<MessageId> {
     return bytes.length == BYTES - OMITTED_BYTES;
   }
 
-  /** Any order does: a table of ids that strangers choose stays quick by it. */
+  /**
+   * Compares ids in an arbitrary total order. The order keeps a hash table fast even if untrusted
+   * peers choose the ids.
+   */
   @Override
   public int compareTo(MessageId other) {
     return ORDER.compare(this, other);

@@ -10,20 +10,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is remembered of messages: the ids of the last ones, so that none is taken twice, and for
- * some heartbeats the messages themselves, for neighbours that have missed them.
+ * Caches recent gossip messages and their ids. The ids prevent a message from being accepted twice.
+ * The messages are retained for a few heartbeats, for neighbours that have missed them.
  */
 final class MessageMemory {
-  /** Ids that are remembered, however old. A message is on its way for some seconds only. */
+  /**
+   * The maximum number of cached ids, regardless of their age. A message propagates for only a few
+   * seconds.
+   */
   static final int IDS_MAX = 32_768;
 
-  /** Heartbeats for which a message can be had. */
+  /** The number of heartbeats for which a message can be requested. */
   static final int KEPT_BEATS = 5;
 
-  /** Heartbeats at which a message is offered; whoever asks for it then still gets it. */
+  /**
+   * The number of heartbeats at which a message is offered. A request in response to the last offer
+   * still finds the message.
+   */
   static final int OFFERED_BEATS = 3;
 
-  /** Bytes of messages that can be had; the oldest go first. */
+  /** The maximum total size of the cached messages. The oldest messages are evicted first. */
   static final int KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
   private record Kept(MessageId id, String topic, byte[] encoded, long beat) {}
@@ -37,7 +43,7 @@ final class MessageMemory {
     return ids.contains(id);
   }
 
-  /** Remembers a message that was not known. */
+  /** Adds a message that was not in the cache. */
   void add(MessageId id, String topic, byte[] encoded) {
     ids.add(id);
     if (ids.size() > IDS_MAX) {
@@ -50,7 +56,7 @@ final class MessageMemory {
     forgetOldest();
   }
 
-  /** Another heartbeat has passed. */
+  /** Advances to the next heartbeat and evicts expired messages. */
   void beat() {
     beat++;
     forgetOldest();
@@ -72,7 +78,7 @@ final class MessageMemory {
     return Optional.ofNullable(kept.get(id)).map(Kept::encoded);
   }
 
-  /** The messages to offer now, by topic. */
+  /** Returns the ids of the messages to offer at this heartbeat, by topic. */
   Map<String, List<MessageId>> offers() {
     Map<String, List<MessageId>> offers = new LinkedHashMap<>();
     for (Kept message : kept.values()) {

@@ -8,32 +8,47 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A peer that we are connected to, as the {@link Router} sees it. What it may cost us in one
- * heartbeat is counted here, and forgotten with the connection like all else.
+ * The state that the {@link Router} stores for one connected peer. The state includes the counters
+ * that limit the peer's resource use per heartbeat. All of the state is discarded when the
+ * connection closes.
  */
 final class Neighbour {
-  /** Topics that a neighbour listens under; of further ones we do not know. */
+  /**
+   * The maximum number of subscriptions recorded per neighbour. Further subscriptions are ignored.
+   */
   static final int TOPICS_MAX = 1_024;
 
-  /** Messages of a neighbour whose signatures are checked in one heartbeat; others are dropped. */
+  /**
+   * The maximum number of signatures verified per neighbour and heartbeat. Further messages are
+   * dropped.
+   */
   static final int CHECKS_MAX = 1_000;
 
-  /** Messages that a neighbour may have us ask for in one heartbeat. */
+  /** The maximum number of messages requested from a neighbour in one heartbeat. */
   static final int ASKED_MAX = 1_000;
 
-  /** Bytes of messages sent to a neighbour in one heartbeat because it asked for them. */
+  /**
+   * The maximum total size of the messages sent in response to a neighbour's requests in one
+   * heartbeat.
+   */
   static final int ANSWER_BYTES_MAX = 1024 * 1024;
 
-  /** So many more forged messages than genuine ones, and a neighbour is not listened to. */
+  /**
+   * A neighbour is ignored once its forged messages exceed its authentic messages by more than this
+   * number.
+   */
   static final int FORGED_MAX = 10;
 
-  /** Heartbeats for which it is not. */
+  /** The number of heartbeats for which such a neighbour is ignored. */
   static final int IGNORED_BEATS = 60;
 
-  /** Hints of each of its topics that a neighbour gets in a row from a host with many. */
+  /**
+   * The maximum burst of hint messages, per subscribed topic, that a host with many neighbours
+   * sends to one neighbour.
+   */
   static final int HINTS_AT_ONCE_MAX = 16;
 
-  /** Heartbeats until it gets one more. */
+  /** The number of heartbeats until a neighbour may receive one more hint message. */
   static final int HINT_BEATS = 20;
 
   private final PeerId id;
@@ -54,7 +69,7 @@ final class Neighbour {
     this.isDialled = isDialled;
   }
 
-  /** Whether we dialled it. */
+  /** Returns whether this node dialled the neighbour. */
   boolean isDialled() {
     return isDialled;
   }
@@ -63,7 +78,7 @@ final class Neighbour {
     return id;
   }
 
-  /** Ids of messages are written for it in the short form of {@link MessageId}. */
+  /** Switches to the short form of {@link MessageId} for the ids sent to this neighbour. */
   void useShortIds() {
     usesShortIds = true;
   }
@@ -74,12 +89,15 @@ final class Neighbour {
 
   // ---- topics
 
-  /** Where it listens. */
+  /** Returns the topics to which the neighbour subscribes. */
   Set<String> topics() {
     return Collections.unmodifiableSet(topics);
   }
 
-  /** Returns whether it is known to listen there from now on, or was before. */
+  /**
+   * Records a subscription. Returns true if the subscription is now recorded, even if it was
+   * recorded before.
+   */
   boolean add(String topic) {
     return topics.contains(topic) || topics.size() < TOPICS_MAX && topics.add(topic);
   }
@@ -88,7 +106,7 @@ final class Neighbour {
     topics.remove(topic);
   }
 
-  /** No graft between the two of us before that heartbeat. */
+  /** Prevents grafts between this node and the neighbour on the topic until the given heartbeat. */
   void backOff(String topic, long untilBeat) {
     backoffs.merge(topic, untilBeat, Math::max);
   }
@@ -97,9 +115,9 @@ final class Neighbour {
     return backoffs.getOrDefault(topic, 0L) > beat;
   }
 
-  // ---- what it lacks
+  // ---- missed messages
 
-  /** Something could not be sent to it. */
+  /** Records that an RPC could not be sent to the neighbour. */
   void hasMissed(long beat) {
     missingUntilBeat = beat + MessageMemory.OFFERED_BEATS;
   }
@@ -108,9 +126,9 @@ final class Neighbour {
     return missingUntilBeat >= beat;
   }
 
-  // ---- what it may cost
+  // ---- resource limits
 
-  /** Another heartbeat has begun. */
+  /** Resets the counters and removes expired backoffs at the start of a heartbeat. */
   void beat(long beat) {
     checks = 0;
     asked = 0;
@@ -142,7 +160,7 @@ final class Neighbour {
     forged = Math.max(0, forged - 1);
   }
 
-  /** Returns whether it is ignored from now on. */
+  /** Records a forged message, and returns whether the neighbour is ignored from now on. */
   boolean sentForged(long beat) {
     if (++forged <= FORGED_MAX) {
       return false;

@@ -13,20 +13,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A link that carries gossip: on one stream, which we open, we speak; on another, which the peer
- * opens, it does. With either of them the peering ends, and the link goes on. {@link #send} may be
- * called by any thread, all else is for that of the link.
+ * Sends and receives gossip RPCs on one link. This node writes to a stream that it opens, and reads
+ * from a second stream that the peer opens. If either stream ends, gossip with the peer ends, but
+ * the link stays open.
+ *
+ * <p>{@link #send} may be called from any thread. All other methods must be called on the thread of
+ * the link.
  */
 final class Peering {
-  /** Bytes waiting to be sent, from which on messages are dropped. */
+  /** The number of unsent bytes above which messages are dropped. */
   static final int UNSENT_BYTES_HIGH = 4 * 1024 * 1024;
 
-  /** The same, at which the peer is given up, since it does not read. */
+  /**
+   * The number of unsent bytes above which gossip with the peer ends, because the peer does not
+   * read.
+   */
   static final int UNSENT_BYTES_MAX = 8 * 1024 * 1024;
 
-  /** Told of a peering, on the thread of its link. */
+  /** Receives the events of a gossip connection, on the thread of its link. */
   interface Owner {
-    /** The peer has said something; the task is to be run when it has been dealt with. */
+    /** Handles RPCs from the peer. The owner must run the task after it has processed the RPCs. */
     void heard(Peering from, List<Rpc> said, Runnable then);
 
     void ended(Peering peering);
@@ -55,7 +61,7 @@ final class Peering {
     return neighbour;
   }
 
-  /** Opens our stream, unless that was done. */
+  /** Opens the outbound stream, unless it has been requested already. */
   void speak() {
     if (!isAsked) {
       isAsked = true;
@@ -65,12 +71,15 @@ final class Peering {
     }
   }
 
-  /** Takes the peer's stream. */
+  /** Returns the handler for the stream that the peer has opened. */
   StreamHandler hear(WireStream stream) {
     return new Hearer(stream);
   }
 
-  /** Returns false if it is left out, as may be done with some. */
+  /**
+   * Queues an RPC. Returns false if the RPC is dropped, which {@link Rpc#mayBeLost} allows for some
+   * RPCs.
+   */
   boolean send(Rpc rpc) {
     byte[] bytes = Varint.prefixed(rpc.encode());
     long waiting = unsentBytes.get() + bytes.length;
@@ -96,7 +105,7 @@ final class Peering {
     }
   }
 
-  /** Our stream. */
+  /** Writes the queued RPCs to the outbound stream. */
   private final class Speaker implements StreamHandler {
     private final WireStream stream;
     private boolean isWritable = true;
@@ -128,7 +137,7 @@ final class Peering {
 
     @Override
     public void data(ByteBuffer bytes) throws WireFault {
-      throw WireFault.malformed("gossip: an answer on the stream on which we speak");
+      throw WireFault.malformed("gossip: received data on the outbound stream");
     }
 
     @Override
@@ -147,7 +156,7 @@ final class Peering {
     }
   }
 
-  /** The peer's stream. */
+  /** Reads RPCs from the inbound stream. */
   private final class Hearer implements StreamHandler {
     private final WireStream stream;
     private final RpcFrames frames = new RpcFrames();
@@ -161,7 +170,10 @@ final class Peering {
       speak();
     }
 
-    /** What was heard counts against the peer's window until it has been dealt with. */
+    /**
+     * Decodes received bytes. The bytes count against the peer's window until their RPCs have been
+     * processed.
+     */
     @Override
     public void data(ByteBuffer bytes) throws WireFault {
       int size = bytes.remaining();

@@ -19,65 +19,75 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * GossipSub without I/O: what neighbours say and heartbeats go in; what we say to them, and
- * messages for ourselves, come out. For one thread.
+ * Routes GossipSub messages without performing I/O. The inputs are heartbeats and RPCs from
+ * neighbours. The outputs are RPCs to neighbours and messages for local subscribers. Not
+ * thread-safe.
  *
- * <p>A message of ours goes to every neighbour that listens under its topic. One that comes is
- * passed on to the topic's <em>mesh</em>: neighbours that have been told, by a graft, that we want
- * its messages, or have told us. The others, and those to whom too much was to be sent, are offered
- * its id with the next heartbeats, and ask for it if they have missed it.
+ * <p>A locally published message is sent to every neighbour that subscribes to its topic. A
+ * received message is forwarded to the topic's <em>mesh</em>, which consists of the neighbours that
+ * this node has grafted and the neighbours that have grafted this node. The other subscribers, and
+ * neighbours whose send queue was full, are offered the message id at the next heartbeats. They
+ * request the message if they have missed it.
  *
- * <p>A host with many neighbours is the only one of most, and may have a topic of <em>hints</em>
- * for each few of them. It names such a topic only to those who listen there, and each gets a
- * bounded share of its messages: else the work would grow with the square of their number.
+ * <p>A host with many neighbours is the only neighbour of most of them, and may have a separate
+ * topic of <em>hints</em> for each small group of them. The host announces such a topic only to the
+ * topic's subscribers, and each subscriber receives a bounded share of the messages. Otherwise the
+ * work would grow with the square of the number of neighbours.
  *
  * @see <a href="https://github.com/libp2p/specs/blob/master/pubsub/gossipsub">GossipSub 1.0,
  *     1.1</a>
  */
 final class Router {
-  /** Between two heartbeats; backoffs, which have seconds, are counted in them. */
+  /**
+   * The interval between two heartbeats. Backoffs, which are given in seconds, are counted in
+   * heartbeats.
+   */
   static final int BEAT_MILLIS = 1_000;
 
-  /** Neighbours that a mesh is filled up to. */
+  /** The target number of neighbours in a mesh. */
   static final int MESH_WANTED = 6;
 
-  /** Neighbours in a mesh below which it is filled up. */
+  /** The mesh size below which more neighbours are grafted. */
   static final int MESH_LOW = 4;
 
   /**
-   * Neighbours outside the mesh that are offered messages, or a quarter of them if that is more.
+   * The number of neighbours outside the mesh that are offered messages. A quarter of those
+   * neighbours is used if that is more.
    */
   static final int OFFERS_WANTED = 6;
 
-  /** After a neighbour was pruned. */
+  /** The backoff after a neighbour was pruned. */
   static final int BACKOFF_SECONDS = 60;
 
-  /** After we have left a topic. */
+  /** The backoff after this node has unsubscribed from a topic. */
   static final int LEFT_BACKOFF_SECONDS = 10;
 
-  /** By so much a neighbour's heartbeats may differ from ours over a backoff. */
+  /**
+   * The number of heartbeats by which a neighbour's count may differ from the local count during a
+   * backoff.
+   */
   private static final int CLOCK_BEATS = 2;
 
-  /** Longest backoff that we take from a neighbour. */
+  /** The longest backoff that is accepted from a neighbour. */
   static final int BACKOFF_SECONDS_MAX = 3_600;
 
-  /** Neighbours up to which topics of hints are like others. */
+  /** The number of neighbours up to which hint topics are treated like other topics. */
   static final int FEW_MAX = 64;
 
-  /** Topics that are told in one RPC. */
+  /** The maximum number of subscriptions that are sent in one RPC. */
   private static final int TOPICS_TOLD = 256;
 
-  /** Takes what comes out. */
+  /** Receives the output of the router. */
   interface Output {
     /**
-     * Something to send.
+     * Sends an RPC to a neighbour.
      *
-     * @return false if it is left out, as {@link Rpc#mayBeLost} allows, since too much waits
-     *     already
+     * @return false if the RPC is dropped, as {@link Rpc#mayBeLost} allows, because the send queue
+     *     is full
      */
     boolean send(Neighbour to, Rpc rpc);
 
-    /** A message of somebody else, under a topic of ours. */
+    /** Delivers another peer's message to the local subscribers of its topic. */
     void deliver(PeerId from, String topic, byte[] message);
   }
 
@@ -88,19 +98,22 @@ final class Router {
   private final Output output;
   private final Set<Neighbour> neighbours = new LinkedHashSet<>();
 
-  /** The neighbours that listen under each topic that any does. */
+  /** The subscribed neighbours of each topic that has any. */
   private final Map<String, Set<Neighbour>> listeners = new HashMap<>();
 
-  /** Of each topic whose messages we take and pass on: to whom. */
+  /** The neighbours to forward to, for each topic whose messages this node accepts and forwards. */
   private final Map<String, Set<Neighbour>> meshes = new LinkedHashMap<>();
 
-  /** Those of them under which we listen ourselves. */
+  /** The topics to which this node itself subscribes. */
   private final Set<String> own = new LinkedHashSet<>();
 
-  /** Those of ours that are for hints. */
+  /** The locally subscribed topics that are used for hints. */
   private final Set<String> hints = new HashSet<>();
 
-  /** Who is told of these unasked. Of two neighbours that who dialled always tells the other. */
+  /**
+   * The neighbours to which all hint topics are announced, even if they do not subscribe. The side
+   * that dialled always announces its hint topics to the other side.
+   */
   private final Set<Neighbour> toldOfHints = new LinkedHashSet<>();
 
   private final MessageMemory memory = new MessageMemory();
@@ -108,12 +121,14 @@ final class Router {
   private long beat;
 
   /**
-   * Begins.
+   * Creates a router.
    *
-   * @param firstSeqno greater than all that were used with this key before: the time in nanoseconds
-   * @param carriedMax topics of others, of two neighbours at least, whose messages we pass on: a
-   *     relay is all that they may have in common
-   * @param chance picks among neighbours
+   * @param firstSeqno a number greater than all sequence numbers used with this key before: the
+   *     time in nanoseconds
+   * @param carriedMax the maximum number of topics without a local subscription whose messages are
+   *     forwarded. Such a topic needs at least two subscribed neighbours, whose only connection may
+   *     be this relay.
+   * @param chance the source of randomness for selecting neighbours
    */
   Router(SigningKey identity, long firstSeqno, int carriedMax, Random chance, Output output) {
     this.identity = identity;
@@ -147,7 +162,9 @@ final class Router {
     return own.contains(topic) && (toldOfHints.contains(neighbour) || !hints.contains(topic));
   }
 
-  /** Who is told when we begin or cease to listen under a topic of ours. */
+  /**
+   * Returns the neighbours to notify when this node subscribes to or unsubscribes from the topic.
+   */
   private Collection<Neighbour> audience(String topic) {
     if (!hints.contains(topic)) {
       return neighbours;
@@ -185,7 +202,7 @@ final class Router {
     }
   }
 
-  // ---- what we do
+  // ---- local operations
 
   void subscribe(String topic) {
     if (own.add(topic)) {
@@ -207,7 +224,10 @@ final class Router {
     hints.remove(topic);
   }
 
-  /** Whether we, as a relay, pass on messages of a topic that is not our own. */
+  /**
+   * Returns whether this node, as a relay, forwards the messages of a topic to which it does not
+   * subscribe.
+   */
   private boolean carries(String topic) {
     int others = meshes.size() - own.size() - (meshes.containsKey(topic) ? 1 : 0);
     return listeners(topic).size() > 1 && others < carriedMax;
@@ -264,7 +284,7 @@ final class Router {
     }
   }
 
-  // ---- what neighbours say
+  // ---- RPCs from neighbours
 
   void receive(Neighbour from, Rpc rpc) {
     if (!neighbours.contains(from)) {
@@ -287,7 +307,7 @@ final class Router {
 
   private void onSubscribed(Neighbour from, Rpc.Subscribed said, Rpc.Builder answer) {
     String topic = said.topic();
-    boolean isNews = !from.topics().contains(topic); // else two who answer would never end
+    boolean isNews = !from.topics().contains(topic); // Prevents an endless exchange of replies.
     if (!said.listens()) {
       unlisten(from, topic);
     } else if (from.add(topic)) {
@@ -297,9 +317,11 @@ final class Router {
         enter(topic, listeners(topic));
       } else if (mesh != null) {
         if (isNews && !isToldUnasked(topic, from)) {
-          answer.subscriptions.add(new Rpc.Subscribed(true, topic)); // others need not know of it
+          answer.subscriptions.add(
+              new Rpc.Subscribed(true, topic)); // Only this neighbour needs to know.
         }
-        // Not at the next heartbeat only: what is passed on until then would come late.
+        // Graft now. If the graft waited for the next heartbeat, the messages forwarded until then
+        // would arrive late.
         if (mesh.size() < MESH_WANTED && !mesh.contains(from) && mayGraft(topic, from)) {
           mesh.add(from);
           answer.graft.add(topic);
@@ -314,7 +336,7 @@ final class Router {
       if (read.isPresent() && isNews(read.get()) && from.mayCheck()) {
         SignedMessage message = read.get();
         if (!message.isAuthentic()) {
-          throw WireFault.malformed("gossip: a forged message");
+          throw WireFault.malformed("gossip: the signature of a message is invalid");
         }
         from.sentGenuine();
         take(from, message);
@@ -340,7 +362,7 @@ final class Router {
     spread(message.topic(), mesh(message.topic()).stream().filter(hasIt.negate()), encoded);
   }
 
-  /** The neighbours in the mesh of a topic, for tests as well. */
+  /** Returns the neighbours in the mesh of a topic. Also used by tests. */
   Set<Neighbour> mesh(String topic) {
     return Collections.unmodifiableSet(meshes.getOrDefault(topic, Set.of()));
   }
@@ -395,9 +417,9 @@ final class Router {
     }
   }
 
-  // ---- time
+  // ---- heartbeats
 
-  /** Keeps the meshes full and offers messages; called every {@link #BEAT_MILLIS}. */
+  /** Refills the meshes and offers recent messages. Must be called every {@link #BEAT_MILLIS}. */
   void beat() {
     beat++;
     neighbours.forEach(neighbour -> neighbour.beat(beat));
@@ -415,7 +437,7 @@ final class Router {
     memory.beat();
   }
 
-  /** Adds neighbours to a mesh, who are to be told. */
+  /** Adds neighbours to a mesh and returns them. The caller must send each of them a graft. */
   private List<Neighbour> fill(String topic) {
     Set<Neighbour> mesh = meshes.getOrDefault(topic, Set.of());
     List<Neighbour> suited =

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What one peer tells another at a time: {1 subscriptions* {1 subscribe, 2 topic}, 2 messages*, 3
- * control {1 ihave* {1 topic, 2 ids*}, 2 iwant* {1 ids*}, 3 graft* {1 topic}, 4 prune* {1 topic, 3
- * backoff in seconds}}}.
+ * One GossipSub RPC, the unit that peers exchange. Its protobuf fields are {1 subscriptions* {1
+ * subscribe, 2 topic}, 2 messages*, 3 control {1 ihave* {1 topic, 2 ids*}, 2 iwant* {1 ids*}, 3
+ * graft* {1 topic}, 4 prune* {1 topic, 3 backoff in seconds}}}.
  *
- * <p>Reading takes up to {@link #ENTRIES_MAX} of each kind and passes over the rest, as over all
- * that later versions may say.
+ * <p>The decoder accepts up to {@link #ENTRIES_MAX} entries of each kind. It skips further entries,
+ * and all fields that later protocol versions may add.
  *
- * @param messages encoded messages, none of them checked
- * @param have ids of messages that the sender has
- * @param want ids of messages that it would like to have
- * @param graft topics whose messages are to be sent to it unasked
- * @param prune topics whose messages are not
- * @param hasShortIds whether ids are written in the short form of {@link MessageId}
+ * @param messages the encoded messages, none of which has been verified
+ * @param have the ids of messages that the sender has
+ * @param want the ids of messages that the sender requests
+ * @param graft the topics whose messages should be forwarded to the sender without a request
+ * @param prune the topics whose messages should no longer be forwarded to the sender
+ * @param hasShortIds whether ids are encoded in the short form of {@link MessageId}
  */
 record Rpc(
     List<Subscribed> subscriptions,
@@ -31,26 +31,30 @@ record Rpc(
     List<Prune> prune,
     boolean hasShortIds) {
 
-  /** Entries of one kind in one RPC. */
+  /** The maximum number of entries of one kind in one RPC. */
   static final int ENTRIES_MAX = 5_000;
 
-  /** Longest topic; ours have up to 768 bytes. */
+  /** The maximum size of a topic. Pleach topics have up to 768 bytes. */
   static final int TOPIC_BYTES_MAX = 1_024;
 
-  /** Somebody listens, or does not any more. */
+  /** A notice that the sender has subscribed to or unsubscribed from a topic. */
   record Subscribed(boolean listens, String topic) {}
 
-  /** Messages of one topic. */
+  /** The ids of the messages of one topic that the sender has (IHAVE). */
   record Have(String topic, List<MessageId> ids) {}
 
   /**
-   * A topic whose messages the receiver need not send.
+   * A notice that the receiver need not forward the messages of a topic.
    *
-   * @param backoffSeconds how long it shall not ask for them by a graft; 0 if nothing was said
+   * @param backoffSeconds how long the receiver must wait before it sends a graft; 0 if the field
+   *     was absent
    */
   record Prune(String topic, long backoffSeconds) {}
 
-  /** Whether nothing but a message is lost if this is: all else must arrive. */
+  /**
+   * Returns whether this RPC may be dropped because at most a message would be lost. Subscriptions,
+   * grafts and prunes must be delivered.
+   */
   boolean mayBeLost() {
     return subscriptions.isEmpty() && graft.isEmpty() && prune.isEmpty();
   }
@@ -59,7 +63,7 @@ record Rpc(
     return mayBeLost() && messages.isEmpty() && have.isEmpty() && want.isEmpty();
   }
 
-  /** Collects what is to be said. */
+  /** Collects the entries of an RPC. */
   static final class Builder {
     final List<Subscribed> subscriptions = new ArrayList<>();
     final List<byte[]> messages = new ArrayList<>();
@@ -74,7 +78,7 @@ record Rpc(
     }
   }
 
-  // ---- writing
+  // ---- encoding
 
   byte[] encode() {
     return Protobuf.write(
@@ -119,7 +123,7 @@ record Rpc(
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  // ---- reading
+  // ---- decoding
 
   static Rpc decode(byte[] bytes) throws WireFault {
     Reader reader = new Reader();
@@ -206,7 +210,7 @@ record Rpc(
     return field.bytes("gossip field", Integer.MAX_VALUE);
   }
 
-  /** The topic and the number of an entry that has no more than these. */
+  /** Reads an entry that consists of only a topic and a number. */
   private static final class OneTopic implements Protobuf.FieldReader {
     private final int topicField;
     private final int numberField;

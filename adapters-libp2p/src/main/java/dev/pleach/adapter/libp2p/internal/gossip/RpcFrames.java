@@ -8,11 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a stream of {@code LP(RPC)} into RPCs. One that is too long is passed over without being
- * kept: others allow themselves more, and what follows is of use.
+ * Splits a stream of length-prefixed RPCs ({@code LP(RPC)}) into RPCs. An RPC that is too long is
+ * skipped without being buffered, because other implementations allow larger RPCs and the following
+ * RPCs are still useful.
  */
 final class RpcFrames {
-  /** Longest RPC that is read; go-libp2p has the same. */
+  /** The maximum size of an RPC that is decoded. go-libp2p has the same limit. */
   static final int BYTES_MAX = 1024 * 1024;
 
   private static final int PREFIX_BYTES_MAX = 9;
@@ -22,7 +23,7 @@ final class RpcFrames {
   private long left;
   private boolean isKept;
 
-  /** Takes bytes and gives the RPCs that are there whole by now; empty ones say nothing. */
+  /** Adds received bytes and returns the RPCs that are now complete. Empty RPCs are omitted. */
   List<Rpc> add(ByteBuffer bytes) throws WireFault {
     List<Rpc> whole = new ArrayList<>();
     while (bytes.hasRemaining()) {

@@ -13,9 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A message as it passes from peer to peer: {1 from, 2 data, 3 seqno, 4 topic, 5 signature, 6 key}.
- * The signature is over {@code "libp2p-pubsub:" ‖ fields 1 to 4}, so whoever passes a message on
- * can change nothing about it.
+ * A signed gossip message as it is forwarded between peers: {1 from, 2 data, 3 seqno, 4 topic, 5
+ * signature, 6 key}. The signature covers {@code "libp2p-pubsub:" ‖ fields 1 to 4}, so a forwarding
+ * peer cannot change the message.
  */
 final class SignedMessage {
   private static final byte[] DOMAIN = "libp2p-pubsub:".getBytes(StandardCharsets.UTF_8);
@@ -43,7 +43,7 @@ final class SignedMessage {
     return topic;
   }
 
-  /** Not a copy. */
+  /** Returns the payload without copying it. */
   byte[] data() {
     return data;
   }
@@ -60,7 +60,10 @@ final class SignedMessage {
     return new SignedMessage(id, topic, data, signed, signature);
   }
 
-  /** The key of an author with an Ed25519 key follows from {@code from} and is left out. */
+  /**
+   * Encodes the message. The key field is omitted, because an Ed25519 key can be derived from
+   * {@code from}.
+   */
   byte[] encode() {
     return PeerIds.concat(signedFields, Protobuf.write(out -> out.bytes(5, signature)));
   }
@@ -73,11 +76,12 @@ final class SignedMessage {
   }
 
   /**
-   * Reads a message, whose signature is not looked at yet.
+   * Decodes a message without verifying its signature.
    *
-   * @return empty for one that others may rightly pass on and we have no use for: it is longer than
-   *     ours may be, or its author has a key of another kind
-   * @throws WireFault if nobody who checks messages would have passed it on
+   * @return an empty optional if other peers may legitimately forward the message but this node
+   *     cannot use it, because the message exceeds the local size limit or its author has another
+   *     type of key
+   * @throws WireFault if no peer that validates messages would have forwarded the message
    */
   static Optional<SignedMessage> decode(byte[] bytes) throws WireFault {
     Fields fields = new Fields();
@@ -94,7 +98,7 @@ final class SignedMessage {
       return Optional.empty();
     }
     if (fields.key.isPresent() && !PeerIds.decodeKey(fields.key.get()).equals(key.get())) {
-      throw WireFault.malformed("gossip: a key that is not the author's");
+      throw WireFault.malformed("gossip: the key of a message is not the author's key");
     }
     String topic = new String(fields.topic.orElse(new byte[0]), StandardCharsets.UTF_8);
     MessageId id = new MessageId(new PeerId(key.get()), ByteBuffer.wrap(seqno).getLong());
@@ -105,7 +109,9 @@ final class SignedMessage {
     return field.orElseThrow(() -> WireFault.malformed("gossip: a message without " + name));
   }
 
-  /** The fields, of which one that is missing is signed otherwise than an empty one. */
+  /**
+   * The fields of a message. A missing field and an empty field have different signed encodings.
+   */
   private static final class Fields implements Protobuf.FieldReader {
     private Optional<byte[]> from = Optional.empty();
     private Optional<byte[]> data = Optional.empty();

@@ -1,4 +1,7 @@
-/** GossipSub: short messages that pass from peer to peer to everybody who listens under a topic. */
+/**
+ * Implements GossipSub, which forwards short messages from peer to peer to all subscribers of a
+ * topic.
+ */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.gossip;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** One host that many have dialled, who know nobody else. */
+/** Tests gossip through one hub that many peers have dialled and that is their only neighbour. */
 class HubTest {
   private static final int MANY = Router.FEW_MAX + 10;
 

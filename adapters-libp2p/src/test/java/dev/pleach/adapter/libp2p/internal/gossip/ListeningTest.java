@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** A listener that does not get round to listening. */
+/** Tests how {@link Listening} queues messages for a slow listener. */
 class ListeningTest {
   private static final PeerId ALICE = new PeerId(Village.key(1).publicKey());
 

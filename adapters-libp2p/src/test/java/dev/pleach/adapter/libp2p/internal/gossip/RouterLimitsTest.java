@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a neighbour can make a router do, at each limit and beyond it. */
+/**
+ * Tests the limits on the work that a neighbour can cause in a {@link Router}, at and above each
+ * limit.
+ */
 class RouterLimitsTest implements Router.Output {
   private static final String TOPIC = "hedges";
   private static final int CARRIED_MAX = 2;
@@ -127,7 +130,7 @@ class RouterLimitsTest implements Router.Output {
   void neighbourThatForges_isNotListenedToForAWhile() {
     subscribe(TOPIC);
     hearMessages(Neighbour.FORGED_MAX, true);
-    hearMessages(1, false); // one that is genuine makes up for one that is not
+    hearMessages(1, false); // An authentic message offsets a forged one.
     hearMessages(1, true);
     assertThat(prunes()).isZero();
     hearMessages(1, true);
@@ -157,7 +160,7 @@ class RouterLimitsTest implements Router.Output {
   void ourOwnMessages_doNotComeBack() {
     router.publish(TOPIC, new byte[1]);
     byte[] old = SignedMessage.sign(Village.key(0), 99, TOPIC, new byte[1]).encode();
-    hear(say -> say.messages.add(old)); // of the time before a restart
+    hear(say -> say.messages.add(old)); // A message from before a restart.
     assertThat(delivered).isZero();
   }
 
@@ -217,7 +220,7 @@ class RouterLimitsTest implements Router.Output {
     assertThat(router.mesh(TOPIC)).containsExactly(neighbour);
   }
 
-  /** A backoff of 2^64 - 1 seconds is not one for ever. */
+  /** A backoff of 2^64 - 1 seconds does not last forever. */
   @Test
   void backoffOfANeighbour_isKeptUpToAnHour() {
     subscribe(TOPIC);
@@ -231,7 +234,7 @@ class RouterLimitsTest implements Router.Output {
     assertThat(router.mesh(TOPIC)).containsExactly(neighbour);
   }
 
-  // ---- memory
+  // ---- message cache
 
   @Test
   void idsOfMessages_areRememberedUpToTheirMaximum() {

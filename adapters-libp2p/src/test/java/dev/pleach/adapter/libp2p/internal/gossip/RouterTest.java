@@ -12,9 +12,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** How messages spread among routers. */
+/** Tests how messages propagate through a network of gossip routers. */
 class RouterTest {
-  /** Whatever the links, as long as they join all. */
+  /** Holds for any topology, as long as the network is connected. */
   @Property(tries = 30)
   void everybodyListens_othersHearOnce(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 20) int size) {
@@ -36,7 +36,7 @@ class RouterTest {
     }
   }
 
-  /** Everybody with somebody before him. */
+  /** Creates a connected network by linking each node to a random earlier node. */
   private static Village joined(int size, long seed) {
     Village village = new Village(size, seed);
     for (int i = 1; i < size; i++) {
@@ -56,7 +56,7 @@ class RouterTest {
     for (Villager villager : village.all) {
       assertThat(villager.heard).hasSize(19).allMatch(heard -> heard.hops() <= 2);
       Set<Integer> chosen = new HashSet<>();
-      while (chosen.size() < 4) { // who is found is dialled, up to a few
+      while (chosen.size() < 4) { // Each node dials a few of the discovered peers.
         chosen.add(1 + village.chance.nextInt(19));
       }
       chosen.forEach(found -> village.link(village.all.indexOf(villager), found));
@@ -75,7 +75,9 @@ class RouterTest {
     }
   }
 
-  /** The first is a relay, where the others have nothing in common but their topic. */
+  /**
+   * The first node is a relay. The other nodes are connected only to the relay and share one topic.
+   */
   @Test
   void relayThatDoesNotListen_passesMessagesOn_whileTwoDo() {
     Village village = new Village(20, 1);
@@ -115,7 +117,7 @@ class RouterTest {
     assertThat(village.messagesSent).isEqualTo(900);
   }
 
-  /** Three of ten messages, offers and requests get lost on each link. */
+  /** Each link loses three out of ten messages, offers and requests. */
   @Property(tries = 5)
   void thirdIsLost_nearlyAllArrive(@ForAll long seed) {
     Village village = joined(20, seed).listening();
@@ -133,7 +135,9 @@ class RouterTest {
       village.beat(4);
     }
     assertThat(heard(village)).isGreaterThan(1_900 * 95 / 100).isLessThanOrEqualTo(1_900);
-    assertThat(atOnce).describedAs("what came without being asked for").isLessThan(heard(village));
+    assertThat(atOnce)
+        .describedAs("messages that arrived without a request")
+        .isLessThan(heard(village));
   }
 
   private static long heard(Village village) {

@@ -22,7 +22,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-/** What goes over the wire of gossip, and its limits. */
+/** Tests the wire format of gossip RPCs and messages, and its limits. */
 class RpcTest {
   private static final SigningKey ALICE = Village.key(1);
   private static final PeerId ALICES_ID = new PeerId(ALICE.publicKey());
@@ -67,7 +67,9 @@ class RpcTest {
     }
   }
 
-  /** A whole RPC in which some bytes are others, so that the reader gets further. */
+  /**
+   * Corrupts a few bytes of a valid RPC, so that the decoder gets further than with random input.
+   */
   @Property(tries = 3_000)
   void damagedRpc_isReadOrRefused(@ForAll long seed) {
     Random random = new Random(seed);
@@ -157,7 +159,7 @@ class RpcTest {
     assertThat(MessageId.decode(new byte[20])).isEmpty();
   }
 
-  /** The fields of a message of Alice's, to be changed before they are signed. */
+  /** Encodes a message from Alice, with fields that a test can vary before they are signed. */
   private static byte[] message(int data, int seqno, boolean isSigned, SigningKey named) {
     byte[] fields =
         Protobuf.write(
@@ -191,12 +193,14 @@ class RpcTest {
     assertThatThrownBy(() -> SignedMessage.decode(message(9, 7, true, ALICE)))
         .hasMessage("gossip: a seqno of 7 bytes");
     assertThatThrownBy(() -> SignedMessage.decode(message(9, 8, true, Village.key(2))))
-        .hasMessage("gossip: a key that is not the author's");
+        .hasMessage("gossip: the key of a message is not the author's key");
     assertThatThrownBy(() -> SignedMessage.decode(new byte[0]))
         .hasMessage("gossip: a message without from");
   }
 
-  /** Others may send longer ones, and have keys of other kinds: neither is a fault. */
+  /**
+   * Other implementations may send longer messages and use other types of key. Neither is a fault.
+   */
   @Test
   void messagesOfOthers_areOfNoUse_ifTooLongOrByAnotherKindOfKey() throws WireFault {
     int most = Broadcaster.MESSAGE_BYTES_MAX;

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 
-/** Routers and the links between them, without a socket, a thread or a clock. */
+/** Simulates a network of gossip routers without sockets, threads or a clock. */
 final class Village {
   static final String TOPIC = "hedges";
 
-  /** One message as a villager heard it. */
+  /** A message that was delivered to a node, with the number of hops that it took. */
   record Heard(PeerId from, String text, int hops) {}
 
-  /** Something on its way. */
+  /** An RPC in transit. */
   private record Sent(Villager from, Villager to, Rpc rpc, int hops) {}
 
   final class Villager implements Router.Output {
@@ -70,10 +70,10 @@ final class Village {
   private final Queue<Sent> underWay = new ArrayDeque<>();
   private int hops;
 
-  /** The part of what may be lost that is. */
+  /** The probability that a droppable RPC is lost. */
   double loss;
 
-  /** Messages that were put on a link, lost ones too. */
+  /** The number of messages that were sent on a link, including lost messages. */
   int messagesSent;
 
   Village(int size, long seed) {
@@ -128,7 +128,7 @@ final class Village {
     other.known.values().remove(one);
   }
 
-  /** Lets all arrive that is under way, and all that comes of it. */
+  /** Delivers all RPCs in transit, and all RPCs that they cause. */
   void run() {
     for (Sent next = underWay.poll(); next != null; next = underWay.poll()) {
       Neighbour from = next.to.faces.get(next.from);
