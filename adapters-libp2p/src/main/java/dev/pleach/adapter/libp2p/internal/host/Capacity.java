@@ -10,14 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * How many connections a host takes: what its options say, and no more than the process has file
- * descriptors for, since its store needs some too. Says once a minute that it is full, and what
- * helps. For many threads.
+ * Computes the connection limits of a host and logs rejected connections. The limits come from the
+ * options. They are reduced to fit the file descriptors of the process, because the store also
+ * needs descriptors. When a limit is reached, a log line with the remedy is written at most once a
+ * minute. Thread-safe.
  */
 final class Capacity {
   static final int LINE_APART_SECONDS = 60;
 
-  /** One in so many of the sockets is for connections that are being set up. */
+  /** One socket in this many is reserved for connections that are being set up. */
   private static final int SET_UP_PART = 8;
 
   private final Ticker ticker;
@@ -26,9 +27,9 @@ final class Capacity {
   private final Bound beingSetUp;
 
   /**
-   * Shares the sockets.
+   * Divides the available sockets between the two limits.
    *
-   * @param socketsMax what the process can spare
+   * @param socketsMax the number of sockets that the process can spare
    */
   Capacity(Libp2pOptions options, int socketsMax, Ticker ticker, Consumer<String> log) {
     this.ticker = ticker;
@@ -43,17 +44,17 @@ final class Capacity {
         new Bound(options, Limit.CONNECTIONS_MAX, socketsMax - beingSetUp.max, "are open");
   }
 
-  /** Of connections whose peer is proven. */
+  /** Returns the limit on connections whose peer is authenticated. */
   Bound proven() {
     return proven;
   }
 
-  /** Of inbound ones whose peer is not proven yet. */
+  /** Returns the limit on inbound connections whose peer is not yet authenticated. */
   Bound beingSetUp() {
     return beingSetUp;
   }
 
-  /** One limit, and who was turned away by it. */
+  /** One connection limit, with the number of connections that it has rejected. */
   final class Bound {
     private final int max;
     private final String why;
@@ -64,16 +65,19 @@ final class Capacity {
       this.max = Math.min(options.limit(limit), sockets);
       String remedy =
           max == options.limit(limit)
-              ? "raise " + limit + ", as by --transport libp2p," + limit + "=" + 2L * max
-              : "let the process open more files, by 'ulimit -n', or LimitNOFILE under systemd";
-      this.why = max + " " + state + ", which is the most; " + remedy;
+              ? "raise " + limit + ", for example with --transport libp2p," + limit + "=" + 2L * max
+              : "let the process open more files, with 'ulimit -n', or with LimitNOFILE under systemd";
+      this.why = max + " " + state + ", which is the maximum; " + remedy;
     }
 
     int max() {
       return max;
     }
 
-    /** Counts a connection that has ended by this limit, and returns why to tell its link. */
+    /**
+     * Counts a connection that is closed because of this limit, and returns the fault with which to
+     * close its link.
+     */
     WireFault turnAway() {
       Optional<String> line = count();
       line.ifPresent(log);
@@ -88,7 +92,7 @@ final class Capacity {
         return Optional.empty();
       }
       saidNanos = OptionalLong.of(now);
-      return Optional.of("connections are turned away, " + turnedAway + " so far: " + why);
+      return Optional.of("connections are being rejected, " + turnedAway + " so far: " + why);
     }
   }
 }

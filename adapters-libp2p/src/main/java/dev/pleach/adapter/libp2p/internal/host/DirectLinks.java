@@ -25,15 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a direct way to peers that a relay connects us with (libp2p's DCUtR). The peer that was
- * dialled first dials the public addresses of the other, and then asks it to dial at the same
- * moment as itself. The link that comes of it replaces the relayed one, as {@link LinkTable} has
- * it; where none does, the relayed one stays. For many threads.
+ * Replaces relayed connections by direct connections, using libp2p's DCUtR protocol. The peer that
+ * was dialled through the relay first dials the public addresses of the other peer. It then asks
+ * the other peer to dial simultaneously (hole punching). A resulting link replaces the relayed
+ * link, by the rules of {@link LinkTable}. If no direct link results, the relayed link remains.
+ * Thread-safe.
  */
 final class DirectLinks {
   private static final Logger LOG = LoggerFactory.getLogger(DirectLinks.class);
 
-  /** Between two rows of attempts: routers are set up anew, and packets get lost. */
+  /**
+   * The pause between two rounds of attempts. Retrying helps because routers are reconfigured and
+   * packets are lost.
+   */
   private static final int PAUSE_MILLIS = 600_000;
 
   private final Switch host;
@@ -62,7 +66,7 @@ final class DirectLinks {
     this.attemptMillisMax = options.limit(Limit.DIRECT_ATTEMPT_MILLIS_MAX);
   }
 
-  /** What we answer to a peer that we dialled through a relay. */
+  /** Returns the inbound hole punching protocol if this node dialled the peer through a relay. */
   Optional<StreamProtocol> protocol(Link link) {
     return link.isRelayed() && link.isDialer()
         ? Optional.of(
@@ -78,7 +82,10 @@ final class DirectLinks {
         : Optional.empty();
   }
 
-  /** A peer has said what it is; if it dialled us through a relay, it is for us to begin. */
+  /**
+   * Starts the upgrade to a direct connection after the peer's identify message, if the peer
+   * dialled this node through a relay.
+   */
   void improve(Link link, Identify said) {
     if (!link.isRelayed() || link.isDialer()) {
       return;
@@ -95,14 +102,14 @@ final class DirectLinks {
     }
   }
 
-  /** Asks the peer to dial when we do, and again if nothing came of it. */
+  /** Requests a simultaneous dial from the peer, and retries if no direct link results. */
   private void ask(Link link, int attempts, boolean isFirstRow) {
     if (!host.link(link.remote()).equals(Optional.of(link))) {
       return;
     }
     if (attempts == 0) {
       if (isFirstRow) {
-        LOG.info("found no direct way to {}: the relay stays between us", link.remote());
+        LOG.info("could not connect directly to {}: the connection remains relayed", link.remote());
       }
       host.later(PAUSE_MILLIS, () -> link.execute(() -> ask(link, attemptsMax, false)));
       return;
@@ -124,7 +131,7 @@ final class DirectLinks {
     }
   }
 
-  /** Where the relay sees us, and where we listen. */
+  /** Returns the address at which the relay observes this node, and the listen addresses. */
   private List<Multiaddr> ownAddresses(Link relayed) {
     List<Multiaddr> own = new ArrayList<>(observed(relayed).stream().toList());
     host.listening().stream()
@@ -140,7 +147,7 @@ final class DirectLinks {
         .flatMap(Identify::observed);
   }
 
-  /** The addresses among a stranger's that we dial. */
+  /** Selects the addresses to dial from those that an untrusted peer supplied. */
   private Stream<Multiaddr> chosen(List<Multiaddr> addresses, Predicate<InetAddress> which) {
     return addresses.stream()
         .filter(address -> ip(address).filter(which).isPresent())
@@ -149,7 +156,10 @@ final class DirectLinks {
         .filter(address -> dials.take());
   }
 
-  /** The IP address of a peer's own socket; a name could lead anywhere. */
+  /**
+   * Returns the IP address of a peer's own socket. Host names are ignored, because they could
+   * resolve to any address.
+   */
   static Optional<InetAddress> ip(Multiaddr address) {
     return address
         .tcpTarget()
@@ -172,7 +182,8 @@ final class DirectLinks {
   }
 
   /**
-   * Whether the relay is in our own network, or sees the peer at the address at which it sees us.
+   * Returns whether the relay is on the local network, or observes the peer at the same address as
+   * this node.
    */
   private boolean isAtHome(Link relayed, List<Multiaddr> addresses) {
     Optional<InetAddress> seen = observed(relayed).flatMap(DirectLinks::ip);
@@ -182,8 +193,9 @@ final class DirectLinks {
   }
 
   /**
-   * Dials a peer that dials us too, from the port by which we reached the relay: the routers know
-   * it already. Who dialled through the relay is the dialler of this link as well.
+   * Dials a peer that is dialling this node at the same time. Uses the local port of the connection
+   * to the relay, because the routers already have a mapping for that port. The side that dialled
+   * through the relay is also the dialer of the new link.
    */
   private void punch(Link relayed, TcpTarget target) {
     Optional<PeerId> peer = Optional.of(relayed.remote());
@@ -194,6 +206,6 @@ final class DirectLinks {
             relayed.isDialer()
                 ? host.dialled(carrier, peer, new CompletableFuture<>())
                 : host.accepted(carrier, peer),
-        cause -> LOG.debug("no way through to {}: {}", target, cause));
+        cause -> LOG.debug("hole punching to {} failed: {}", target, cause));
   }
 }

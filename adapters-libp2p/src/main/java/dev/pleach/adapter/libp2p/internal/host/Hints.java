@@ -14,21 +14,25 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Judges addresses that strangers tell us: whoever talks with somebody outside must not be led to
- * servers of his own network, or of his own machine. So an address is followed only if it is no
- * nearer than the farthest peer there is. For many threads.
+ * Decides whether an address hint from an untrusted peer may be dialled. A node that is connected
+ * to an external peer must not be directed to servers on its own network or machine. An address is
+ * therefore dialled only if it is at least as far away as the farthest connected peer. Thread-safe.
  */
 final class Hints {
-  /** How far away an address is; the nearest first. */
+  /** The network distance of an address, ordered from nearest to farthest. */
   private enum Distance {
-    /** A device on the same cable, and what clouds tell their machines there: never followed. */
+    /**
+     * A link-local address, which includes the metadata services of cloud providers. Never dialled.
+     */
     LINK,
     MACHINE,
     NETWORK,
     WORLD
   }
 
-  /** Names whose distance is known; the oldest goes first. */
+  /**
+   * The maximum number of host names whose distance is cached. The oldest name is evicted first.
+   */
   private static final int NAMES_MAX = 256;
 
   private final Names names;
@@ -41,7 +45,7 @@ final class Hints {
         }
       };
 
-  /** The peers that are connected, by their distance. */
+  /** The number of connected peers at each distance. */
   private final List<AtomicInteger> peers =
       Arrays.stream(Distance.values()).map(any -> new AtomicInteger()).toList();
 
@@ -50,7 +54,7 @@ final class Hints {
     this.lookUps = lookUps;
   }
 
-  /** A peer is connected from now on. */
+  /** Records that a peer has connected. */
   void linked(InetSocketAddress peer) {
     peers.get(distance(peer.getAddress()).ordinal()).incrementAndGet();
   }
@@ -60,8 +64,8 @@ final class Hints {
   }
 
   /**
-   * Returns whether an address may be followed. A name is looked up first, so the answer is no
-   * until it is asked again.
+   * Returns whether an address may be dialled. A host name is first resolved in the background, so
+   * the first call for a name returns false.
    */
   boolean mayFollow(TcpTarget target) {
     Distance farthest =
@@ -72,8 +76,9 @@ final class Hints {
   }
 
   /**
-   * Returns whether an address is no nearer than one at which others reach us. A name of ours is
-   * taken for public: on this machine it often stands for loopback.
+   * Returns whether an address is at least as far away as an address at which peers reach this
+   * node. This node's own host name is assumed to be public, because on this machine it often
+   * resolves to loopback.
    */
   boolean isAsFarAs(TcpTarget target, TcpTarget own) {
     Distance ours = own.literal() ? nearest(own) : Distance.WORLD;
@@ -94,7 +99,7 @@ final class Hints {
     try {
       lookUps.execute(() -> lookUp(target));
     } catch (RejectedExecutionException e) {
-      // The transport has closed: nothing is followed any more.
+      // The transport is closed, so no more addresses are dialled.
     }
     return Distance.LINK;
   }

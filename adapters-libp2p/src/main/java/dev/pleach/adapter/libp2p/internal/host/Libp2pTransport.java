@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The transport port over a {@link Switch}: one {@code /pleach/sync/1} stream per connection. */
+/**
+ * Implements the {@link Transport} port on top of a {@link Switch}, with one {@code /pleach/sync/1}
+ * stream per connection.
+ */
 public final class Libp2pTransport implements Transport, Switch.Listener, SyncConnection.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Libp2pTransport.class);
 
@@ -47,7 +50,10 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   private final List<CallbackThreads> ownThreads = new ArrayList<>();
 
-  /** Complete dials: whoever goes on from there may block, which an event loop must not. */
+  /**
+   * Completes the results of dials. Dependent stages may block, which is not allowed on an event
+   * loop.
+   */
   private final Executor dialThreads;
 
   private final Hints hints;
@@ -56,29 +62,33 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private final Map<Link, SyncConnection> byLink = new ConcurrentHashMap<>();
   private final Map<PeerId, SyncConnection> byPeer = new ConcurrentHashMap<>();
 
-  /** The end of each peer's last connection, which is heard before the next one is reported. */
+  /**
+   * For each peer, completes when the listener has been notified that the latest connection closed.
+   * The next connection is reported only after that.
+   */
   private final Map<PeerId, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
   private final Map<PeerId, Set<CompletableFuture<PeerId>>> waiters = new ConcurrentHashMap<>();
 
-  /** A transport that finds nobody by itself. */
+  /** Creates a transport without peer discovery. */
   public Libp2pTransport(Switch host, Libp2pOptions options) {
     this(host, options, Optional.empty());
   }
 
   /**
-   * A transport.
+   * Creates a transport.
    *
-   * @param mdns finds peers on the local network; closed with the transport
+   * @param mdns discovers peers on the local network; closed with the transport
    */
   public Libp2pTransport(Switch host, Libp2pOptions options, Optional<Mdns> mdns) {
     this(host, options, mdns, Optional.empty());
   }
 
   /**
-   * A transport, perhaps one of thousands in a process.
+   * Creates a transport, possibly one of thousands in a process.
    *
-   * @param shared takes the place of threads of its own, and stays its giver's to end
+   * @param shared an executor that replaces the transport's own threads; the caller remains
+   *     responsible for shutting it down
    */
   public Libp2pTransport(
       Switch host, Libp2pOptions options, Optional<Mdns> mdns, Optional<Executor> shared) {
@@ -106,11 +116,11 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     return connection == null ? new Nobody(link) : connection;
   }
 
-  /** Told of a sync stream whose connection has ended a moment before. */
+  /** Rejects a sync stream whose connection has just closed. */
   private record Nobody(Link link) implements SyncStream.Receiver {
     @Override
     public void opened(SyncStream stream) {
-      link.fail(new WireFault(WireFault.Kind.CLOSED, "the connection is over"));
+      link.fail(new WireFault(WireFault.Kind.CLOSED, "the connection is closed"));
     }
 
     @Override
@@ -136,7 +146,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   @Override
   public void start(TransportListener heard) {
     if (!listener.compareAndSet(null, heard)) {
-      throw new IllegalStateException("the transport of " + self() + " was started before");
+      throw new IllegalStateException("the transport of " + self() + " has already been started");
     }
     host.start(this);
     gossip.ifPresent(Gossip::start);
@@ -169,7 +179,10 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     return dialable(hint).filter(this::mayFollow).isPresent();
   }
 
-  /** A peer at a relay that we are connected with is as near as can be. */
+  /**
+   * Returns whether an address hint may be dialled. An address at a relay to which this node is
+   * already connected is always allowed.
+   */
   private boolean mayFollow(Multiaddr address) {
     Multiaddr first = address.relay().orElse(address);
     boolean isAtOurRelay =
@@ -184,14 +197,17 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
         || first.tcpTarget().filter(hints::mayFollow).filter(this::isAsFarAsWeAre).isPresent();
   }
 
-  /** Behind a proxy all peers seem to be on this machine: the announced address tells better. */
+  /**
+   * Compares the target with the announced addresses. Behind a proxy all peers appear to be on this
+   * machine, so the announced addresses are a better reference.
+   */
   private boolean isAsFarAsWeAre(TcpTarget target) {
     return options.announce().stream()
         .flatMap(own -> parse(own).flatMap(Multiaddr::tcpTarget).stream())
         .allMatch(own -> hints.isAsFarAs(target, own));
   }
 
-  /** Whether the transport can dial the address or listen there. */
+  /** Returns whether the transport can dial the address or listen on it. */
   public static boolean hasForm(PeerAddress address) {
     return parse(address)
         .filter(parsed -> leadsToAPeer(parsed) || parsed.relay().isPresent())
@@ -211,7 +227,10 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     return (isCircuit || address.tcpTarget().isPresent()) && canMeet(address);
   }
 
-  /** We meet peers with Ed25519 keys only; an address without a peer leads to whoever answers. */
+  /**
+   * Returns whether the peer id, if present, contains an Ed25519 key, the only supported type. An
+   * address without a peer id accepts any peer that responds.
+   */
   private static boolean canMeet(Multiaddr address) {
     return address.peerMultihash().map(id -> PeerIds.keyOf(id).isPresent()).orElse(true);
   }
@@ -254,8 +273,8 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     }
     if (!leadsToAPeer(target)) {
       throw new TransportException(
-          "it is not /ip…|dns…/tcp/…, nor that with /ws, /wss or /p2p-circuit, of a peer with an"
-              + " Ed25519 key");
+          "the address must be /ip…|dns…/tcp/…, optionally with /ws, /wss or"
+              + " /p2p-circuit, and the peer must have an Ed25519 key");
     }
     return target;
   }
@@ -263,14 +282,14 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private void begin(Multiaddr target, CompletableFuture<PeerId> result) {
     Optional<PeerId> expected = target.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new);
     if (expected.isPresent() && expected.get().equals(self())) {
-      throw new TransportException("it is our own address");
+      throw new TransportException("the address belongs to this node");
     }
     int millis = options.limit(Limit.DIAL_MILLIS_MAX);
     host.later(
         millis,
         () ->
             result.completeExceptionally(
-                new TransportException("it took longer than " + millis + " ms")));
+                new TransportException("the dial took longer than " + millis + " ms")));
     Optional<Link> known = expected.flatMap(host::link);
     if (known.isPresent()) {
       follow(known.get(), result);
@@ -298,15 +317,21 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
             follow(meanwhile == null ? openSync(link) : meanwhile, result);
           });
     } else if (connection == null) {
-      // Over already, or proven a moment ago on another thread and about to be told to us.
+      // The link has already closed, or was just authenticated on another thread and has not been
+      // reported yet.
       awaitTheOther(
-          link.remote(), result, new TransportException(link.name() + ": the connection is over"));
+          link.remote(),
+          result,
+          new TransportException(link.name() + ": the connection is closed"));
     } else {
       follow(connection, result);
     }
   }
 
-  /** Completes with the connection, or with the one that took its place while it was opening. */
+  /**
+   * Completes the result when the connection opens, or when the connection that replaced it during
+   * opening does.
+   */
   private void follow(SyncConnection connection, CompletableFuture<PeerId> result) {
     var unused =
         connection
@@ -317,7 +342,8 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                     result.complete(peer);
                     return;
                   }
-                  Throwable failure = e == null ? new TransportException("it has ended") : e;
+                  Throwable failure =
+                      e == null ? new TransportException("the connection is closed") : e;
                   Optional<Link> current = host.link(connection.remote());
                   if (current.isPresent() && !current.get().equals(connection.link())) {
                     follow(current.get(), result);
@@ -328,8 +354,9 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   /**
-   * When both sides dialled at once, the peer may give our connection up before its own, which
-   * stays, has come to us: so the failure of ours is not yet the failure of the dial.
+   * Waits for the peer's inbound connection before it fails a dial. If both sides dialled at the
+   * same time, the peer may close the outbound connection before the surviving inbound connection
+   * arrives.
    */
   private void awaitTheOther(PeerId peer, CompletableFuture<PeerId> result, Throwable failure) {
     waiters.compute(
@@ -374,7 +401,10 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     }
   }
 
-  /** A relay need not speak our protocol: it is asked to only if somebody dials it as a peer. */
+  /**
+   * Returns whether the link was dialled only to use the peer as a relay. A relay need not support
+   * the sync protocol, so the sync stream is opened only if the caller dials the relay as a peer.
+   */
   private boolean isForRelaying(Link link) {
     return link.isDialer()
         && host.isRelay(link.remote())
@@ -390,7 +420,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       boolean asked =
           link.open(List.of(SyncStream.ID), false, stream -> new SyncStream(stream, connection));
       if (!asked) {
-        connection.ended("the connection is over");
+        connection.ended("the connection is closed");
       }
     }
     return connection;
@@ -416,15 +446,15 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   public void opened(SyncConnection connection) {
     TransportListener heard = listener.get();
     if (heard == null) {
-      throw new IllegalStateException("a connection before the start");
+      throw new IllegalStateException("a connection was opened before the transport was started");
     }
     PeerId peer = connection.remote();
     CompletableFuture<Void> end = new CompletableFuture<>();
     Optional<SyncConnection> old;
     Optional<CompletableFuture<Void>> endBefore;
     synchronized (byPeer) {
-      // Of two connections the one that goes may get its stream last: it must not displace the
-      // other.
+      // Of two competing connections, the one being closed may open its stream last. It must not
+      // replace the other one.
       if (!host.link(peer).equals(Optional.of(connection.link()))) {
         connection.close("another connection to this peer stays");
         return;
@@ -439,7 +469,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
           end.complete(null);
         };
     if (endBefore.isEmpty()) {
-      connection.report(heard, over); // at once, so that nothing is lost if it ends at once
+      connection.report(heard, over); // Report now, so nothing is lost if it closes immediately.
     } else {
       Runnable report = () -> connection.report(heard, over);
       var unused = endBefore.get().thenRun(() -> connection.link().execute(report));

@@ -8,14 +8,21 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One connection per peer. When the peer dials again, the newer one stays: who dials again has lost
- * the older, as by a change of its network. Only connections that may have been dialled at once are
- * weighed, and both sides come to the same without a word: a direct one stays rather than a relayed
- * one, and of two alike that whose dialer has the smaller PeerId. When we dial again by mistake (an
- * address may not say whose it is), the older one stays; the dialer gives the newer up before the
- * peer could take it for one. For many threads.
+ * Stores one connection per peer and decides which connection survives if there are two.
  *
- * @param <L> the connections
+ * <p>If the peer dials again, the newer connection survives, because the peer must have lost the
+ * older one, for example after a network change. Only connections that may have been dialled
+ * simultaneously are compared, and both sides reach the same decision without communicating. A
+ * direct connection wins over a relayed one. Between two connections of the same kind, the one
+ * whose dialer has the smaller PeerId wins.
+ *
+ * <p>If this node dials again by mistake (an address need not contain a peer id), the older
+ * connection survives. The dialer closes the newer connection before the peer can consider it
+ * established.
+ *
+ * <p>Thread-safe.
+ *
+ * @param <L> the type of the connections
  */
 public final class LinkTable<L> {
   private record Entry<L>(L link, boolean weDialled, boolean relayed, long sinceMillis) {}
@@ -26,9 +33,10 @@ public final class LinkTable<L> {
   private final Map<PeerId, Entry<L>> links = new HashMap<>();
 
   /**
-   * Makes an empty one.
+   * Creates an empty table.
    *
-   * @param simultaneousMillisMax how far apart two connections may come that were dialled at once
+   * @param simultaneousMillisMax the maximum interval between two connections that are considered
+   *     simultaneous
    */
   public LinkTable(PeerId self, int max, int simultaneousMillisMax) {
     this.self = self;
@@ -37,15 +45,16 @@ public final class LinkTable<L> {
   }
 
   /**
-   * What becomes of a connection whose peer was proven.
+   * The decision about a connection whose peer has been authenticated.
    *
-   * @param stays whether it stays
-   * @param other the other connection to that peer: the one that goes if this stays, and the one
-   *     that stays if this goes; none if this goes because the table is full
+   * @param stays whether the connection is accepted
+   * @param other the other connection to the same peer. It must be closed if the new connection is
+   *     accepted, and it survives otherwise. Empty if the new connection is rejected because the
+   *     table is full.
    */
   public record Verdict<L>(boolean stays, Optional<L> other) {}
 
-  /** Decides about a new connection and keeps it if it stays. */
+  /** Decides whether to accept a new connection, and stores the connection if it is accepted. */
   public synchronized Verdict<L> admit(
       PeerId peer, L link, boolean weDialled, boolean relayed, long nowMillis) {
     Entry<L> old = links.get(peer);
@@ -70,7 +79,7 @@ public final class LinkTable<L> {
     return oldIsOurs == newIsOurs ? !newIsOurs : newIsOurs == weAreSmaller;
   }
 
-  /** Forgets a connection, if it is still the one to its peer. */
+  /** Removes a connection if it is still the current connection to its peer. */
   public synchronized void remove(PeerId peer, L link) {
     Entry<L> entry = links.get(peer);
     if (entry != null && entry.link.equals(link)) {

@@ -11,22 +11,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Notices that the device has come to another network, as from Wi-Fi to a phone's: its own
- * addresses are others. Nothing else says so, and a link over the last one is silent for ever: it
- * is ended here. For many threads.
+ * Detects that the device has moved to another network, for example from Wi-Fi to mobile data, by
+ * polling the device's IP addresses. Closes the links on the previous network, because no other
+ * event reports the change and those links would stay silent indefinitely. Thread-safe.
  */
 final class NetworkWatch {
-  /** Between two looks; one costs less than a tenth of a millisecond for each interface. */
+  /** The polling interval. One poll costs less than a tenth of a millisecond per interface. */
   private static final int LOOK_MILLIS = 1_000;
 
-  /** From the end of the links until it was heard, and others are to be dialled. */
+  /**
+   * The delay between closing the links and reporting the change, so that listeners see the closes
+   * before they dial again.
+   */
   private static final int SETTLE_MILLIS = 100;
 
   private final Switch host;
   private final int dialMillisMax;
   private Set<InetAddress> known = Set.of();
 
-  /** Peers that had dialled us over a network that is gone. They do not know yet. */
+  /**
+   * The peers that had dialled this node over a network that is no longer available. They have not
+   * noticed yet.
+   */
   private final Set<PeerId> forsaken = ConcurrentHashMap.newKeySet();
 
   NetworkWatch(Switch host, int dialMillisMax) {
@@ -65,7 +71,10 @@ final class NetworkWatch {
     return isOfNoNetwork(local) || ours.contains(local);
   }
 
-  /** Such addresses come and go with containers and cables, and say nothing about the way out. */
+  /**
+   * Returns whether the address is a loopback or link-local address. Such addresses appear and
+   * disappear with containers and cables, and do not indicate the route to other networks.
+   */
   private static boolean isOfNoNetwork(InetAddress ip) {
     return ip.isLoopbackAddress() || ip.isLinkLocalAddress();
   }
@@ -78,8 +87,9 @@ final class NetworkWatch {
   }
 
   /**
-   * We can be reached at a relay, so others may be too. A peer that holds the old link for a new
-   * one refuses another, and is dialled once more when it has learnt better.
+   * Dials the disconnected peers through relays. This node has become reachable at a relay, so
+   * those peers may be reachable there too. A peer that still considers the old link new refuses
+   * another link, so each peer is dialled a second time after a delay.
    */
   void callBack() {
     for (PeerId peer : forsaken) {

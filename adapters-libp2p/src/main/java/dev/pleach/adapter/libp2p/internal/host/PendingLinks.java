@@ -6,11 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The inbound connections whose peer is not proven yet. Nobody is refused: where there are too many
- * the oldest goes. An honest peer is proven within some round trips, however many come with it; who
- * says nothing is the oldest sooner or later, and keeps nobody out. For many threads.
+ * Tracks the inbound connections whose peer is not yet authenticated, and evicts the oldest if
+ * there are too many.
  *
- * @param <L> the connections
+ * <p>New connections are never refused. An honest peer authenticates within a few round trips,
+ * however many others connect at the same time. A silent connection eventually becomes the oldest,
+ * so it cannot lock other peers out. Thread-safe.
+ *
+ * @param <L> the type of the connections
  */
 public final class PendingLinks<L> {
   private final int max;
@@ -20,7 +23,7 @@ public final class PendingLinks<L> {
     this.max = max;
   }
 
-  /** Adds a connection; returns the one that has to go for it, if one has. */
+  /** Adds a connection, and returns the connection that it evicts, if any. */
   public synchronized Optional<L> add(L link) {
     links.add(link);
     if (links.size() <= max) {
@@ -32,7 +35,7 @@ public final class PendingLinks<L> {
     return Optional.of(oldest);
   }
 
-  /** Forgets a connection, if it is here: its peer is proven or gone. */
+  /** Removes a connection, if present, after its peer has authenticated or disconnected. */
   public synchronized void remove(L link) {
     links.remove(link);
   }

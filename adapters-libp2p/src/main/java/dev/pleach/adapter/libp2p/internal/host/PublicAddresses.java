@@ -22,9 +22,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * Where our router passes connections on to us. A peer that we dialled tells us at which IP address
- * it sees us; if it speaks AutoNAT, as relays do, it tries for us whether we can be dialled there.
- * For many threads.
+ * Discovers the public addresses at which a router forwards connections to this node. A dialled
+ * peer reports the IP address at which it observes this node. If that peer supports AutoNAT, as
+ * relays do, it tests whether this node can be dialled at that address. Thread-safe.
  */
 final class PublicAddresses {
   private static final int STREAMS_MAX = 2;
@@ -35,7 +35,7 @@ final class PublicAddresses {
   private final Quota dials;
   private final int addressesMax;
 
-  /** Where a connected peer has reached us. */
+  /** The address at which each connected peer has successfully dialled this node. */
   private final Map<PeerId, Multiaddr> confirmed = new ConcurrentHashMap<>();
 
   PublicAddresses(
@@ -55,12 +55,17 @@ final class PublicAddresses {
     return confirmed.values().stream().distinct().toList();
   }
 
-  /** A peer has gone, and nobody knows any more whether it is right. */
+  /**
+   * Removes the address that a disconnected peer had confirmed, because the address may no longer
+   * be valid.
+   */
   void forget(PeerId peer) {
     confirmed.remove(peer);
   }
 
-  /** A peer has said what it is. */
+  /**
+   * Handles a peer's identify message, and asks the peer to test the candidate public addresses.
+   */
   void learn(Link link, Identify said, List<Multiaddr> own) {
     Optional<InetAddress> seen = said.observed().flatMap(DirectLinks::ip).filter(reach);
     if (seen.isEmpty() || !link.isDialer() || !said.protocols().contains(AutoNat.ID)) {
@@ -82,7 +87,7 @@ final class PublicAddresses {
     }
   }
 
-  /** An address where we listen, as it would be at another IP address. */
+  /** Returns a listen address with its IP address replaced by the given one. */
   private static Optional<Multiaddr> at(Multiaddr own, InetAddress ip) {
     Optional<InetAddress> here = DirectLinks.ip(own);
     if (here.isEmpty()
@@ -94,13 +99,13 @@ final class PublicAddresses {
       int port = own.tcpTarget().orElseThrow().port();
       return Optional.of(own.at(new InetSocketAddress(ip, port)));
     } catch (WireFault impossible) {
-      throw new IllegalStateException("an address as long as ours", impossible);
+      throw new IllegalStateException("an address of unchanged length must be valid", impossible);
     }
   }
 
-  // ---- for others
+  // ---- AutoNAT server
 
-  /** What a relay answers to peers that are connected directly. */
+  /** Returns the AutoNAT protocol that a relay offers to directly connected peers. */
   Optional<StreamProtocol> protocol(Link link) {
     return link.isRelayed()
         ? Optional.empty()
@@ -112,7 +117,10 @@ final class PublicAddresses {
                 stream -> new AutoNat.Answerer(stream, link, asked -> dial(link, asked))));
   }
 
-  /** Dials a peer where it says, as far as that is the IP address from which it has dialled us. */
+  /**
+   * Dials a peer at the requested addresses, but only at those with the IP address from which the
+   * peer has connected.
+   */
   private CompletableFuture<AutoNat.Answer> dial(Link link, List<Multiaddr> asked) {
     Optional<InetAddress> from = Optional.of(link.socketAddress().getAddress()).filter(reach);
     List<Multiaddr> chosen =
@@ -137,7 +145,10 @@ final class PublicAddresses {
                     .orElse(new AutoNat.Answer(AutoNat.DIAL_ERROR, Optional.empty())));
   }
 
-  /** A connection that ends once the peer is proven: there is another one to it. */
+  /**
+   * A test connection that closes as soon as the peer is authenticated, because another connection
+   * to the peer exists.
+   */
   private final class Try implements Link.Host {
     final Multiaddr address;
     final CompletableFuture<Boolean> reached = new CompletableFuture<>();
@@ -163,7 +174,7 @@ final class PublicAddresses {
     @Override
     public void secured(Link link) throws WireFault {
       reached.complete(true);
-      throw new WireFault(WireFault.Kind.CLOSED, "it was a try");
+      throw new WireFault(WireFault.Kind.CLOSED, "the connection was only an AutoNAT probe");
     }
 
     @Override

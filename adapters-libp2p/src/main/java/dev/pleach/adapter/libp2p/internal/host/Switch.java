@@ -54,25 +54,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A libp2p host: listens and dials, proves peers, keeps one connection per peer, answers identify
- * and ping and whatever protocols it is given. For many threads.
+ * Manages the connections of a libp2p host. The switch listens, dials, authenticates peers and
+ * maintains one connection per peer. It serves identify, ping and all protocols that are registered
+ * with it. Thread-safe.
  */
 public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Switch.class);
   private static final int SECRET_BYTES = 64;
 
-  /** Addresses that a relay names to those who listen there. */
+  /** The maximum number of addresses that a relay sends to a peer that makes a reservation. */
   private static final int ADDRESSES_TOLD_MAX = 16;
 
-  /** Told of links, on their event loops. */
+  /** Receives link events, on the event loops of the links. */
   public interface Listener {
-    /** The peer is proven and the link is the one to it; streams can be opened. */
+    /**
+     * Reports that the peer is authenticated and that the link is the current link to the peer.
+     * Streams can now be opened.
+     */
     void linked(Link link);
 
-    /** A link that was reported is over. */
+    /** Reports that a previously reported link has closed. */
     void unlinked(Link link, String reason);
 
-    /** The device has come to another network. */
+    /** Reports that the device has moved to another network. */
     default void networkChanged() {}
   }
 
@@ -132,11 +136,11 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /**
-   * Makes a host.
+   * Creates a host.
    *
-   * @param faults told what strangers do wrong, a line each
-   * @param sockets closed with the host
-   * @param reach the IP addresses that are dialled when a stranger names them
+   * @param faults receives one log line for each protocol violation by an untrusted peer
+   * @param sockets the socket layer, which is closed with the host
+   * @param reach selects the IP addresses that may be dialled when an untrusted peer supplies them
    */
   public Switch(
       SigningKey identity,
@@ -172,7 +176,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return System.currentTimeMillis() / 1_000;
   }
 
-  /** Circuits, though never one through another. */
+  /** Registers the circuit relay protocols. A circuit is never relayed through another circuit. */
   private void answerRelays() {
     int streams = options.limit(Limit.INBOUND_STREAMS_MAX);
     protocols.add(link -> link.isRelayed() ? Optional.empty() : relays.protocol(link, streams));
@@ -186,7 +190,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     }
   }
 
-  /** Where we listen ourselves, with our peer id. */
+  /** Returns this node's own listen addresses, each with its peer id. */
   private List<Multiaddr> named() {
     List<Multiaddr> named = new ArrayList<>();
     for (Multiaddr address : announced.isEmpty() ? sockets.listening() : announced) {
@@ -197,7 +201,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return named;
   }
 
-  /** Ping and identify, both ways. */
+  /** Registers ping, identify and identify push. */
   private void answerBasics() {
     long idle = options.limit(Limit.STREAM_IDLE_MILLIS_MAX);
     int streams = options.limit(Limit.IDENTIFY_STREAMS_MAX);
@@ -225,7 +229,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return self;
   }
 
-  /** Makes the gossip of this host, which speaks on all its links. */
+  /** Creates the gossip broadcaster of this host, which uses all of the host's links. */
   Gossip gossip(Function<String, Executor> threads) {
     int carriedMax = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
     Gossip gossip = new Gossip(identity, carriedMax, entropy, ticker, this::later, threads);
@@ -234,12 +238,18 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return gossip;
   }
 
-  /** Answers a protocol on every link from now on; the handler may know its link. */
+  /**
+   * Registers an inbound protocol for all future links. The function receives the link, so that the
+   * handler can use it.
+   */
   public void answer(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> Optional.of(protocol.apply(link)));
   }
 
-  /** The same on links that the peer has dialled; on others it is neither offered nor agreed to. */
+  /**
+   * Registers an inbound protocol only for links that the peer has dialled. On other links the
+   * protocol is neither advertised nor accepted.
+   */
   void answerDialers(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> link.isDialer() ? Optional.empty() : Optional.of(protocol.apply(link)));
   }
@@ -257,39 +267,47 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     relays.listen(atRelays.stream().flatMap(a -> a.relay().stream()).toList());
   }
 
-  /** The device has come to another network: nobody need wait any longer for the last one. */
+  /**
+   * Reports that the device has moved to another network, so that retry delays from the previous
+   * network can be cancelled.
+   */
   void networkChanged() {
     relays.networkChanged();
     listener.networkChanged();
   }
 
-  /** The links to all peers. */
+  /** Returns the links to all authenticated peers. */
   List<Link> proven() {
     return table.all();
   }
 
-  /** Dials a peer that may be reached where we are; nobody waits for it. */
+  /** Dials a peer through the relays on which this node listens, without waiting for the result. */
   void dialAtRelays(PeerId peer) {
-    var unused = relays.dialAnywhere(peer, new TransportException("no relay knows " + peer));
+    var unused = relays.dialAnywhere(peer, new TransportException("no relay can reach " + peer));
   }
 
-  /** Others can dial us at a relay from now on. */
+  /** Handles a new reservation, through which peers can now dial this node at a relay. */
   @Override
   public void reserved() {
     networks.callBack();
   }
 
-  /** Whether we dialled the peer to use it as a relay, and perhaps for nothing else. */
+  /**
+   * Returns whether this node dialled the peer to use it as a relay, possibly for no other purpose.
+   */
   boolean isRelay(PeerId peer) {
     return relays.isRelay(peer);
   }
 
-  /** Whether others can dial us at a relay now. */
+  /** Returns whether peers can currently dial this node through a relay. */
   public boolean isReserved() {
     return relays.isReserved();
   }
 
-  /** Where others can dial us, ports filled in, without our peer id. */
+  /**
+   * Returns the addresses at which peers can dial this node, with the actual ports and without the
+   * peer id.
+   */
   public List<Multiaddr> listening() {
     List<Multiaddr> here = listeningHere();
     return announced.isEmpty() || here.isEmpty()
@@ -297,7 +315,10 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         : Stream.concat(announced.stream(), listenedAtRelays.stream()).toList();
   }
 
-  /** The same without regard to what is announced: for the local network. */
+  /**
+   * Returns the addresses like {@link #listening}, but ignores the announced addresses. Used for
+   * the local network.
+   */
   public List<Multiaddr> listeningHere() {
     List<Multiaddr> all = new ArrayList<>(sockets.listening());
     all.addAll(listenedAtRelays);
@@ -328,7 +349,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return link;
   }
 
-  /** Makes our end of a link that somebody dialled, directly or through a relay. */
+  /** Creates the local end of an inbound link, which may be direct or relayed. */
   @Override
   public Link accepted(Carrier carrier, Optional<PeerId> expected) {
     Link link = link(carrier, false, expected);
@@ -341,16 +362,17 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     oldest.execute(() -> oldest.lost(why));
   }
 
-  /** Somebody may want to know what is wrong. */
+  /** Logs a problem that the operator may want to know about. */
   @Override
   public void troubled(String line) {
     faultLog.say(line);
   }
 
   /**
-   * Dials. The result completes with the link to the peer (which is another one, if both sides
-   * dialled at once and that one stays), on its event loop and after it was reported. A peer that
-   * is not reached by its address is looked for at the relays where we listen.
+   * Dials a peer. The result completes with the link to the peer, on the link's event loop and
+   * after the link has been reported. If both sides dialled at the same time and the other link
+   * survives, the result is the other link. A peer that cannot be reached at its address is dialled
+   * through the relays on which this node listens.
    */
   public CompletableFuture<Link> dial(Multiaddr address, Optional<PeerId> expected) {
     Optional<Multiaddr> relay = address.relay();
@@ -362,12 +384,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         : Futures.orElse(connect(address, expected), e -> relays.dialAnywhere(expected.get(), e));
   }
 
-  /** Whether addresses of this kind can be dialled from here. A relay may be linked already. */
+  /**
+   * Returns whether this host can dial addresses of this type. A link to a relay may exist already.
+   */
   boolean canDial(Multiaddr address) {
     return address.relay().orElse(address).tcpTarget().map(sockets::canDial).orElse(true);
   }
 
-  /** Dials an address of the peer itself. */
+  /** Dials a direct address of the peer. */
   @Override
   public CompletableFuture<Link> connect(Multiaddr address, Optional<PeerId> expected) {
     Optional<TcpTarget> target = address.tcpTarget();
@@ -389,7 +413,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return CompletableFuture.failedFuture(new TransportException(why));
   }
 
-  // ---- what links ask
+  // ---- Link.Host methods
 
   @Override
   public Wire wire(Link link, boolean dialer, Optional<PeerId> expected) {
@@ -464,7 +488,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       listener.unlinked(link, fault.text());
     }
     boolean hasVanished =
-        link.isSecured() && fault.kind() == WireFault.Kind.TIMEOUT; // as phones do
+        link.isSecured() && fault.kind() == WireFault.Kind.TIMEOUT; // This is normal for phones.
     if (fault.kind() != WireFault.Kind.CLOSED && !hasVanished) {
       faultLog.say("closed the connection with " + link.name() + ": " + fault);
     }
@@ -476,7 +500,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   @Override
   public void broken(Link link, Throwable cause) {
-    LOG.error("the connection with {} ends over an error of ours", link.name(), cause);
+    LOG.error("the connection with {} is closed because of an internal error", link.name(), cause);
   }
 
   // ---- identify
@@ -501,12 +525,15 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     whenIdentified.accept(link, push);
   }
 
-  /** Tells somebody what peers say they are, on the event loop of the link; before the start. */
+  /**
+   * Registers a callback for the identify messages of peers. The callback runs on the event loop of
+   * the link. Must be called before {@link #start}.
+   */
   void whenIdentified(BiConsumer<Link, Identify> heard) {
     whenIdentified = whenIdentified.andThen(heard);
   }
 
-  /** What the peer said it is, while it is connected. */
+  /** Returns the identify information of a peer, as long as the peer is connected. */
   public Optional<Identify> identified(PeerId peer) {
     return Optional.ofNullable(identified.get(peer));
   }
@@ -521,29 +548,29 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         Optional.of(options.agentVersion()));
   }
 
-  // ---- use
+  // ---- queries and lifecycle
 
   @Override
   public Optional<Link> link(PeerId peer) {
     return table.get(peer);
   }
 
-  /** A link that is about to close is not the one to its peer any more. */
+  /** Removes a link that is about to close from the connection table. */
   void retire(Link link) {
     table.remove(link.remote(), link);
   }
 
-  /** Inbound connections whose peer is not proven yet. */
+  /** Returns the number of inbound connections whose peer is not yet authenticated. */
   public int connectionsBeingSetUp() {
     return pending.size();
   }
 
-  /** Connections of any kind that are open. */
+  /** Returns the number of open connections of any kind. */
   public int connections() {
     return links.size();
   }
 
-  /** Runs a task once some time has passed. */
+  /** Runs a task after a delay. */
   @Override
   public void later(long millis, Runnable task) {
     sockets.later(millis, task);

@@ -21,20 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The port's connection over one sync stream.
+ * Implements the {@link Connection} port on one sync stream.
  *
- * <p>Two threads meet here. The caller's: {@link #send} and {@link #consumed} count, queue and ask
- * the event loop to come. The event loop's: it moves frames from the queue to the stream, and from
- * the stream to the listener, whose calls are serial because all of them are made there. Frames
- * wait in two places on the way out, in the queue here and in the muxer; on the way in they wait as
- * bytes inside the window that the peer was granted, until the connection is reported.
+ * <p>Two threads use an instance. On the caller's thread, {@link #send} and {@link #consumed}
+ * update counters, queue frames and schedule work on the event loop. The event loop moves frames
+ * from the queue to the stream, and from the stream to the listener. Listener calls are serial,
+ * because all of them run on the event loop.
+ *
+ * <p>Outgoing frames are buffered in two places: in the queue of this class and in the muxer. Until
+ * the connection is reported, incoming frames are buffered as bytes within the window that was
+ * granted to the peer.
  */
 final class SyncConnection implements Connection, SyncStream.Receiver {
-  /** Told of the connection's beginning and end, on any thread. */
+  /** Receives notifications, on any thread, when the connection opens and closes. */
   interface Owner {
     void opened(SyncConnection connection);
 
-    /** Before the listener is told of the end: from here on the peer can be dialled again. */
+    /**
+     * Reports that the connection is closing, before the listener is notified. From this point, the
+     * peer can be dialled again.
+     */
     void ending(SyncConnection connection);
   }
 
@@ -53,12 +59,15 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
 
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  /** Set on the event loop, when the protocol is agreed. */
+  /** Set on the event loop when the protocol has been negotiated. */
   private @Nullable SyncStream stream;
 
   private boolean streamWritable = true;
 
-  /** Touched on the event loop only; empty before the connection is reported and after its end. */
+  /**
+   * Accessed only on the event loop. Empty before the connection is reported and after it has
+   * closed.
+   */
   private Optional<ConnectionListener> listener = Optional.empty();
 
   private Runnable afterEnd = () -> {};
@@ -78,7 +87,10 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
     return link;
   }
 
-  /** Completes once the listener knows of the connection; fails if it never will. */
+  /**
+   * Returns a future that completes when the connection has been reported to the listener, and
+   * fails if it never will be.
+   */
   CompletableFuture<PeerId> opened() {
     return opened;
   }
@@ -87,7 +99,7 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
     return ended.get();
   }
 
-  // ---- the port
+  // ---- Connection methods
 
   @Override
   public PeerId remote() {
@@ -149,10 +161,11 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
   }
 
   /**
-   * Reports the connection, and hands over the frames that have come meanwhile; called once, by the
-   * owner, on the event loop.
+   * Reports the connection to the listener, and delivers the frames that have already arrived. The
+   * owner calls this method once, on the event loop.
    *
-   * @param then runs when the listener has heard the end, or never will hear of the connection
+   * @param then runs after the listener has been notified of the close, or when it is certain that
+   *     the connection will never be reported
    */
   void report(TransportListener heard, Runnable then) {
     if (ended.get()) {
@@ -170,7 +183,10 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
     resume();
   }
 
-  /** Calls the listener, if there is one. What it throws is its own fault and ends nothing. */
+  /**
+   * Calls the listener, if there is one. An exception from the listener is logged and does not
+   * close the connection.
+   */
   private void tell(Consumer<ConnectionListener> call) {
     try {
       listener.ifPresent(call);
@@ -244,15 +260,15 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
   }
 
   /**
-   * Ends the connection; repeating does nothing. The listener is told of it on the event loop,
-   * behind the call that it may be in.
+   * Closes the connection. Further calls have no effect. The listener is notified on the event
+   * loop, after any listener call in progress.
    */
   void finish(String reason) {
     if (ended.compareAndSet(false, true)) {
       unsent.end();
       owner.ending(this);
       if (!link.execute(() -> tellTheEnd(reason))) {
-        tellTheEnd(reason); // the event loop has ended, and nobody else calls the listener
+        tellTheEnd(reason); // The event loop has stopped, so no other thread calls the listener.
       }
       opened.completeExceptionally(new TransportException(remote() + ": " + reason));
     }

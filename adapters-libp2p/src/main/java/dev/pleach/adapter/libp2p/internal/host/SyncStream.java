@@ -9,27 +9,32 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * One end of {@code /pleach/sync/1}: frames {@code uvarint length ‖ body} in both directions, for
- * as long as the connection lives. Opened by the dialer of the connection.
+ * Sends and receives the frames of {@code /pleach/sync/1}. Frames have the form {@code uvarint
+ * length ‖ body} and flow in both directions for the lifetime of the connection. The dialer of the
+ * connection opens the stream.
  *
- * <p>A frame has at least one byte of body and at most {@value #FRAME_BYTES_MAX} bytes with its
- * prefix; a longer one is refused at its prefix. A fault here ends the whole connection: frames
- * were lost, and only a new connection begins anew.
+ * <p>A frame has a body of at least one byte, and at most {@value #FRAME_BYTES_MAX} bytes including
+ * its prefix. A longer frame is rejected as soon as its prefix arrives. A fault on this stream
+ * closes the entire connection, because frames were lost and only a new connection restarts the
+ * protocol.
  */
 public final class SyncStream implements StreamHandler {
   public static final String ID = "/pleach/sync/1";
 
-  /** Longest frame, prefix included. */
+  /** The maximum size of a frame, including its prefix. */
   public static final int FRAME_BYTES_MAX = 65_536;
 
-  /** Longest body: a frame of this length needs three bytes of prefix. */
+  /** The maximum size of a body. A frame of this size needs a prefix of three bytes. */
   public static final int BODY_BYTES_MAX = FRAME_BYTES_MAX - 3;
 
-  /** Takes the frames of one stream, on the thread of the connection. */
+  /** Receives the frames of one stream, on the thread of the connection. */
   interface Receiver {
     void opened(SyncStream stream);
 
-    /** Whether another frame is wanted now; if not, {@link SyncStream#resume} says when. */
+    /**
+     * Returns whether the receiver accepts another frame now. After returning false, the receiver
+     * calls {@link SyncStream#resume} when it is ready.
+     */
     boolean wantsFrame();
 
     void frame(byte[] body);
@@ -55,9 +60,9 @@ public final class SyncStream implements StreamHandler {
   }
 
   /**
-   * Queues one frame; the array must not be changed afterwards.
+   * Queues one frame. The array must not be changed afterwards.
    *
-   * @return false when enough is waiting; then {@link Receiver#writable} follows
+   * @return false if the send buffer is full; {@link Receiver#writable} is then called later
    */
   boolean send(byte[] body) {
     ByteBuffer prefix = ByteBuffer.allocate(Varint.size(body.length));
@@ -66,12 +71,12 @@ public final class SyncStream implements StreamHandler {
     return stream.write(ByteBuffer.wrap(body));
   }
 
-  /** The receiver is done with so many bytes of bodies. */
+  /** Reports that the receiver has consumed this many bytes of frame bodies. */
   void consumed(int bytes) {
     stream.consumed(bytes);
   }
 
-  /** The receiver wants frames again. */
+  /** Delivers buffered frames for as long as the receiver accepts them. */
   void resume() throws WireFault {
     while (receiver.wantsFrame()) {
       long before = frames.size();

@@ -1,4 +1,4 @@
-/** The table of connections, and the transport that the port asks for. */
+/** Contains the connection table and the implementation of the transport port. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.host;
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the connection limits and the log lines of {@link Capacity}. */
 class CapacityTest {
   private final List<String> lines = new ArrayList<>();
   private long nanos;

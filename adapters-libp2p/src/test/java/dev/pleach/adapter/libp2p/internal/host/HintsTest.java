@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which addresses of strangers are followed; nothing is dialled here. */
+/**
+ * Tests which address hints from untrusted peers may be dialled. No address is actually dialled.
+ */
 class HintsTest {
   private static final String OUTSIDE = "198.51.100.7";
   private static final String AT_HOME = "192.168.1.2";
@@ -95,7 +97,9 @@ class HintsTest {
     assertThat(lookUps).hasSize(3);
     lookUps.forEach(Runnable::run);
     assertThat(mayFollow("/dns4/node.example", OUTSIDE)).isTrue();
-    assertThat(mayFollow("/dns4/home.example", OUTSIDE)).as("one leads home").isFalse();
+    assertThat(mayFollow("/dns4/home.example", OUTSIDE))
+        .as("one address of the name is private")
+        .isFalse();
     assertThat(mayFollow("/dns/nobody.example", OUTSIDE)).isFalse();
     assertThat(lookUps).as("looked up once").hasSize(3);
   }
