@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a peer says about itself in {@code /ipfs/id/1.0.0}: {1 publicKey, 2 listenAddrs*, 3
- * protocols*, 4 observedAddr, 5 protocolVersion, 6 agentVersion}.
+ * The message in which a peer describes itself in {@code /ipfs/id/1.0.0}: {1 publicKey, 2
+ * listenAddrs*, 3 protocols*, 4 observedAddr, 5 protocolVersion, 6 agentVersion}.
  *
- * <p>Nothing here is proven but the key, which the reader compares with the connection's. Addresses
- * with unknown parts are dropped; an empty list or Optional means that the message says nothing
- * about it, and in a push that nothing changed.
+ * <p>No field is verified except the key, which the reader compares with the key of the connection.
+ * Addresses with unknown parts are dropped. An empty list or Optional means that the message omits
+ * the field. In a push, it means that the field has not changed.
  *
  * @param publicKey the encoded PublicKey
- * @param listenAddresses where the peer says it listens
- * @param protocols what the peer says it answers
- * @param observed the address it sees us at
- * @param protocolVersion a free text
- * @param agentVersion a free text
+ * @param listenAddresses the addresses on which the peer claims to listen
+ * @param protocols the protocols that the peer claims to support
+ * @param observed the address at which the peer observes the receiver
+ * @param protocolVersion a free-form string
+ * @param agentVersion a free-form string
  */
 public record Identify(
     Optional<Value.ByteString> publicKey,
@@ -35,10 +35,10 @@ public record Identify(
   public static final String ID = "/ipfs/id/1.0.0";
   public static final String PUSH_ID = "/ipfs/id/push/1.0.0";
 
-  /** Longest single message that is read. */
+  /** The maximum size of a single message. */
   static final int MESSAGE_BYTES_MAX = 8_192;
 
-  /** Messages on one stream that are read and merged. */
+  /** The maximum number of messages on one stream that are read and merged. */
   static final int MESSAGES_MAX = 10;
 
   public static final int PROTOCOLS_MAX = 128;
@@ -79,7 +79,10 @@ public record Identify(
     return reader.finish();
   }
 
-  /** This, with what a later message says instead where it says something; lists are joined. */
+  /**
+   * Merges a later message into this one. Fields that are present in the later message replace the
+   * fields of this message, and lists are concatenated.
+   */
   public Identify merge(Identify later) throws WireFault {
     return new Identify(
         later.publicKey.or(() -> publicKey),
@@ -90,7 +93,10 @@ public record Identify(
         later.agentVersion.or(() -> agentVersion));
   }
 
-  /** This as changed by a push: what the push mentions is replaced, lists as a whole. */
+  /**
+   * Returns this information as updated by a push. Fields that are present in the push replace the
+   * current values, and lists are replaced entirely.
+   */
   public Identify changedBy(Identify push) {
     return new Identify(
         publicKey,

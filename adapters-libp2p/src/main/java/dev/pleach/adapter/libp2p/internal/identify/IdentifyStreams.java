@@ -12,11 +12,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The two ends of an identify stream; a push is the same with the ends exchanged. */
+/**
+ * Contains the handlers for the two ends of an identify stream. A push uses the same handlers with
+ * the roles swapped.
+ */
 public final class IdentifyStreams {
   private IdentifyStreams() {}
 
-  /** Says what we are and closes: the asked side of identify, the opening side of a push. */
+  /**
+   * Sends this node's identify message and closes the stream. Used by the responder of an identify
+   * request and by the initiator of a push.
+   */
   public static final class Teller implements StreamHandler {
     private final WireStream stream;
     private final Supplier<Identify> self;
@@ -34,14 +40,17 @@ public final class IdentifyStreams {
 
     @Override
     public void data(ByteBuffer bytes) throws WireFault {
-      throw WireFault.malformed("identify: bytes from the side that listens");
+      throw WireFault.malformed("identify: the receiving side sent data");
     }
 
     @Override
     public void remoteClosed() {}
   }
 
-  /** Told what the peer is: the asking side of identify, the other side of a push. */
+  /**
+   * Receives the peer's identify messages. Used by the initiator of an identify request and by the
+   * receiver of a push.
+   */
   public static final class Hearer implements StreamHandler {
     private final WireStream stream;
     private final Consumer<Identify> heard;
@@ -73,19 +82,23 @@ public final class IdentifyStreams {
     @Override
     public void remoteClosed() throws WireFault {
       if (messages.size() > 0) {
-        throw WireFault.malformed("identify: cut off");
+        throw WireFault.malformed("identify: the message is truncated");
       }
       checkKey(stream.remote());
       heard.accept(sum);
       stream.closeWrite();
     }
 
-    /** The key in the message is of no use but to show a peer that contradicts itself. */
+    /**
+     * Verifies that the key in the message matches the key of the connection. The key has no other
+     * use.
+     */
     private void checkKey(PeerId remote) throws WireFault {
       if (sum.publicKey().isPresent()
           && !PeerIds.decodeKey(sum.publicKey().orElseThrow().bytes()).equals(remote.key())) {
         throw new WireFault(
-            WireFault.Kind.UNAUTHENTICATED, "identify: another key than the connection's");
+            WireFault.Kind.UNAUTHENTICATED,
+            "identify: the key differs from the key of the connection");
       }
     }
   }

@@ -6,11 +6,12 @@ import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 
 /**
- * {@code /ipfs/ping/1.0.0}: 32 bytes, echoed, as often as the asker likes.
+ * Responds to {@code /ipfs/ping/1.0.0} by echoing each payload of 32 bytes, as often as the
+ * initiator sends one.
  *
- * <p>The answering side half-closes when the asker does. One that keeps its half open gets the
- * whole connection closed by js-libp2p, which asks on a fresh stream every 10 s and allows itself
- * one.
+ * <p>The responder half-closes the stream when the initiator does. If the responder left its side
+ * open, js-libp2p would close the entire connection, because js-libp2p pings on a new stream every
+ * 10 s and allows only one such stream.
  */
 public final class Ping implements StreamHandler {
   public static final String ID = "/ipfs/ping/1.0.0";
@@ -30,7 +31,7 @@ public final class Ping implements StreamHandler {
     echo();
   }
 
-  /** Echoes whole pings, and waits with the next while the peer does not take our bytes. */
+  /** Echoes complete pings, and pauses while the peer does not read the responses. */
   private void echo() {
     while (received.size() >= BYTES && stream.unsent() < BYTES * 64L) {
       stream.write(ByteBuffer.wrap(received.take(BYTES)));

@@ -5,7 +5,9 @@ import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
 import dev.pleach.port.Ticker;
 import java.nio.ByteBuffer;
 
-/** Lets one push through in a while: identify messages of a peer are work for us. */
+/**
+ * Allows one identify push per interval, because processing a peer's identify messages costs work.
+ */
 public final class PushGate {
   private final long intervalNanosMin;
   private final Ticker ticker;
@@ -17,7 +19,7 @@ public final class PushGate {
     this.ticker = ticker;
   }
 
-  /** A handler that refuses its stream when it comes too soon after another. */
+  /** Wraps a handler so that its stream is rejected if it opens too soon after the previous one. */
   public StreamHandler guard(StreamHandler handler) {
     return new StreamHandler() {
       @Override

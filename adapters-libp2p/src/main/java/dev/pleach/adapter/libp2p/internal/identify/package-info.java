@@ -1,4 +1,4 @@
-/** The small protocols that each libp2p host speaks: identify and ping. */
+/** Implements identify and ping, the small protocols that every libp2p host supports. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.identify;
 
