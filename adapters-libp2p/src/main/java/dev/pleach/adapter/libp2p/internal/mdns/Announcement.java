@@ -12,23 +12,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a peer says of itself on the local network: {@code _p2p._udp.local} PTR its name there, and
- * TXT of that name with {@code dnsaddr=} and a multiaddr for each address, as libp2p has it. We add
- * texts of {@code pleach=} and up to 31 tags of 8 bytes, one for each topic.
+ * The mDNS records with which a peer announces itself on the local network. As the libp2p
+ * specification defines, a PTR record maps {@code _p2p._udp.local} to the peer's name, and a TXT
+ * record of that name contains {@code dnsaddr=} and a multiaddr for each address. Pleach adds
+ * strings that consist of {@code pleach=} and up to 31 tags of 8 bytes, with one tag per topic.
  *
- * @param name random, another at each start
- * @param ttlSeconds how long this holds; 0 says goodbye
- * @param addresses multiaddrs
- * @param tags by which who knows a topic too recognises it
+ * @param name a random name, which changes at each start
+ * @param ttlSeconds how long the announcement is valid; 0 withdraws it (an mDNS goodbye)
+ * @param addresses the peer's multiaddrs
+ * @param tags the values by which other peers that know a topic recognise the topic
  * @see <a href="https://github.com/libp2p/specs/blob/master/discovery/mdns.md">mDNS in libp2p</a>
  */
 record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Long> tags) {
   static final String SERVICE = "_p2p._udp.local";
 
-  /** Further topics are not told: the message would become too long. */
+  /** The maximum number of announced topics. More would make the message too long. */
   static final int TAGS_MAX = 512;
 
-  /** Further addresses are not told. */
+  /** The maximum number of announced addresses. */
   static final int ADDRESSES_MAX = 16;
 
   private static final String ADDRESS = "dnsaddr=";
@@ -42,8 +43,9 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
   }
 
   /**
-   * Returns the head of HMAC-SHA-256 over the name, with the topic as the key: others learn nothing
-   * of the topic from it, nor that two peers or two starts have one in common.
+   * Returns the first 8 bytes of the HMAC-SHA-256 of the name, with the topic as the key. The tag
+   * reveals nothing about the topic to outsiders, not even that two peers or two runs of one peer
+   * share a topic.
    */
   static long tag(Topic topic, String name) {
     byte[] tag =
@@ -83,11 +85,14 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
     return texts;
   }
 
-  /** Returns what a message tells of peers; nothing if it is about other services. */
+  /**
+   * Returns the announcements in a message, or an empty list if the message is about other
+   * services.
+   */
   static List<Announcement> read(DnsMessage message) {
     Map<String, List<String>> texts = new HashMap<>();
     for (DnsMessage.Item item : message.records()) {
-      if (item.type() == DnsMessage.TXT) { // some send one for each address
+      if (item.type() == DnsMessage.TXT) { // Some peers send one record per address.
         texts.computeIfAbsent(item.name(), name -> new ArrayList<>()).addAll(item.texts());
       }
     }

@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A message of multicast DNS (RFC 1035, section 4; RFC 6762), as far as peers are found by it:
- * records that are neither PTR nor TXT are passed over. Names have no dot at their end, and their
- * capitals have become small letters.
+ * A multicast DNS message (RFC 1035, section 4; RFC 6762), reduced to the parts that peer discovery
+ * needs. Records other than PTR and TXT are skipped. Names are in lower case and have no trailing
+ * dot.
  *
- * @param isResponse whether it answers
- * @param questions what it asks
- * @param records answers and additional records
+ * @param isResponse whether the message is a response
+ * @param questions the question section
+ * @param records the answers and additional records
  */
 record DnsMessage(boolean isResponse, List<Question> questions, List<Item> records) {
-  /** Longest message, as RFC 6762 has it. */
+  /** The maximum size of a message, from RFC 6762. */
   static final int BYTES_MAX = 9_000;
 
-  /** Most questions and records in one. */
+  /** The maximum total number of questions and records in one message. */
   static final int ITEMS_MAX = 64;
 
   static final int NAME_BYTES_MAX = 255;
@@ -34,32 +34,36 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
   private static final int LABEL_BYTES_MAX = 63;
   private static final int IS_RESPONSE = 0x8000;
 
-  /** Response, and from who knows: RFC 6762 wants both bits. */
+  /** The flags of an authoritative response. RFC 6762 requires both bits. */
   private static final int ANSWERS = 0x8400;
 
-  /** Kind of question and outcome, which are 0 in all of multicast DNS. */
+  /** The opcode and response code bits, which are always 0 in multicast DNS. */
   private static final int OTHER_USES = 0x780f;
 
   private static final int INTERNET = 1;
 
-  /** On a TXT record: it takes the place of what was said before under this name. */
+  /**
+   * The cache-flush bit, set on TXT records. The record replaces earlier records with the same
+   * name.
+   */
   private static final int ALONE = 0x8000;
 
   /**
-   * A question.
+   * A DNS question.
    *
-   * @param name about what
-   * @param type the type of record that is asked for
+   * @param name the queried name
+   * @param type the requested record type
    */
   record Question(String name, int type) {}
 
   /**
-   * A record.
+   * A DNS resource record.
    *
-   * @param name what it is about
+   * @param name the name to which the record belongs
    * @param type {@link #PTR} or {@link #TXT}
-   * @param ttlSeconds how long it holds; 0 takes it back
-   * @param texts for PTR one, the name it points to; a character for each byte
+   * @param ttlSeconds how long the record is valid; 0 withdraws the record
+   * @param texts the strings of the record, with one character per byte. A PTR record has one
+   *     string, the name to which it points.
    */
   record Item(String name, int type, long ttlSeconds, List<String> texts) {}
 
@@ -77,7 +81,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
     return new DnsMessage(true, List.of(), records);
   }
 
-  // ---- writing
+  // ---- encoding
 
   byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
@@ -118,7 +122,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
     out.put((byte) bytes.length).put(bytes);
   }
 
-  // ---- reading
+  // ---- decoding
 
   static DnsMessage decode(byte[] bytes) throws WireFault {
     if (bytes.length > BYTES_MAX) {
@@ -131,7 +135,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
     int asked = in.getShort() & 0xffff;
     int told = (in.getShort() & 0xffff) + (in.getShort() & 0xffff) + (in.getShort() & 0xffff);
     if ((flags & OTHER_USES) != 0) {
-      throw WireFault.malformed("not a message of multicast DNS");
+      throw WireFault.malformed("not a multicast DNS message");
     }
     if (asked + told > ITEMS_MAX) {
       throw WireFault.tooMany("records in an mDNS message", ITEMS_MAX);
@@ -165,7 +169,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
       records.add(new Item(name, type, ttl, texts(in, end)));
     }
     if (in.position() > end) {
-      throw WireFault.malformed("an mDNS record is longer than it says");
+      throw WireFault.malformed("an mDNS record is longer than its declared length");
     }
     in.position(end);
   }
@@ -181,7 +185,10 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
     return texts;
   }
 
-  /** Reads a name, whose end may stand elsewhere: each pointer leads further back, so it ends. */
+  /**
+   * Reads a name that may end with a compression pointer. Each pointer must point further back, so
+   * the loop terminates.
+   */
   private static String name(ByteBuffer in) throws WireFault {
     StringBuilder name = new StringBuilder();
     int from = in.position();
@@ -204,7 +211,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
         need(in, 1);
         int to = (length & LABEL_BYTES_MAX) << 8 | in.get() & 0xff;
         if (length < 0xc0 || to >= from) {
-          throw WireFault.malformed("a name in an mDNS message does not lead back");
+          throw WireFault.malformed("a name pointer in an mDNS message does not point backwards");
         }
         behind = behind < 0 ? in.position() : behind;
         from = to;
@@ -217,7 +224,7 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
 
   private static void need(ByteBuffer in, int count) throws WireFault {
     if (in.remaining() < count) {
-      throw WireFault.malformed("an mDNS message is cut off");
+      throw WireFault.malformed("an mDNS message is truncated");
     }
   }
 }

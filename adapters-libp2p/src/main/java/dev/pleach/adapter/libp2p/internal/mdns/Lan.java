@@ -4,23 +4,30 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * The local networks on which we are, as far as others may find us there. For one thread, but for
- * {@link #wake}. Nothing is thrown: what cannot be sent is as good as lost on the way.
+ * Sends and receives multicast messages on the local networks on which this node can be discovered.
+ * Not thread-safe, except for {@link #wake}. The methods throw no exceptions; a message that cannot
+ * be sent is treated as lost in transit.
  */
 interface Lan extends AutoCloseable {
-  /** Sends a message to everybody who listens there, us included. */
+  /** Sends a message to all listeners on the local networks, including this node. */
   void send(byte[] message);
 
-  /** Waits for a message from there; empty after so many milliseconds, or when woken. */
+  /**
+   * Waits for a message. Returns an empty optional after the given number of milliseconds, or when
+   * {@link #wake} is called.
+   */
   Optional<byte[]> receive(long millis);
 
-  /** Ends the waiting, or the next one. Any thread may call. */
+  /** Interrupts the current or next call of {@link #receive}. May be called from any thread. */
   void wake();
 
-  /** Whether an address lies on one of them. */
+  /** Returns whether an address is on one of the local networks. */
   boolean contains(InetAddress ip);
 
-  /** Why nobody there can be reached; empty if somebody may be. */
+  /**
+   * Returns the reason why no peer on the local networks can be reached, or an empty optional if
+   * peers may be reachable.
+   */
   Optional<String> trouble();
 
   @Override

@@ -29,15 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the peers of a topic on the local network by multicast DNS. It speaks there only while we
- * gather under some topic, on a thread of its own, which the first gathering starts.
+ * Discovers the peers of a topic on the local network by multicast DNS. Messages are sent only
+ * while at least one topic is joined. The work runs on a dedicated thread, which starts when the
+ * first topic is joined.
  */
 public final class Mdns implements PeerDiscovery, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Mdns.class);
   private static final int CLOSE_SECONDS_MAX = 10;
-  private static final int NAME_BYTES = 20; // 32 letters, as few as libp2p wants
+  private static final int NAME_BYTES = 20; // 32 characters, the minimum for libp2p.
 
-  /** Further messages in the same second are passed over. */
+  /** The maximum number of messages processed per second. Further messages are ignored. */
   static final int MESSAGES_PER_SECOND_MAX = 100;
 
   private final Supplier<List<Multiaddr>> listening;
@@ -51,7 +52,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Lan> lan = Optional.empty(); // guarded by this
 
-  // For the thread alone.
+  // Accessed only on the mDNS thread.
   private final List<Gathered> gatherings = new ArrayList<>();
   private final Timetable timetable = new Timetable();
   private long second;
@@ -73,16 +74,17 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
   }
 
   /**
-   * Speaks on the networks of the addresses where we listen, loopback never among them.
+   * Creates a discovery service for the networks of the listen addresses. Loopback is never used.
    *
-   * @param listening without our peer id; asked again and again, since devices move
+   * @param listening supplies the listen addresses without the peer id; called repeatedly, because
+   *     devices change networks
    */
   public static Mdns create(
       PeerId self, Supplier<List<Multiaddr>> listening, Entropy entropy, Ticker ticker) {
     return new Mdns(self, listening, entropy, ticker, () -> new MulticastLan(listening));
   }
 
-  /** Whether somebody on a local network can dial one of the addresses to listen on. */
+  /** Returns whether a peer on a local network could dial one of the listen addresses. */
   public static boolean isOfUse(List<PeerAddress> listen) {
     return listen.stream()
         .flatMap(address -> ip(address).stream())
@@ -93,11 +95,11 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     try {
       return Multiaddr.parse(address.text()).tcpTarget().flatMap(TcpTarget::ip);
     } catch (WireFault e) {
-      return Optional.empty(); // whoever listens there will be told
+      return Optional.empty(); // The attempt to listen reports the error.
     }
   }
 
-  /** Finds those who are on the same network and no others. */
+  /** Returns false, because only peers on the same network are found. */
   @Override
   public boolean findsAll() {
     return false;
@@ -130,7 +132,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     return ticker.nanos() / 1_000_000;
   }
 
-  // ---- on the thread
+  // ---- on the mDNS thread
 
   private void speak(Lan there) {
     Neighbours neighbours = new Neighbours(self, there::contains);
@@ -142,7 +144,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
         there.send(message(Timetable.Word.GOODBYE, neighbours));
       }
     } catch (RuntimeException e) {
-      LOG.error("nobody is found on the local network any more, over an error of ours", e);
+      LOG.error("discovery on the local network has stopped because of an internal error", e);
     }
   }
 
@@ -204,13 +206,13 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
       }
       boolean isChanged = false;
       for (Announcement told : Announcement.read(message)) {
-        // Others do not matter, and so they cost nothing either.
+        // Peers without a shared topic are not stored, so they use no resources.
         boolean isOfUs = gatherings.stream().anyMatch(one -> one.isSharedBy(told));
         isChanged |= isOfUs ? neighbours.hear(told, now) : neighbours.forget(told.name());
       }
       return isChanged;
     } catch (WireFault e) {
-      LOG.debug("passed over a message on the local network: {}", e.text());
+      LOG.debug("ignored an invalid message on the local network: {}", e.text());
       return false;
     }
   }
@@ -242,7 +244,10 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     }
   }
 
-  /** One gathering; on the thread, but for {@link #close}. */
+  /**
+   * The discovery state for one joined topic. Used only on the mDNS thread, except for {@link
+   * #close}.
+   */
   private final class Gathered implements Gathering {
     private final Topic topic;
     private final Listener listener;
@@ -261,7 +266,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
       return told.tags().contains(Announcement.tag(topic, told.name()));
     }
 
-    /** Tells what has changed since the last time. */
+    /** Notifies the listener of the changes since the previous call. */
     void tell(Neighbours neighbours, Optional<String> trouble) {
       String reason = trouble.orElse("");
       if (!said.equals(Optional.of(reason))) {
@@ -280,7 +285,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
       Map.copyOf(found)
           .forEach(
               (peer, addresses) -> {
-                if (!addresses.equals(there.get(peer))) { // it has left, or moved
+                if (!addresses.equals(there.get(peer))) { // The peer left or changed its addresses.
                   found.remove(peer);
                   call(() -> listener.lost(peer));
                 }
@@ -310,7 +315,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     }
   }
 
-  /** Says goodbye and ends the threads. */
+  /** Sends an mDNS goodbye and stops the threads. */
   @Override
   public void close() {
     synchronized (this) {

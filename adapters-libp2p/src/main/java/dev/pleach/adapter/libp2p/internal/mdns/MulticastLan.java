@@ -27,16 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The networks of the addresses where we listen, by multicast over IPv4 (224.0.0.251, port 5353).
- * Loopback is none of them: whoever listens there alone, or nowhere, opens no socket. The addresses
- * are looked at before each message that is sent, since devices move.
+ * Sends and receives IPv4 multicast (224.0.0.251, port 5353) on the networks of the listen
+ * addresses. Loopback is excluded, so a node that listens only on loopback, or on no address, opens
+ * no socket. The addresses are checked before each message is sent, because devices change
+ * networks.
  */
 final class MulticastLan implements Lan {
   private static final Logger LOG = LoggerFactory.getLogger(MulticastLan.class);
   private static final byte[] GROUP = {(byte) 224, 0, 0, (byte) 251};
   private static final int PORT = 5353;
 
-  /** RFC 6762, section 11: routers do not pass it on, and it shows that none did. */
+  /**
+   * The IP TTL from RFC 6762, section 11. Routers do not forward the packets, and the value proves
+   * that no router did.
+   */
   private static final int TTL = 255;
 
   private final Supplier<List<Multiaddr>> listening;
@@ -52,7 +56,7 @@ final class MulticastLan implements Lan {
       this.selector = Selector.open();
       this.group = new InetSocketAddress(InetAddress.getByAddress(GROUP), PORT);
     } catch (IOException e) {
-      throw new UncheckedIOException("no local network can be listened to", e);
+      throw new UncheckedIOException("cannot listen on the local network", e);
     }
   }
 
@@ -62,7 +66,7 @@ final class MulticastLan implements Lan {
       join(networks());
       trouble =
           joined.isEmpty()
-              ? Optional.of("this node listens on no local network")
+              ? Optional.of("this node does not listen on any local network")
               : Optional.empty();
       for (NetworkInterface each : List.copyOf(joined.keySet())) {
         send(message, each);
@@ -78,7 +82,10 @@ final class MulticastLan implements Lan {
       open.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
       open.send(ByteBuffer.wrap(message), group);
     } catch (SocketException e) {
-      LOG.debug("cannot send on {}: {}", network.getName(), e.getMessage()); // it may be going away
+      LOG.debug(
+          "cannot send on {}: {}",
+          network.getName(),
+          e.getMessage()); // The interface may be going down.
     }
   }
 
@@ -91,7 +98,7 @@ final class MulticastLan implements Lan {
     closeChannel();
   }
 
-  /** Returns the interfaces that have an address where we listen, with multicast. */
+  /** Returns the interfaces that support multicast and have one of the listen addresses. */
   private List<NetworkInterface> networks() throws SocketException {
     List<NetworkInterface> all = new ArrayList<>();
     for (Multiaddr address : listening.get()) {
@@ -132,13 +139,13 @@ final class MulticastLan implements Lan {
     }
   }
 
-  /** Opens the port of all multicast DNS, which others on this machine use as well. */
+  /** Opens the multicast DNS port, which is shared with other programs on this machine. */
   private DatagramChannel open() throws IOException {
     DatagramChannel open = DatagramChannel.open(StandardProtocolFamily.INET);
     try {
       open.setOption(StandardSocketOptions.SO_REUSEADDR, true);
       if (open.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
-        open.setOption(StandardSocketOptions.SO_REUSEPORT, true); // what macOS wants
+        open.setOption(StandardSocketOptions.SO_REUSEPORT, true); // Required on macOS.
       }
       open.setOption(StandardSocketOptions.IP_MULTICAST_TTL, TTL);
       open.bind(new InetSocketAddress(PORT));

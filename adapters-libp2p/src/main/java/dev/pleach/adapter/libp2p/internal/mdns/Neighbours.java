@@ -18,20 +18,20 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Who is on the local network, by what they announce. Pure: times go in, in milliseconds. An
- * address counts only where it lies on that network, so that nobody there can have us dial
- * elsewhere.
+ * Tracks the peers on the local network from their announcements. The class reads no clock; the
+ * caller passes times in milliseconds. An address is accepted only if it is on the local network,
+ * so that a peer cannot make this node dial other networks.
  */
 final class Neighbours {
-  /** Further ones are passed over until others have gone. */
+  /** The maximum number of peers. Further peers are ignored until others are removed. */
   static final int PEERS_MAX = 1_024;
 
   /**
-   * A peer.
+   * A peer on the local network.
    *
-   * @param told what it said last
-   * @param addresses where it can be dialled; at least one
-   * @param untilMillis from when on it counts as gone
+   * @param told the peer's latest announcement
+   * @param addresses the addresses at which the peer can be dialled; at least one
+   * @param untilMillis the time at which the entry expires
    */
   record Neighbour(Announcement told, List<PeerAddress> addresses, long untilMillis) {}
 
@@ -44,12 +44,12 @@ final class Neighbours {
     this.isNear = isNear;
   }
 
-  /** Forgets who had this name on the network; returns whether there was anybody. */
+  /** Removes the peer that announced the given name, and returns whether there was one. */
   boolean forget(String name) {
     return all.values().removeIf(one -> one.told.name().equals(name));
   }
 
-  /** Takes in what somebody announces; returns whether anything has changed by it. */
+  /** Records an announcement, and returns whether the table has changed. */
   boolean hear(Announcement told, long now) {
     List<PeerAddress> addresses = new ArrayList<>();
     Set<PeerId> named = new HashSet<>();
@@ -59,7 +59,7 @@ final class Neighbours {
       peer.ifPresent(id -> addresses.add(new PeerAddress(text)));
     }
     if (named.size() != 1) {
-      return false; // nobody who can be dialled, or several under one name
+      return false; // No dialable peer, or several peers with one name.
     }
     PeerId peer = named.iterator().next();
     if (peer.equals(self) || (!all.containsKey(peer) && all.size() >= PEERS_MAX)) {
@@ -71,7 +71,7 @@ final class Neighbours {
     return before.filter(one -> one.told.equals(told)).isEmpty();
   }
 
-  /** Returns who can be dialled at an address, if we dial there. */
+  /** Returns the peer id in an address, if the address is one that this node may dial. */
   private Optional<PeerId> peerAt(String text) {
     try {
       Multiaddr address = Multiaddr.parse(text);
@@ -79,7 +79,7 @@ final class Neighbours {
           ? address.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new)
           : Optional.empty();
     } catch (WireFault e) {
-      return Optional.empty(); // of a kind that we do not know, such as QUIC; another may do
+      return Optional.empty(); // An unknown protocol such as QUIC. Another address may work.
     }
   }
 
@@ -87,7 +87,7 @@ final class Neighbours {
     return target.ip().filter(isNear).isPresent();
   }
 
-  /** Forgets who has not been heard of for too long; returns whether there was anybody. */
+  /** Removes the peers whose announcements have expired, and returns whether there were any. */
   boolean forget(long now) {
     boolean isAny = false;
     for (Iterator<Neighbour> each = all.values().iterator(); each.hasNext(); ) {
@@ -99,7 +99,7 @@ final class Neighbours {
     return isAny;
   }
 
-  /** Returns when the next one is to be forgotten. */
+  /** Returns the time at which the next entry expires. */
   long nextMillis() {
     return all.values().stream().mapToLong(Neighbour::untilMillis).min().orElse(Long.MAX_VALUE);
   }

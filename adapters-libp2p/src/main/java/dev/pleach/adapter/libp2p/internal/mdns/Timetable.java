@@ -4,25 +4,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * When to speak on the local network. Pure: times go in, in milliseconds.
+ * Decides when to send mDNS announcements and queries. The class reads no clock; the caller passes
+ * times in milliseconds.
  *
- * <p>Who has something new to say announces it at once and, since messages get lost, twice more;
- * after that three times within the time that it holds. Questions are asked with the first three,
- * and are not needed later, since everybody hears every answer.
+ * <p>A change is announced immediately and then twice more, because messages can be lost. After
+ * that, the announcement is repeated three times per TTL. Queries are sent with the first three
+ * announcements. Later queries are unnecessary, because every peer receives every response.
  */
 final class Timetable {
-  /** How long an announcement holds; js-libp2p has the same. */
+  /** The TTL of an announcement. js-libp2p uses the same value. */
   static final long HOLDS_SECONDS = 120;
 
   private static final long AGAIN_MILLIS = HOLDS_SECONDS * 1_000 / 3;
   private static final long[] FIRST_MILLIS = {0, 1_000, 3_000};
 
-  /** Between two answers, as RFC 6762 wants it. */
+  /** The minimum interval between two responses, as RFC 6762 requires. */
   static final long ANSWERS_APART_MILLIS = 1_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** What to say now. */
+  /** A type of message to send. */
   enum Word {
     ASK,
     ANNOUNCE,
@@ -34,7 +35,10 @@ final class Timetable {
   private long announceAt = NEVER;
   private long announcedAt = -ANSWERS_APART_MILLIS;
 
-  /** There is something new to say, and perhaps somebody new to look for. */
+  /**
+   * Restarts the schedule, because the announcement has changed and there may be new peers to
+   * discover.
+   */
   void renew(long now) {
     isLeaving = false;
     questions.clear();
@@ -44,21 +48,21 @@ final class Timetable {
     announceAt = now;
   }
 
-  /** There is nothing to say any more, but that. */
+  /** Stops the schedule after one goodbye message. */
   void rest() {
     isLeaving = true;
     questions.clear();
     announceAt = NEVER;
   }
 
-  /** Somebody asks. */
+  /** Schedules an announcement in response to a query. */
   void asked(long now) {
     if (announceAt != NEVER) {
       announceAt = Math.min(announceAt, Math.max(now, announcedAt + ANSWERS_APART_MILLIS));
     }
   }
 
-  /** Returns what to say now, each time once. */
+  /** Returns the messages that are due. Each scheduled message is returned once. */
   List<Word> due(long now) {
     List<Word> words = new ArrayList<>();
     if (isLeaving) {

@@ -16,10 +16,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the encoding, decoding and limits of {@link DnsMessage}. */
 class DnsMessageTest {
   private static final String SERVICE = Announcement.SERVICE;
 
-  /** {@code _p2p._udp.local}, as it is written. */
+  /** The wire encoding of {@code _p2p._udp.local}. */
   private static final String SERVICE_HEX = "045f703270045f756470056c6f63616c00";
 
   private static byte[] hex(String text) {
@@ -39,13 +40,13 @@ class DnsMessageTest {
     assertThat(DnsMessage.decode(bytes)).isEqualTo(DnsMessage.ask(SERVICE));
   }
 
-  /** A record of another type between them, capitals, and names that end elsewhere. */
+  /** The response contains a record of another type, upper-case characters and compressed names. */
   @Example
   void answer_withPointers_isRead() throws WireFault {
     String whole =
         "0000 8400 0000 0001 0000 0002"
-            + "045f503250045f756470056c6f63616c00" // _P2P._udp.local at 12
-            + "000c 0001 00000078 0004 01 61 c00c" // PTR a.(12), which stands at 39
+            + "045f503250045f756470056c6f63616c00" // _P2P._udp.local at offset 12
+            + "000c 0001 00000078 0004 01 61 c00c" // PTR a.(12), at offset 39
             + "c027 0021 8001 00000078 0007 0000 0000 0fa1 00" // SRV
             + "c027 0010 8001 00000078 0005 01 78 02 79 7a"; // TXT
     assertThat(DnsMessage.decode(hex(whole)))
@@ -59,7 +60,8 @@ class DnsMessageTest {
   @Example
   void pointerThatDoesNotLeadBack_isRefused() {
     for (String name : List.of("c00c", "c00e", "01 61 c00c", "4061")) {
-      assertRefused(hex("0000 0000 0001 0000 0000 0000" + name + "000c 0001 00"), "lead back");
+      assertRefused(
+          hex("0000 0000 0001 0000 0000 0000" + name + "000c 0001 00"), "point backwards");
     }
   }
 

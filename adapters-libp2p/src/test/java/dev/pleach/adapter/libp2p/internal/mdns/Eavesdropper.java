@@ -5,7 +5,10 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks who is on the network of its argument, an address there, and prints what is answered. */
+/**
+ * Sends mDNS queries on the network of the address in its argument, and prints the announced
+ * addresses.
+ */
 public final class Eavesdropper {
   private Eavesdropper() {}
 

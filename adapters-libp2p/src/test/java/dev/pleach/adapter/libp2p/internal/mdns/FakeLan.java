@@ -8,7 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** One host on a local network without sockets, where loopback counts as an address. */
+/**
+ * An in-memory {@link Lan} for one host, which treats every address as local, including loopback.
+ */
 public final class FakeLan implements Lan {
   private static final byte[] WAKE = {};
 
@@ -20,7 +22,7 @@ public final class FakeLan implements Lan {
     all.add(this);
   }
 
-  /** A network; whoever listens there is in the list. */
+  /** Creates an empty network, represented as the list of the hosts that listen on it. */
   public static List<FakeLan> network() {
     return new CopyOnWriteArrayList<>();
   }

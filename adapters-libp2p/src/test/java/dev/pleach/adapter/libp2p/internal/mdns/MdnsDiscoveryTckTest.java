@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of discovery, between transports on loopback and a network without sockets. */
+/**
+ * Tests mDNS against the discovery contract, with transports on loopback and an in-memory local
+ * network.
+ */
 @Tag("integration")
 class MdnsDiscoveryTckTest extends DiscoveryTck {
   private final List<FakeLan> network = FakeLan.network();

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The parts of mDNS that need no network. */
+/** Tests the parts of mDNS discovery that need no network. */
 @Tag("integration")
 class MdnsTest {
   private static final PeerId ALICE = peer(1);
@@ -87,7 +87,7 @@ class MdnsTest {
     String named = "/dns4/example.org/tcp/443/p2p/" + BOB;
     assertThat(neighbours.hear(told("a", away, named, "/ip4/10.0.0.2/tcp/1"), 0)).isFalse();
     assertThat(neighbours.hear(told("a", HERE + BOB, HERE + peer(3)), 0)).isFalse();
-    assertThat(neighbours.hear(told("a", HERE + ALICE), 0)).as("we ourselves").isFalse();
+    assertThat(neighbours.hear(told("a", HERE + ALICE), 0)).as("this node itself").isFalse();
     assertThat(neighbours.hear(told("a", "/quic", away, HERE + BOB), 0)).isTrue();
     assertThat(neighbours.all().get(BOB).addresses()).containsExactly(new PeerAddress(HERE + BOB));
   }
@@ -96,7 +96,7 @@ class MdnsTest {
   void neighbour_staysAsLongAsItIsHeardOf() {
     Neighbours neighbours = ofAlice();
     assertThat(neighbours.hear(told("a", HERE + BOB), 0)).isTrue();
-    assertThat(neighbours.hear(told("a", HERE + BOB), 60_000)).as("no news").isFalse();
+    assertThat(neighbours.hear(told("a", HERE + BOB), 60_000)).as("no change").isFalse();
     assertThat(neighbours.nextMillis()).isEqualTo(180_000);
     assertThat(neighbours.forget(179_999)).isFalse();
     assertThat(neighbours.forget(180_000)).isTrue();
@@ -133,7 +133,7 @@ class MdnsTest {
     Timetable timetable = new Timetable();
     assertThat(timetable.due(0)).isEmpty();
     timetable.asked(0);
-    assertThat(timetable.due(0)).as("nothing to say").isEmpty();
+    assertThat(timetable.due(0)).as("nothing to announce").isEmpty();
     timetable.renew(0);
     for (long at : new long[] {0, 1_000, 3_000}) {
       assertThat(timetable.nextMillis()).isEqualTo(at);
@@ -165,7 +165,7 @@ class MdnsTest {
     List<Multiaddr> loopback = List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1"));
     try (MulticastLan lan = new MulticastLan(() -> loopback)) {
       lan.send(DnsMessage.ask(Announcement.SERVICE).encode());
-      assertThat(lan.trouble()).contains("this node listens on no local network");
+      assertThat(lan.trouble()).contains("this node does not listen on any local network");
       assertThat(lan.isOpen()).isFalse();
     }
   }
@@ -176,10 +176,13 @@ class MdnsTest {
     assertThat(finds("/ip4/10.0.0.1/tcp/0/ws", true)).isTrue();
     assertThat(finds("/ip4/0.0.0.0/tcp/0", false)).isFalse();
     assertThat(finds("/ip4/127.0.0.1/tcp/0", true)).isFalse();
-    assertThat(finds(HERE + BOB + "/p2p-circuit", true)).as("at a relay alone").isFalse();
+    assertThat(finds(HERE + BOB + "/p2p-circuit", true)).as("listens only on a relay").isFalse();
   }
 
-  /** The transport is made and not started, so it opens no socket. */
+  /**
+   * Returns whether the transport has discovery. The transport is created but not started, so it
+   * opens no socket.
+   */
   private static boolean finds(String listen, boolean isOn) {
     Libp2pOptions options = Libp2pOptions.defaults().withListen(new PeerAddress(listen));
     SigningKey key = SigningKey.ofSeed(new byte[32]);
