@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The two ends of a stream of {@code /libp2p/autonat/1.0.0}, on which a peer is asked to dial us:
- * {1 type, 2 dial {1 peer {1 id, 2 addresses*}}, 3 answer {1 status, 2 text, 3 address}}.
+ * Implements both ends of {@code /libp2p/autonat/1.0.0}, with which a node asks a peer to dial it
+ * back. The message fields are {1 type, 2 dial {1 peer {1 id, 2 addresses*}}, 3 answer {1 status, 2
+ * text, 3 address}}.
  */
 public final class AutoNat {
   public static final String ID = "/libp2p/autonat/1.0.0";
@@ -25,10 +26,10 @@ public final class AutoNat {
   private static final int ANSWER = 1;
   private static final int OK = 0;
 
-  /** The peer was dialled, and not reached. */
+  /** The status for a peer that was dialled but not reached. */
   public static final int DIAL_ERROR = 100;
 
-  /** There was no address that we would dial. */
+  /** The status for a request that contained no address that the server is willing to dial. */
   public static final int DIAL_REFUSED = 101;
 
   private static final String WHAT = "AutoNAT message";
@@ -65,7 +66,7 @@ public final class AutoNat {
     void read(byte[] bytes) throws WireFault;
   }
 
-  /** Reads the bytes of one field, as often as it is there. */
+  /** Passes the bytes of each occurrence of one field to the reader. */
   private static void each(byte[] message, int wanted, Reader reader) throws WireFault {
     Protobuf.read(
         message,
@@ -78,13 +79,13 @@ public final class AutoNat {
   }
 
   /**
-   * What became of a request.
+   * The result of a dial-back request.
    *
-   * @param status {@link #DIAL_ERROR} or another number, if there is no address
+   * @param status the status code; {@link #DIAL_ERROR} or another error code if there is no address
    * @param reached the address at which the peer was reached
    */
   public record Answer(int status, Optional<Multiaddr> reached) {
-    /** The peer was reached. */
+    /** Returns the response for a peer that was reached at the given address. */
     public static Answer reached(Multiaddr address) {
       return new Answer(OK, Optional.of(address));
     }
@@ -122,16 +123,16 @@ public final class AutoNat {
     }
   }
 
-  /** Asks whether we can be dialled at one of some addresses. */
+  /** Asks the peer whether this node can be dialled at one of the given addresses. */
   public static final class Asker extends OneMessage {
     private final PeerId self;
     private final List<Multiaddr> addresses;
     private final Consumer<Multiaddr> reached;
 
     /**
-     * Begins.
+     * Creates the handler.
      *
-     * @param reached told of the address that is right, if one is
+     * @param reached receives the address at which this node was reached, if there is one
      */
     public Asker(
         WireStream stream, PeerId self, List<Multiaddr> addresses, Consumer<Multiaddr> reached) {
@@ -153,7 +154,7 @@ public final class AutoNat {
     }
   }
 
-  /** Dials the peer that asks. */
+  /** Dials the requesting peer back and sends the result. */
   public static final class Answerer extends OneMessage {
     private final Link link;
     private final Function<List<Multiaddr>, CompletableFuture<Answer>> dialling;

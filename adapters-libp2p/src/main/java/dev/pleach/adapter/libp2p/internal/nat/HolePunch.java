@@ -14,21 +14,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The two ends of a stream of {@code /libp2p/dcutr}, on which two peers at a relay tell each other
- * their addresses and agree on a moment at which both dial: each router then takes what comes from
- * outside for an answer.
+ * Implements both ends of {@code /libp2p/dcutr}, the hole punching protocol. Two peers that are
+ * connected through a relay exchange their addresses and agree on a moment at which both dial. Each
+ * router then treats the incoming packets as responses.
  */
 public final class HolePunch {
   public static final String ID = "/libp2p/dcutr";
 
   private HolePunch() {}
 
-  /** Dials the peer, when the moment has come. */
+  /** Dials the peer after the agreed delay. */
   public interface Dialling {
     void dial(List<Multiaddr> addresses, long afterMillis);
   }
 
-  /** What both ends do. */
+  /** The behaviour that the initiator and the responder share. */
   private abstract static class End implements StreamHandler {
     final WireStream stream;
     final Supplier<List<Multiaddr>> own;
@@ -52,7 +52,11 @@ public final class HolePunch {
     static void expect(int type, PunchMessage message) throws WireFault {
       if (message.type() != type) {
         throw WireFault.malformed(
-            "hole punching: message " + message.type() + " where " + type + " belongs");
+            "hole punching: received message type "
+                + message.type()
+                + " where type "
+                + type
+                + " was expected");
       }
     }
 
@@ -73,17 +77,17 @@ public final class HolePunch {
     }
   }
 
-  /** The peer that was dialled through the relay begins. */
+  /** The side that starts the exchange, which is the peer that was dialled through the relay. */
   public static final class Asker extends End {
     private final Ticker ticker;
     private final long millisMax;
     private final long startedNanos;
 
     /**
-     * Begins an attempt.
+     * Creates the handler for one attempt.
      *
-     * @param own where we may be reached
-     * @param millisMax for the peer's answer
+     * @param own supplies the addresses at which this node may be reachable
+     * @param millisMax the timeout for the peer's response
      */
     public Asker(
         WireStream stream,
@@ -109,7 +113,10 @@ public final class HolePunch {
       say(PunchMessage.CONNECT, own.get());
     }
 
-    /** The peer dials when it hears us, half a round trip from now, and so do we. */
+    /**
+     * Sends SYNC and schedules the dial. The peer dials when SYNC arrives, half a round trip from
+     * now, and this node dials at the same time.
+     */
     @Override
     void take(PunchMessage message) throws WireFault {
       expect(PunchMessage.CONNECT, message);
@@ -126,7 +133,7 @@ public final class HolePunch {
     }
   }
 
-  /** The peer that dialled answers. */
+  /** The side that responds, which is the peer that dialled through the relay. */
   public static final class Answerer extends End {
     private Optional<List<Multiaddr>> addresses = Optional.empty();
 

@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is said on a stream of {@code /libp2p/dcutr}: {1 type, 2 addresses*}.
+ * A message on a {@code /libp2p/dcutr} stream: {1 type, 2 addresses*}.
  *
- * @param type {@link #CONNECT} or {@link #SYNC}; −1 if it was absent
- * @param addresses where the sender may be reached; those of unknown kinds are left out
+ * @param type {@link #CONNECT} or {@link #SYNC}; −1 if the field was absent
+ * @param addresses the addresses at which the sender may be reachable; addresses with unknown
+ *     protocols are omitted
  */
 record PunchMessage(int type, List<Multiaddr> addresses) {
   static final int CONNECT = 100;

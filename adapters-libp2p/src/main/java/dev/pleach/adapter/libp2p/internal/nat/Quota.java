@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p.internal.nat;
 
 import dev.pleach.port.Ticker;
 
-/** So many of something in each minute. For many threads. */
+/** Grants a fixed number of permits per minute. Thread-safe. */
 public final class Quota {
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
@@ -17,7 +17,7 @@ public final class Quota {
     this.beganNanos = ticker.nanos();
   }
 
-  /** Uses up one; false if none is left in this minute. */
+  /** Acquires one permit. Returns false if no permit is left in the current minute. */
   public synchronized boolean take() {
     long now = ticker.nanos();
     if (now - beganNanos >= MINUTE_NANOS) {

@@ -1,4 +1,7 @@
-/** Ways through routers: what peers tell each other about where they can be reached. */
+/**
+ * Implements NAT traversal: the protocols with which peers find out at which addresses they can be
+ * reached.
+ */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.nat;
 

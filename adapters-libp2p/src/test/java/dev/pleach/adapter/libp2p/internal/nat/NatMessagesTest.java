@@ -14,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding of AutoNAT and hole punching messages, and the rate limiter for dials. */
 class NatMessagesTest {
   private static final PeerId PEER = new PeerId(SigningKey.ofSeed(new byte[32]).publicKey());
 
