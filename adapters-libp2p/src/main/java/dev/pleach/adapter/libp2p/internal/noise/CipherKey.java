@@ -10,9 +10,11 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * One direction of a Noise cipher: a ChaCha20-Poly1305 key and its counter (Noise specification,
- * 5.1). For one thread. The nonce is {@code 00000000 ‖ le64(n++)}; the JDK refuses to use one twice
- * for sealing, and we stop long before the counter wraps.
+ * Encrypts or decrypts one direction of a Noise connection with a ChaCha20-Poly1305 key and a
+ * counter (Noise specification, 5.1). Not thread-safe.
+ *
+ * <p>The nonce is {@code 00000000 ‖ le64(n++)}. The JDK refuses to encrypt twice with the same
+ * nonce, and this class stops long before the counter wraps.
  */
 final class CipherKey {
   static final int TAG_BYTES = 16;
@@ -33,17 +35,20 @@ final class CipherKey {
     }
   }
 
-  /** Seals {@code length} bytes; the result has {@link #TAG_BYTES} more. Answers its length. */
+  /**
+   * Encrypts {@code length} bytes and returns the length of the ciphertext, which is {@link
+   * #TAG_BYTES} longer.
+   */
   int seal(byte[] ad, byte[] plain, int from, int length, byte[] out, int at) {
     try {
       init(Cipher.ENCRYPT_MODE, ad);
       return cipher.doFinal(plain, from, length, out, at);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("sealing failed", e);
+      throw new IllegalStateException("encryption failed", e);
     }
   }
 
-  /** Opens a sealed text of {@code length} bytes; answers the length of the plain text. */
+  /** Decrypts a ciphertext of {@code length} bytes and returns the length of the plaintext. */
   int open(byte[] ad, byte[] sealed, int from, int length, byte[] out, int at) throws WireFault {
     if (length < TAG_BYTES) {
       throw WireFault.malformed("noise: message is shorter than its tag");
@@ -54,7 +59,7 @@ final class CipherKey {
     } catch (AEADBadTagException e) {
       throw new WireFault(WireFault.Kind.UNAUTHENTICATED, "noise: bad tag");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("opening failed", e);
+      throw new IllegalStateException("decryption failed", e);
     }
   }
 

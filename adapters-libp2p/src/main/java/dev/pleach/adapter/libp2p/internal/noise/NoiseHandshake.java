@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The libp2p use of {@link NoiseXx}: empty prologue, and payloads that bind the static key to the
- * identity key and offer stream muxers. Messages are given and taken without their length prefix.
+ * Runs the libp2p variant of the {@link NoiseXx} handshake. The prologue is empty. The payloads
+ * bind the static key to the identity key and offer stream muxers. Messages are passed in and out
+ * without their length prefix.
  *
- * <p>The identity is believed only after its signature over the static key was verified, and no
+ * <p>The identity is trusted only after its signature over the static key has been verified. No
  * other content of a payload is used before that.
  */
 public final class NoiseHandshake {
-  /** Longest handshake message that is read. */
+  /** The maximum size of a received handshake message. */
   public static final int MESSAGE_BYTES_MAX = 4_096;
 
   private static final byte[] SIGNED_PREFIX =
@@ -33,10 +34,11 @@ public final class NoiseHandshake {
   private List<String> remoteMuxers = List.of();
 
   /**
-   * Begins a handshake.
+   * Starts a handshake.
    *
-   * @param secrets 64 fresh random bytes: the static and the ephemeral secret, used once
-   * @param muxers what we offer, best first; empty to negotiate the muxer inside Noise
+   * @param secrets 64 fresh random bytes for the static and the ephemeral secret; used only once
+   * @param muxers the muxers to offer, in order of preference; empty to negotiate the muxer inside
+   *     the encrypted channel
    */
   public NoiseHandshake(
       boolean initiator, SigningKey identity, byte[] secrets, List<String> muxers) {
@@ -52,19 +54,19 @@ public final class NoiseHandshake {
             .encode();
   }
 
-  /** The message to send now, if it is our turn. */
+  /** Returns the next message to send, or an empty optional if this side is not due to write. */
   public Optional<byte[]> poll() throws WireFault {
     if (!noise.isOurTurn()) {
       return Optional.empty();
     }
-    // The first message has no identity to say: nothing would protect it.
+    // The first message contains no identity, because the message is not encrypted.
     boolean first = initiator && remote.isEmpty();
     return Optional.of(noise.write(first ? EMPTY : ownPayload));
   }
 
   public void receive(byte[] message) throws WireFault {
     if (isDone() || noise.isOurTurn()) {
-      throw WireFault.malformed("noise: message out of turn");
+      throw WireFault.malformed("noise: message out of order");
     }
     byte[] payload = noise.read(message);
     if (noise.remoteStatic().length > 0) {
@@ -91,15 +93,17 @@ public final class NoiseHandshake {
   }
 
   /**
-   * The proven identity of the peer; known when the handshake is done, on the dialer's side before.
+   * Returns the authenticated identity of the peer. The identity is known when the handshake is
+   * complete, and earlier on the dialer's side.
    */
   public Optional<PublicKey> remote() {
     return remote;
   }
 
   /**
-   * The muxer both sides settled on inside the handshake: the first of the initiator's that the
-   * responder has too. Empty when one side offered none, and multistream must decide.
+   * Returns the muxer that was negotiated in the handshake: the initiator's first muxer that the
+   * responder also supports. Returns an empty optional if one side offered none; multistream-select
+   * must then negotiate the muxer.
    */
   public Optional<String> muxer() throws WireFault {
     if (ownMuxers.isEmpty() || remoteMuxers.isEmpty()) {
@@ -115,7 +119,7 @@ public final class NoiseHandshake {
                 () -> new WireFault(WireFault.Kind.UNSUPPORTED, "no stream muxer in common")));
   }
 
-  /** The cipher of the finished handshake. */
+  /** Returns the encrypted channel of the completed handshake. */
   public NoiseTransport transport() {
     CipherKey[] keys = noise.split();
     return new NoiseTransport(keys[0], keys[1]);

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What each side says about itself inside the Noise handshake: {1 identity_key, 2 identity_sig, 4
- * extensions {1 webtransport_certhashes*, 2 stream_muxers*}}.
+ * The payload with which each side identifies itself in the Noise handshake: {1 identity_key, 2
+ * identity_sig, 4 extensions {1 webtransport_certhashes*, 2 stream_muxers*}}.
  *
- * @param identityKey the encoded PublicKey; empty when it was absent
- * @param signature over {@code "noise-libp2p-static-key:" ‖ static key}; empty when it was absent
- * @param muxers the stream muxers, the preferred one first; empty when none were offered
+ * @param identityKey the encoded PublicKey; empty if the field was absent
+ * @param signature the signature over {@code "noise-libp2p-static-key:" ‖ static key}; empty if the
+ *     field was absent
+ * @param muxers the stream muxers in order of preference; empty if none were offered
  */
 public record NoisePayload(byte[] identityKey, byte[] signature, List<String> muxers) {
   private static final int IDENTITY_KEY_BYTES_MAX = 2_048;

@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The stream of sealed messages after the handshake: {@code be16 length ‖ sealed}, with at most
- * {@value #PLAIN_BYTES_MAX} bytes of plain text in each. For one thread.
+ * Encrypts and decrypts the messages that follow the handshake. Each message is {@code be16 length
+ * ‖ ciphertext} and contains at most {@value #PLAIN_BYTES_MAX} bytes of plaintext. Not thread-safe.
  */
 public final class NoiseTransport {
   public static final int MESSAGE_BYTES_MAX = 65_535;
   public static final int PLAIN_BYTES_MAX = MESSAGE_BYTES_MAX - CipherKey.TAG_BYTES;
 
-  /** Prefix and tag: what a message has beyond its plain text. */
+  /** The size of the prefix and the tag, which a message has in addition to its plaintext. */
   public static final int OVERHEAD_BYTES = 2 + CipherKey.TAG_BYTES;
 
   private static final byte[] NO_AD = {};
@@ -28,12 +28,12 @@ public final class NoiseTransport {
   }
 
   /**
-   * Seals one message with its prefix into {@code out}; answers the bytes written. The plain text
-   * may stand in the same array, at {@code at + 2} exactly.
+   * Encrypts one message, writes it with its prefix into {@code out}, and returns the number of
+   * bytes written. The plaintext may be in the same array, but only at exactly {@code at + 2}.
    */
   public int seal(byte[] plain, int from, int length, byte[] out, int at) {
     if (length > PLAIN_BYTES_MAX) {
-      throw new IllegalArgumentException("plain text of " + length + " bytes");
+      throw new IllegalArgumentException("the plaintext is too long: " + length + " bytes");
     }
     int sealed = sending.seal(NO_AD, plain, from, length, out, at + 2);
     out[at] = (byte) (sealed >> 8);
@@ -42,8 +42,8 @@ public final class NoiseTransport {
   }
 
   /**
-   * Opens the next message of the stream. The plain text is the caller's own. Empty when more input
-   * is needed; then the input is used up.
+   * Decrypts the next message of the stream. The caller owns the returned plaintext. Returns an
+   * empty optional if more input is needed; in that case all input has been consumed.
    */
   public Optional<ByteBuffer> open(ByteBuffer in) throws WireFault {
     Optional<ByteBuffer> frame = frames.next(in, MESSAGE_BYTES_MAX);

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The handshake {@code Noise_XX_25519_ChaChaPoly_SHA256} (Noise specification, revision 34), with
- * payloads of the caller's choice. One side writes what the other reads, in turn:
+ * Runs the handshake {@code Noise_XX_25519_ChaChaPoly_SHA256} (Noise specification, revision 34)
+ * with payloads that the caller supplies. The two sides alternate between writing and reading. In
+ * this diagram, {@code seal} means authenticated encryption:
  *
  * <pre>
  * 1 →  e(32) ‖ payload                              mixHash(e)
@@ -17,7 +18,7 @@ import java.util.Optional;
  * 3 →  seal(s)=48 ‖ seal(payload)                   s, mixKey(se)
  * </pre>
  *
- * <p>After a fault the object must not be used again. For one thread.
+ * <p>The object must not be used again after a fault. Not thread-safe.
  */
 public final class NoiseXx {
   private static final String NAME = "Noise_XX_25519_ChaChaPoly_SHA256";
@@ -29,7 +30,7 @@ public final class NoiseXx {
   private final X25519 ownEphemeral;
   private byte[] remoteEphemeral = EMPTY;
   private byte[] remoteStatic = EMPTY;
-  private int message; // 0, 1, 2: the one that comes next; 3: done
+  private int message; // The index of the next message (0, 1 or 2), or 3 when done.
 
   private byte[] chainingKey;
   private byte[] hash;
@@ -44,7 +45,7 @@ public final class NoiseXx {
     this.hash = sha256(chainingKey, prologue);
   }
 
-  /** Whether the next message is ours to write. */
+  /** Returns whether this side writes the next message. */
   public boolean isOurTurn() {
     return message < 3 && initiator == (message != 1);
   }
@@ -53,19 +54,25 @@ public final class NoiseXx {
     return message == 3;
   }
 
-  /** The peer's static key; known after its message that carries it was read. */
+  /**
+   * Returns the peer's static key, which is known after the message that contains the key has been
+   * read.
+   */
   byte[] remoteStatic() {
     return remoteStatic.clone();
   }
 
-  /** The hash over the whole handshake, equal on both sides when it is done. */
+  /**
+   * Returns the hash of the entire handshake, which is equal on both sides when the handshake is
+   * complete.
+   */
   byte[] handshakeHash() {
     return hash.clone();
   }
 
   public byte[] write(byte[] payload) throws WireFault {
     if (!isOurTurn()) {
-      throw new IllegalStateException("not our turn");
+      throw new IllegalStateException("this side does not write the next message");
     }
     byte[] out = EMPTY;
     if (message < 2) {
@@ -85,7 +92,7 @@ public final class NoiseXx {
 
   public byte[] read(byte[] in) throws WireFault {
     if (isOurTurn() || isDone()) {
-      throw new IllegalStateException("not the peer's turn");
+      throw new IllegalStateException("the peer does not write the next message");
     }
     int at = 0;
     if (message < 2) {
@@ -105,7 +112,7 @@ public final class NoiseXx {
     return open(Arrays.copyOfRange(in, at, in.length));
   }
 
-  /** The two transport keys: the one to send with first, then the one to receive with. */
+  /** Returns the two transport keys: first the key for sending, then the key for receiving. */
   CipherKey[] split() {
     if (!isDone()) {
       throw new IllegalStateException("the handshake is not done");

@@ -3,7 +3,8 @@ package dev.pleach.adapter.libp2p.internal.noise;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 
 /**
- * A key pair of X25519 (RFC 7748) over raw 32-byte strings; BouncyCastle takes half the JDK's time.
+ * An X25519 key pair (RFC 7748), represented as raw 32-byte arrays. Uses BouncyCastle, which takes
+ * half as long as the JDK.
  */
 public final class X25519 {
   public static final int BYTES = org.bouncycastle.math.ec.rfc7748.X25519.POINT_SIZE;
@@ -16,7 +17,7 @@ public final class X25519 {
     org.bouncycastle.math.ec.rfc7748.X25519.generatePublicKey(secret, 0, publicKey, 0);
   }
 
-  /** The pair whose private half is made of 32 random bytes. */
+  /** Creates the key pair whose private key is derived from 32 random bytes. */
   public static X25519 ofSecret(byte[] secret) {
     if (secret.length != BYTES) {
       throw new IllegalArgumentException("an X25519 secret has 32 bytes, got " + secret.length);
@@ -29,9 +30,9 @@ public final class X25519 {
   }
 
   /**
-   * The shared secret with a peer's public key.
+   * Computes the shared secret with a peer's public key.
    *
-   * @throws WireFault when the key is of small order, so that the secret would be all zero
+   * @throws WireFault if the key has small order, so that the secret would be all zeros
    */
   byte[] agree(byte[] peerKey) throws WireFault {
     byte[] shared = new byte[BYTES];

@@ -1,4 +1,4 @@
-/** The Noise XX handshake and the encrypted channel that it leaves. */
+/** Implements the Noise XX handshake and the encrypted channel that the handshake establishes. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.noise;
 

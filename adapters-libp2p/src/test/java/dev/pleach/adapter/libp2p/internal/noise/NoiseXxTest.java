@@ -14,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
+/** Tests the {@link NoiseXx} handshake against a published test vector and with invalid input. */
 class NoiseXxTest {
   @Test
   void vectorOfCacophony_playsOnBothSides() throws IOException, WireFault {
@@ -75,14 +76,14 @@ class NoiseXxTest {
     NoiseXx responder = random(false, 3);
     assertThatThrownBy(
             () -> {
-              responder.read(new byte[32]); // e = 0: every secret with it is all zero
+              responder.read(new byte[32]); // With e = 0, every shared secret is all zeros.
               responder.write(new byte[0]);
             })
         .isInstanceOf(WireFault.class)
         .hasMessageContaining("small order");
   }
 
-  /** A flipped bit anywhere in messages 2 or 3 is noticed at the latest in that message. */
+  /** A flipped bit anywhere in message 2 or 3 is detected no later than in that message. */
   @Property(tries = 300)
   void flippedBit_isNoticed(@ForAll @IntRange(max = 199) int at, @ForAll @IntRange(max = 6) int bit)
       throws WireFault {
