@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes on what comes on either of two streams, in the middle of a relayed connection. A stream is
- * granted room again when the other has taken its bytes, so that a slow end slows the one that
- * sends. The two may be on different threads.
+ * Forwards bytes in both directions between the two streams of a relayed connection. A stream's
+ * window is replenished only after the other stream has accepted the bytes, so a slow receiver
+ * slows the sender. The two streams may run on different threads.
  */
 final class Bridge {
   private final RelayMessage.Allowance allowance;
@@ -20,9 +20,9 @@ final class Bridge {
   private final End target;
 
   /**
-   * Joins two streams; each {@link End} is to take over its stream.
+   * Connects two streams. The caller must install each {@link End} as the handler of its stream.
    *
-   * @param ended runs once, when the connection is over
+   * @param ended runs once, when the connection closes
    */
   Bridge(
       Link diallerLink,
@@ -51,7 +51,7 @@ final class Bridge {
     }
   }
 
-  /** One stream, whose methods run on the thread of its link. */
+  /** The handler of one of the two streams. Its methods run on the thread of the stream's link. */
   private final class End implements StreamHandler {
     private final Link link;
     private final WireStream stream;
@@ -74,7 +74,8 @@ final class Bridge {
     public void data(ByteBuffer bytes) throws WireFault {
       carried += bytes.remaining();
       if (carried > allowance.bytes() && allowance.bytes() < RelayMessage.Allowance.NONE) {
-        throw WireFault.tooLarge("bytes relayed one way,", carried, allowance.bytes());
+        throw WireFault.tooLarge(
+            "the number of bytes relayed in one direction", carried, allowance.bytes());
       }
       other().link.execute(() -> other().pass(bytes));
     }

@@ -21,45 +21,53 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Both ends of a relayed connection: keeps reservations at relays, so that we can be dialled there,
- * and dials others by theirs. For many threads.
+ * Implements the client side of circuit relay v2. Maintains reservations at relays so that this
+ * node can be dialled through them, and dials other peers through their relays. Thread-safe.
  */
 public final class RelayClient {
-  /** Between two looks at our reservations; so long a relay that was away may go unnoticed. */
+  /**
+   * The interval between two checks of the reservations. An outage of a relay may go unnoticed for
+   * this long.
+   */
   private static final int CHECK_MILLIS = 2_000;
 
-  /** A relay that refuses is asked ever more rarely, down to this. */
+  /** The maximum backoff between requests to a relay that refuses a reservation. */
   private static final int PAUSE_MILLIS_MAX = 30_000;
 
-  /** A reservation is renewed after half its time, or after this if clocks differ much. */
+  /**
+   * The maximum time until a reservation is renewed. A reservation is normally renewed after half
+   * of its lifetime; this value also applies if the clocks differ greatly.
+   */
   private static final long RENEWED_SECONDS_MAX = 1_800;
 
-  /** What relayed links need around them. */
+  /** The services that the relay client needs from its host. */
   public interface Host {
-    /** The link to a peer, if there is one. */
+    /** Returns the link to a peer, if there is one. */
     Optional<Link> link(PeerId peer);
 
     /** Connects to a relay. */
     CompletableFuture<Link> connect(Multiaddr relay, Optional<PeerId> id);
 
-    /** Makes a link to a peer that a stream carries; the result is completed with it. */
+    /** Creates an outbound link on a relayed stream. The result is completed with the link. */
     Link dialled(Carrier carrier, Optional<PeerId> target, CompletableFuture<Link> result);
 
-    /** The same for the other end. */
+    /** Creates an inbound link on a relayed stream. */
     Link accepted(Carrier carrier, Optional<PeerId> dialler);
 
-    /** We have a reservation that we had not a moment ago. */
+    /** Reports that this node has obtained a new reservation. */
     void reserved();
 
     void later(long millis, Runnable task);
 
     long nowMillis();
 
-    /** Somebody may want to know why we cannot be reached. */
+    /** Logs the reason why this node cannot be reached. */
     void troubled(String line);
   }
 
-  /** Where we want to be reached, and how it stands. Its fields are guarded by itself. */
+  /**
+   * The state of the reservation at one relay. The fields are guarded by the instance's monitor.
+   */
   private static final class Place {
     final Multiaddr relay;
     final PeerId id;
@@ -80,7 +88,7 @@ public final class RelayClient {
   private final LongSupplier unixSeconds;
   private final Map<PeerId, Place> places = new ConcurrentHashMap<>();
 
-  /** Relays that we have dialled for their service alone. */
+  /** The relays that this node has dialled only for relaying. */
   private final Set<PeerId> relays = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean checks = new AtomicBoolean();
@@ -94,14 +102,14 @@ public final class RelayClient {
     return relay.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new).orElseThrow();
   }
 
-  /** Whether we dialled the peer to use it as a relay. */
+  /** Returns whether this node dialled the peer to use it as a relay. */
   public boolean isRelay(PeerId peer) {
     return relays.contains(peer);
   }
 
-  // ---- to be reached
+  // ---- reservations and inbound connections
 
-  /** Keeps a reservation at each of these relays from now on. */
+  /** Starts to maintain a reservation at each of the given relays. */
   public void listen(List<Multiaddr> at) {
     at.forEach(relay -> places.put(idOf(relay), new Place(relay)));
     if (!places.isEmpty()) {
@@ -115,7 +123,7 @@ public final class RelayClient {
     }
   }
 
-  /** Relays that did not answer on the last network are asked again at once. */
+  /** Immediately retries the relays that did not respond on the previous network. */
   public void networkChanged() {
     for (Place place : places.values()) {
       synchronized (place) {
@@ -162,7 +170,7 @@ public final class RelayClient {
   private void reserve(Place place, Link link) {
     if (!link.open(
         List.of(RelayMessage.HOP), false, stream -> new Reserving(stream, place, link))) {
-      refused(place, "the connection is over");
+      refused(place, "the connection is closed");
     }
   }
 
@@ -173,14 +181,14 @@ public final class RelayClient {
       place.askMillis = host.nowMillis() + place.pauseMillis;
       place.pauseMillis = Math.min(2 * place.pauseMillis, PAUSE_MILLIS_MAX);
       if (place.trouble.equals(why)) {
-        return; // said once, not at each try
+        return; // Log the reason once, not at each attempt.
       }
       place.trouble = why;
     }
-    host.troubled("not reachable by the relay " + place.relay + ": " + why);
+    host.troubled("not reachable through the relay " + place.relay + ": " + why);
   }
 
-  /** Asks for a reservation. */
+  /** Requests a reservation. */
   private final class Reserving extends OneMessage {
     private final Place place;
     private final Link link;
@@ -225,11 +233,13 @@ public final class RelayClient {
       boolean isNone = why.contains(RelayMessage.HOP);
       refused(
           place,
-          isNone ? "it is not a relay; a node of Pleach is one if started with --relay" : why);
+          isNone
+              ? "the peer is not a relay; start a Pleach node with --relay to make it one"
+              : why);
     }
   }
 
-  /** Whether others can dial us at one relay at least. */
+  /** Returns whether peers can dial this node through at least one relay. */
   public boolean isReserved() {
     return places.values().stream().anyMatch(RelayClient::isReserved);
   }
@@ -241,8 +251,8 @@ public final class RelayClient {
   }
 
   /**
-   * What we answer to relays, if we want to be reached through any. Who says that a peer dials us
-   * need not be believed: the peer proves itself.
+   * Returns the inbound stop protocol if this node listens on any relay. The relay's claim about
+   * the dialling peer need not be trusted, because the peer authenticates itself.
    */
   public Optional<StreamProtocol> protocol(Link link, int streamsMax) {
     return places.isEmpty()
@@ -252,7 +262,7 @@ public final class RelayClient {
                 RelayMessage.STOP, streamsMax, 0, stream -> new Reached(stream, link)));
   }
 
-  /** A relay says that somebody dials us. */
+  /** Handles a relay's notice that a peer is dialling this node. */
   private final class Reached extends OneMessage {
     private final Link link;
 
@@ -274,9 +284,9 @@ public final class RelayClient {
     }
   }
 
-  // ---- to reach others
+  // ---- outbound connections
 
-  /** The link to a relay, dialled if there is none. */
+  /** Returns the link to a relay, and dials the relay if there is no link. */
   private CompletableFuture<Link> link(Multiaddr relay) {
     PeerId id = idOf(relay);
     Optional<Link> known = host.link(id);
@@ -299,17 +309,20 @@ public final class RelayClient {
                     : dialAnew(relay, target));
   }
 
-  /** The link to the relay closed just before we asked for its service. */
+  /** Dials again after the link to the relay closed just before the request. */
   private CompletableFuture<Link> dialAnew(Multiaddr relay, PeerId target) {
     return link(relay)
         .thenCompose(link -> connect(link, target))
         .thenApply(
             dialled ->
                 dialled.orElseThrow(
-                    () -> new TransportException("the connection to the relay is over")));
+                    () -> new TransportException("the connection to the relay is closed")));
   }
 
-  /** Dials a peer at the relays where we are to be reached too, one after the other. */
+  /**
+   * Dials a peer through each relay at which this node has a reservation, one relay after the
+   * other.
+   */
   public CompletableFuture<Link> dialAnywhere(PeerId target, Throwable direct) {
     CompletableFuture<Link> result = CompletableFuture.failedFuture(direct);
     for (Place place : places.values()) {
@@ -325,7 +338,7 @@ public final class RelayClient {
     return result;
   }
 
-  /** Empty if the link to the relay is over. */
+  /** Requests a relayed connection. The result is empty if the link to the relay is closed. */
   private CompletableFuture<Optional<Link>> connect(Link relay, PeerId target) {
     CompletableFuture<Link> dialled = new CompletableFuture<>();
     CompletableFuture<Boolean> asked = new CompletableFuture<>();
@@ -347,7 +360,7 @@ public final class RelayClient {
                 : CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  /** Asks a relay for a connection to a peer. */
+  /** Requests a connection to a peer from a relay. */
   private final class Connecting extends OneMessage {
     private final Link relay;
     private final PeerId target;
@@ -381,7 +394,7 @@ public final class RelayClient {
     @Override
     protected void failed(String why) {
       result.completeExceptionally(
-          new TransportException("by the relay " + relay.name() + ": " + why));
+          new TransportException("through the relay " + relay.name() + ": " + why));
     }
   }
 }

@@ -13,14 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is said on the streams of circuit relay v2. Hop, between a peer and its relay: {1 type, 2
- * peer {1 id}, 3 reservation {1 expire, 2 addrs*, 3 voucher}, 4 limit {1 seconds, 2 bytes}, 5
- * status}. Stop, from the relay to the peer that is dialled: {1 type, 2 peer, 3 limit, 4 status}.
+ * A message of circuit relay v2.
  *
- * @param type one of the constants; −1 if it was absent
- * @param peer whom it is about, if that peer has an Ed25519 key
- * @param expires when a reservation ends, in Unix seconds; 0 if it was absent
- * @param status {@link #OK} or what went wrong; 0 if it was absent
+ * <p>A hop message, between a peer and its relay, is {1 type, 2 peer {1 id}, 3 reservation {1
+ * expire, 2 addrs*, 3 voucher}, 4 limit {1 seconds, 2 bytes}, 5 status}. A stop message, from the
+ * relay to the dialled peer, is {1 type, 2 peer, 3 limit, 4 status}.
+ *
+ * @param type one of the type constants; −1 if the field was absent
+ * @param peer the peer to which the message refers, if that peer has an Ed25519 key
+ * @param expires the expiry time of a reservation in Unix seconds; 0 if the field was absent
+ * @param status {@link #OK} or an error code; 0 if the field was absent
  */
 record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
   static final String HOP = "/libp2p/circuit/relay/0.2.0/hop";
@@ -41,11 +43,11 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
   static final int UNEXPECTED_MESSAGE = 401;
 
   /**
-   * What a relay lets through on one connection; {@link #NONE} in either place is no limit, and is
-   * not said.
+   * The limits that a relay applies to one connection. A value of {@link #NONE} means unlimited and
+   * is not encoded.
    *
-   * @param seconds how long
-   * @param bytes how much, in each direction
+   * @param seconds the maximum duration
+   * @param bytes the maximum number of bytes in each direction
    */
   record Allowance(long seconds, long bytes) {
     static final long NONE = Integer.MAX_VALUE;
@@ -121,8 +123,9 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
   }
 
   /**
-   * A relay's word that a peer is reached through it, as a signed envelope: {1 key, 2 type, 3
-   * payload {1 relay, 2 peer, 3 expires}, 5 signature}.
+   * Returns the reservation voucher of the relay specification, with which a relay attests that a
+   * peer is reachable through it. The value is a signed envelope: {1 key, 2 type, 3 payload {1
+   * relay, 2 peer, 3 expires}, 5 signature}.
    */
   static byte[] voucher(SigningKey relay, PeerId peer, long expires) {
     byte[] type = {0x03, 0x02};
@@ -194,13 +197,13 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
         (int) numbers[0], PeerIds.keyOf(id[0]).map(PeerId::new), numbers[1], (int) numbers[2]);
   }
 
-  /** The status in words, for people. */
+  /** Returns a human-readable description of the status. */
   String why() {
     return switch (status) {
-      case RESERVATION_REFUSED -> "it takes no more reservations";
-      case RESOURCE_LIMIT_EXCEEDED -> "it carries too many connections already";
-      case CONNECTION_FAILED -> "it did not reach the peer";
-      case NO_RESERVATION -> "the peer has no reservation there";
+      case RESERVATION_REFUSED -> "the relay accepts no more reservations";
+      case RESOURCE_LIMIT_EXCEEDED -> "the relay has too many connections";
+      case CONNECTION_FAILED -> "the relay could not reach the peer";
+      case NO_RESERVATION -> "the peer has no reservation at the relay";
       default -> "status " + status;
     };
   }

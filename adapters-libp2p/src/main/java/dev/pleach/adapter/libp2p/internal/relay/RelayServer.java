@@ -21,13 +21,15 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The relay in the middle: keeps reservations of peers that are connected, and joins others to
- * them. For many threads.
+ * Implements the server side of circuit relay v2. Stores the reservations of connected peers, and
+ * connects other peers to them. Thread-safe.
  */
 public final class RelayServer {
   private static final int IP6_NETWORK_BYTES = 8;
 
-  /** A peer that may be dialled through us, as long as the link lives on which it asked. */
+  /**
+   * A peer's reservation, which is valid only while the link on which it was requested stays open.
+   */
   private record Reservation(Link link, long expires) {}
 
   private final SigningKey identity;
@@ -38,14 +40,14 @@ public final class RelayServer {
   private final RelayMessage.Allowance allowance;
   private final Map<PeerId, Reservation> reservations = new HashMap<>();
 
-  /** Relayed connections by each peer that is at an end of one. */
+  /** The number of relayed connections that have each peer at one end. */
   private final Map<PeerId, Integer> circuits = new HashMap<>();
 
   /**
-   * Makes a relay.
+   * Creates a relay server.
    *
-   * @param links the link to a peer, if there is one
-   * @param addresses where we can be dialled, with our peer id
+   * @param links returns the link to a peer, if there is one
+   * @param addresses supplies the addresses at which this node can be dialled, with its peer id
    */
   public RelayServer(
       SigningKey identity,
@@ -63,7 +65,7 @@ public final class RelayServer {
             options.limit(Limit.RELAYED_SECONDS_MAX), options.limit(Limit.RELAYED_BYTES_MAX));
   }
 
-  /** What we answer on a link that no relay carries. */
+  /** Returns the inbound hop protocol for a direct link. */
   public StreamProtocol protocol(Link link) {
     int streams = options.limit(Limit.RELAYED_PER_PEER_MAX) + 1;
     return new StreamProtocol(RelayMessage.HOP, streams, 0, stream -> new Asked(stream, link));
@@ -89,7 +91,10 @@ public final class RelayServer {
     return true;
   }
 
-  /** Where a peer comes from: an IPv4 address, or an IPv6 /64, since a home owns a whole one. */
+  /**
+   * Returns the source of a link: an IPv4 address, or an IPv6 /64 network, because a household owns
+   * an entire /64.
+   */
   private static ByteBuffer place(Link link) {
     byte[] ip = link.socketAddress().getAddress().getAddress();
     return ByteBuffer.wrap(ip.length == 4 ? ip : Arrays.copyOf(ip, IP6_NETWORK_BYTES));
@@ -123,7 +128,7 @@ public final class RelayServer {
     }
   }
 
-  /** A peer asks for a reservation, or for a connection to another. */
+  /** Handles a peer's request for a reservation or for a connection to another peer. */
   private final class Asked extends OneMessage {
     private final Link link;
 
@@ -176,7 +181,7 @@ public final class RelayServer {
       }
     }
 
-    /** On any thread. */
+    /** Reports that the target peer could not be reached. May be called from any thread. */
     void notReached(PeerId peer) {
       leave(link.remote(), peer);
       link.execute(() -> refuse(RelayMessage.CONNECTION_FAILED));
@@ -205,7 +210,7 @@ public final class RelayServer {
     }
   }
 
-  /** We ask the peer that is dialled. */
+  /** Asks the dialled peer to accept a relayed connection. */
   private final class Asking extends OneMessage {
     private final Link link;
     private final Asked asked;

@@ -11,9 +11,12 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A stream to a relay that carries a link to another peer, on the thread of the link below. */
+/**
+ * Carries a link to another peer on a stream to a relay. Runs on the thread of the underlying link
+ * to the relay.
+ */
 final class StreamCarrier implements Carrier, StreamHandler {
-  /** Ticks that the peer has for closing its side. */
+  /** The number of ticks within which the peer must close its side of the stream. */
   private static final int LAST_TICKS_MAX = 8;
 
   private final WireStream stream;
@@ -29,7 +32,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
     this.link = maker.apply(this);
   }
 
-  // ---- for the stream
+  // ---- StreamHandler methods
 
   @Override
   public void opened() {
@@ -53,7 +56,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   @Override
   public void writable() {
     writable = true;
-    // Not here: the link below is in the middle of sending.
+    // Defer the call, because the underlying link is in the middle of sending.
     below.execute(link::pump);
   }
 
@@ -72,7 +75,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
     link.lost(new WireFault(WireFault.Kind.CLOSED, reason));
   }
 
-  // ---- for the link
+  // ---- Carrier methods
 
   @Override
   public InetSocketAddress socketAddress() {
@@ -105,7 +108,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   }
 
   @Override
-  public void flush() {} // the link below sends when its own turn ends
+  public void flush() {} // The underlying link flushes when its current task ends.
 
   @Override
   public void finish() {

@@ -1,4 +1,6 @@
-/** Circuit relay v2: connections through a peer that both ends can reach. */
+/**
+ * Implements circuit relay v2, which connects two peers through a third peer that both can reach.
+ */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.relay;
 

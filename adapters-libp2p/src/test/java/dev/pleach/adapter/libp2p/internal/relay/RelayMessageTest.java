@@ -18,6 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding and decoding of {@link RelayMessage}. */
 class RelayMessageTest {
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
   private static final PeerId PEER = new PeerId(KEY.publicKey());
