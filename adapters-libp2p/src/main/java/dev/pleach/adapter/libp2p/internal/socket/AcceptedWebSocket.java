@@ -18,20 +18,24 @@ import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.util.List;
 
 /**
- * The end of a WebSocket that grants it, at any path: a proxy before it may have one of its own.
+ * Performs the server side of the WebSocket handshake. Any path is accepted, because a proxy in
+ * front of the server may use its own path.
  */
 final class AcceptedWebSocket extends WebSocketBytes {
   private static final String HINT = "a libp2p peer: WebSocket, version 13";
 
-  /** Longer than any: a host name has up to 253. */
+  /**
+   * The length at which an origin is truncated. No valid origin is this long, because a host name
+   * has up to 253 characters.
+   */
   private static final int ORIGIN_CHARS_MAX = 300;
 
   private final List<WebOrigin> origins;
 
   /**
-   * Makes the end of one socket.
+   * Creates the handler for one socket.
    *
-   * @param origins those whose pages may connect; empty for all
+   * @param origins the origins whose pages may connect; empty to allow all
    */
   AcceptedWebSocket(List<WebOrigin> origins) {
     this.origins = origins;
@@ -40,7 +44,7 @@ final class AcceptedWebSocket extends WebSocketBytes {
   @Override
   void shakeHands(ChannelHandlerContext context, FullHttpMessage message) {
     if (!(message instanceof FullHttpRequest request) || !isUpgrade(request)) {
-      // A browser, or a proxy that looks whether we are well, is told what this is.
+      // Explain to a browser, or to the health check of a proxy, what this endpoint is.
       answer(context, HttpResponseStatus.UPGRADE_REQUIRED, HINT);
     } else if (!mayCome(request)) {
       String why =
@@ -60,8 +64,9 @@ final class AcceptedWebSocket extends WebSocketBytes {
   }
 
   /**
-   * Judges pages alone. Other programs may send an origin too, that of the address they dial; what
-   * tells browsers apart is how the name of each begins, which no page can change.
+   * Checks the origin, but only for web pages. Other programs may also send an origin, namely that
+   * of the address they dial. Browsers are recognised by the prefix of their User-Agent header,
+   * which a page cannot change.
    */
   private boolean mayCome(FullHttpRequest request) {
     boolean isBrowser =
@@ -71,7 +76,10 @@ final class AcceptedWebSocket extends WebSocketBytes {
         || origins.stream().anyMatch(each -> each.includes(origin(request)));
   }
 
-  /** Browsers always send one (RFC 6455, 4.1); if a proxy has removed it, it is unknown. */
+  /**
+   * Returns the origin of a request. Browsers always send one (RFC 6455, 4.1). If a proxy has
+   * removed the header, the origin is unknown.
+   */
   private static String origin(FullHttpRequest request) {
     String sent = request.headers().get(HttpHeaderNames.ORIGIN, "null");
     return sent.length() > ORIGIN_CHARS_MAX ? sent.substring(0, ORIGIN_CHARS_MAX) : sent;

@@ -8,17 +8,20 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Finds the first of several addresses that answers (RFC 8305, "happy eyeballs"): each has a moment
- * to itself before the next is tried beside it, and the next begins at once when one fails. For
- * many threads.
+ * Connects to the first of several addresses that responds (RFC 8305, "happy eyeballs"). Each
+ * attempt has a short head start before the next attempt starts in parallel. If an attempt fails,
+ * the next one starts immediately. Thread-safe.
  */
 final class DialRace {
-  /** The time that an address has to itself, as the RFC recommends. */
+  /** The delay before the next attempt starts, as the RFC recommends. */
   static final int HEAD_START_MILLIS = 250;
 
-  /** What a race is run with. */
+  /** Opens the connections and schedules the timers of a race. */
   interface Track {
-    /** Connects; then {@link #claim} or {@link #failed} is to be called, now or later. */
+    /**
+     * Starts a connection attempt. The implementation must call {@link #claim} or {@link #failed},
+     * immediately or later.
+     */
     void connect(InetSocketAddress to, DialRace race);
 
     void later(long millis, Runnable task);
@@ -32,9 +35,9 @@ final class DialRace {
   private boolean over;
 
   /**
-   * Prepares; {@link #next} begins.
+   * Creates a race, which {@link #next} starts.
    *
-   * @param lost hears why no address answered, if none does
+   * @param lost receives the reasons if all addresses fail
    */
   DialRace(List<InetSocketAddress> addresses, Track track, Consumer<String> lost) {
     this.left = new ArrayDeque<>(addresses);
@@ -42,7 +45,7 @@ final class DialRace {
     this.lost = lost;
   }
 
-  /** Tries the next address, if there is one and none has answered yet. */
+  /** Tries the next address, if there is one and no attempt has succeeded yet. */
   synchronized void next() {
     InetSocketAddress to = over ? null : left.poll();
     if (to == null) {
@@ -56,19 +59,22 @@ final class DialRace {
   }
 
   private synchronized void nextAfter(int number) {
-    if (started == number) { // else a failure has begun the next already
+    if (started == number) { // Otherwise a failure has already started the next one.
       next();
     }
   }
 
-  /** An address answered; false if another one did before, so that this one is not needed. */
+  /**
+   * Records a successful attempt. Returns false if another attempt succeeded earlier, so that this
+   * connection is not needed.
+   */
   synchronized boolean claim() {
     boolean first = !over;
     over = true;
     return first;
   }
 
-  /** An address did not answer. */
+  /** Records a failed attempt. */
   synchronized void failed(String why) {
     failures.add(why);
     if (over) {

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/** The end of a WebSocket that asks for it. */
+/** Performs the client side of the WebSocket handshake. */
 final class DialledWebSocket extends WebSocketBytes {
   private final WebSocketClientHandshaker handshaker;
 
@@ -34,7 +34,10 @@ final class DialledWebSocket extends WebSocketBytes {
             request(webSocket.path()), WebSocketVersion.V13, "", false, headers, FRAME_BYTES_MAX);
   }
 
-  /** The host stands in the headers, since names with an underscore are none to a URI. */
+  /**
+   * Builds the request URI with a placeholder host. The real host is in the headers, because {@link
+   * URI} does not accept host names with an underscore.
+   */
   private static URI request(String path) {
     try {
       return new URI("ws", "localhost", path, null);
@@ -52,11 +55,11 @@ final class DialledWebSocket extends WebSocketBytes {
   @Override
   void shakeHands(ChannelHandlerContext context, FullHttpMessage message) {
     if (!(message instanceof FullHttpResponse answer)) {
-      throw new WebSocketHandshakeException("a request where an answer should be");
+      throw new WebSocketHandshakeException("received an HTTP request instead of a response");
     }
     if (!answer.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
       throw new WebSocketHandshakeException(
-          "the server answered " + answer.status() + " and opened no WebSocket");
+          "the server responded with " + answer.status() + " and did not open a WebSocket");
     }
     handshaker.finishHandshake(context.channel(), answer);
     opened(context);

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** What an address puts between a socket and the protocols of libp2p. For many threads. */
+/**
+ * Adds the TLS and WebSocket handlers that an address requires between a socket and the libp2p
+ * protocols. Thread-safe.
+ */
 final class Layers {
   private static final int LINE_BYTES_MAX = 4_096;
 
@@ -30,7 +33,7 @@ final class Layers {
     this.origins = origins;
   }
 
-  /** Lays them over a socket that is connected to a target. */
+  /** Adds the handlers to the pipeline of an outbound socket that is connected to the target. */
   void dial(ChannelPipeline line, TcpTarget target) {
     if (target.webSocket().isEmpty()) {
       return;
@@ -45,7 +48,10 @@ final class Layers {
     line.addLast(new DialledWebSocket(target, webSocket));
   }
 
-  /** Trusts whom the JDK trusts; made once it is needed, since it reads a hundred certificates. */
+  /**
+   * Returns the client TLS context, which uses the JDK's trust store. The context is created on
+   * first use, because that reads about a hundred certificates.
+   */
   private synchronized SslContext dialling() {
     SslContext made = dialling;
     if (made == null) {
@@ -59,7 +65,9 @@ final class Layers {
     return made;
   }
 
-  /** What a socket that listens at a target is to do with those it accepts. */
+  /**
+   * Returns the action that adds the handlers to each socket accepted on the given listen address.
+   */
   Consumer<ChannelPipeline> accepting(TcpTarget target) {
     if (target.webSocket().isEmpty()) {
       return line -> {};
@@ -79,8 +87,8 @@ final class Layers {
         files.orElseThrow(
             () ->
                 new TransportException(
-                    "TLS needs the files TLS_CERTIFICATE and TLS_KEY;"
-                        + " behind a proxy that has them, listen at /ws"));
+                    "TLS needs the files TLS_CERTIFICATE and TLS_KEY; behind a proxy that"
+                        + " terminates TLS, listen on /ws"));
     File certificate = own.certificate().toFile();
     File key = own.key().toFile();
     try {

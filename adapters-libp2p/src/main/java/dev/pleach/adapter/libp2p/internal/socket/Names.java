@@ -10,19 +10,22 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/** Finds the addresses of names. */
+/** Resolves host names to IP addresses. */
 public interface Names {
-  /** Addresses of one name that are tried; whoever owns a name chooses how many it has. */
+  /**
+   * The maximum number of addresses that are tried for one name. The limit is needed because the
+   * owner of a name controls how many addresses it has.
+   */
   int ADDRESSES_MAX = 16;
 
-  /** All addresses of a name, the better ones first. May block. */
+  /** Returns all addresses of a name, in order of preference. May block. */
   InetAddress[] lookUp(String name) throws UnknownHostException;
 
   /**
-   * The sockets of a target in the order in which they are to be tried: IPv6 first, then the two
-   * families in turn (RFC 8305, section 4).
+   * Returns the socket addresses of a target in the order in which to try them: IPv6 first, then
+   * alternating between the two families (RFC 8305, section 4).
    *
-   * @throws UnknownHostException if there is none; the message says so in a few words
+   * @throws UnknownHostException if there is no address; the message gives a short explanation
    */
   default List<InetSocketAddress> socketsOf(TcpTarget target) throws UnknownHostException {
     Deque<InetAddress> ip4 = new ArrayDeque<>();

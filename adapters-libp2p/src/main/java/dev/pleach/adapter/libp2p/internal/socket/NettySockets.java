@@ -46,16 +46,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The sockets of this machine, and the threads that serve them. For many threads. */
+/**
+ * Implements {@link Sockets} with Netty, and owns the threads that serve the sockets. Thread-safe.
+ */
 public final class NettySockets implements Sockets {
   private static final int THREADS_MAX = 4;
   private static final int CLOSE_MILLIS_MAX = 2_000;
   private static final int NAMES_WAITING_MAX = 64;
 
-  /** Names looked up at a time: one whose server is silent holds up few others. */
+  /**
+   * The number of concurrent DNS lookups, so that one unresponsive name server delays few other
+   * lookups.
+   */
   private static final int NAMES_AT_A_TIME = 4;
 
-  /** Above and below which a socket refuses and takes bytes again. */
+  /**
+   * The buffer sizes above which a socket stops accepting bytes and below which it accepts bytes
+   * again.
+   */
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(128 * 1024, 256 * 1024);
 
@@ -68,7 +76,7 @@ public final class NettySockets implements Sockets {
           this::thread,
           NioIoHandler.newFactory());
 
-  /** Looks up names: the JDK blocks for it, so it must not happen on an event loop. */
+  /** Runs DNS lookups. The JDK blocks during a lookup, so lookups must not run on an event loop. */
   private final ThreadPoolExecutor namesLookedUp =
       new ThreadPoolExecutor(
           NAMES_AT_A_TIME,
@@ -80,7 +88,7 @@ public final class NettySockets implements Sockets {
 
   private final List<Channel> servers = new CopyOnWriteArrayList<>();
 
-  /** Where they listen, ports filled in; one may stand for every interface. */
+  /** The bound addresses, with the actual ports. A wildcard address represents every interface. */
   private final List<Multiaddr> bound = new CopyOnWriteArrayList<>();
 
   private final int connectMillisMax;
@@ -101,7 +109,7 @@ public final class NettySockets implements Sockets {
         bound.add(address.withoutPeer().at(bind(address, accepted)));
       }
     } catch (WireFault e) {
-      throw new IllegalStateException("an address that was listened at", e);
+      throw new IllegalStateException("a bound address must be valid", e);
     } catch (TransportException e) {
       stopListening();
       bound.clear();
@@ -120,7 +128,7 @@ public final class NettySockets implements Sockets {
           all.add(address.at(socket));
         }
       } catch (WireFault e) {
-        throw new IllegalStateException("an address that is listened at", e);
+        throw new IllegalStateException("a bound address must be valid", e);
       }
     }
     return List.copyOf(all);
@@ -139,7 +147,9 @@ public final class NettySockets implements Sockets {
             .orElseThrow(
                 () ->
                     new TransportException(
-                        "cannot listen on " + address + ": not /ip…/tcp/…, nor that with /ws"));
+                        "cannot listen on "
+                            + address
+                            + ": the address must be /ip…/tcp/…, optionally with /ws"));
     Consumer<ChannelPipeline> accepting = accepting(address, target);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
@@ -156,7 +166,7 @@ public final class NettySockets implements Sockets {
                     if (channel.remoteAddress() instanceof InetSocketAddress) {
                       accepting.accept(channel.pipeline());
                       channel.pipeline().addLast(new SocketCarrier(channel, accepted));
-                    } else { // gone already
+                    } else { // The socket is already closed.
                       ChannelFuture unused = channel.close();
                     }
                   }
@@ -169,7 +179,8 @@ public final class NettySockets implements Sockets {
     }
     servers.add(bound.channel());
     int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-    // Not the address of the channel: it calls every interface "::", also those of IPv4 alone.
+    // Do not use the channel's address. The channel reports every wildcard address as "::", even
+    // one for IPv4 only.
     return new InetSocketAddress(target.host(), port);
   }
 
@@ -181,7 +192,10 @@ public final class NettySockets implements Sockets {
     }
   }
 
-  /** A socket bound to every interface is reached at each of their addresses. */
+  /**
+   * Returns the addresses at which a bound socket is reachable. For a wildcard address, these are
+   * the addresses of all interfaces.
+   */
   private static List<InetSocketAddress> reachable(InetSocketAddress bound) {
     if (!bound.getAddress().isAnyLocalAddress()) {
       return List.of(bound);
@@ -253,7 +267,10 @@ public final class NettySockets implements Sockets {
     }
   }
 
-  /** A socket on its way to one of several addresses; the first to be there gets its handlers. */
+  /**
+   * One connection attempt of a {@link DialRace}. The first attempt to connect receives the
+   * protocol handlers.
+   */
   private final class Contender extends ChannelInboundHandlerAdapter {
     private final DialRace race;
     private final TcpTarget target;
@@ -265,10 +282,10 @@ public final class NettySockets implements Sockets {
       this.connected = connected;
     }
 
-    /** Before the socket has a port. */
+    /** Enables port sharing before the socket is bound. */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      boolean unused = sharePort(context.channel()); // else a port cannot be had twice
+      boolean unused = sharePort(context.channel()); // Needed to bind the same port twice.
     }
 
     @Override
@@ -284,7 +301,10 @@ public final class NettySockets implements Sockets {
     }
   }
 
-  /** Lets sockets that are connected to different places share a port; false where none can. */
+  /**
+   * Allows sockets with different remote addresses to share a local port. Returns false if the
+   * platform does not support this.
+   */
   private static boolean sharePort(Channel channel) {
     return channel.config().setOption(ChannelOption.SO_REUSEADDR, true)
         && channel
@@ -327,7 +347,10 @@ public final class NettySockets implements Sockets {
     return thread;
   }
 
-  /** The group says that it has ended a moment before its last thread has. */
+  /**
+   * Waits for a thread to end. The event loop group reports termination shortly before its last
+   * thread has ended.
+   */
   private static void join(Thread thread) {
     try {
       thread.join(CLOSE_MILLIS_MAX);
@@ -341,7 +364,7 @@ public final class NettySockets implements Sockets {
     try {
       var unused = group.schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
-      // Nobody waits any more.
+      // The transport is closed, so the task is no longer needed.
     }
   }
 
@@ -360,7 +383,9 @@ public final class NettySockets implements Sockets {
     return threads.contains(Thread.currentThread());
   }
 
-  /** When called from one of our own threads it does not wait. */
+  /**
+   * Closes the sockets and stops the threads. Does not wait if called from one of those threads.
+   */
   @Override
   public void close() {
     namesLookedUp.shutdownNow();

@@ -7,16 +7,22 @@ import java.nio.file.Paths;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the system lets this process open. */
+/** Computes the number of sockets available to peers from the open file limit of the process. */
 final class OpenFiles {
-  /** Files that are left for the store, jars and other servers; of a small limit a quarter. */
+  /**
+   * The number of file descriptors reserved for the store, jars and other servers. If the limit is
+   * small, a quarter of it is reserved.
+   */
   private static final int SPARED_MAX = 4_096;
 
   private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d{1,9}) ");
 
   private OpenFiles() {}
 
-  /** Sockets that peers may take; {@link Integer#MAX_VALUE} where Linux does not tell a limit. */
+  /**
+   * Returns the number of sockets that peers may use, or {@link Integer#MAX_VALUE} if Linux does
+   * not report a limit.
+   */
   static int socketsMax() {
     try {
       return socketsMax(
@@ -27,7 +33,10 @@ final class OpenFiles {
     }
   }
 
-  /** The same by the text of {@code /proc/self/limits}, whose first number is the one in force. */
+  /**
+   * Computes the number of sockets from the contents of {@code /proc/self/limits}. The first number
+   * in the line is the effective (soft) limit.
+   */
   static int socketsMax(String limits) {
     Matcher found = LIMIT.matcher(limits);
     if (!found.find()) {

@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A socket that carries a link. */
+/** Carries a link on a Netty socket. */
 public final class SocketCarrier extends ChannelInboundHandlerAdapter implements Carrier {
 
-  /** How long last words may take before the socket is closed over them. */
+  /** The maximum time for sending the final bytes before the socket is closed regardless. */
   private static final int LAST_WORDS_MILLIS_MAX = 1_000;
 
   private static final int READ_BYTES = 65_536;
@@ -42,14 +42,14 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   private final Channel channel;
 
-  /** Kept, since a socket forgets its ends when it closes. */
+  /** Cached, because a closed socket no longer reports its addresses. */
   private final InetSocketAddress remote;
 
   private final InetSocketAddress local;
 
   private final Link link;
 
-  /** Carries the link that the function makes, over a socket that is connected. */
+  /** Creates a carrier on a connected socket, and calls the function to create its link. */
   public SocketCarrier(Channel channel, Function<Carrier, Link> maker) {
     this.channel = channel;
     this.remote = known(channel.remoteAddress());
@@ -61,7 +61,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
     return end instanceof InetSocketAddress address ? address : new InetSocketAddress(0);
   }
 
-  // ---- for Netty
+  // ---- Netty callbacks
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
@@ -117,7 +117,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
     if (cause instanceof IOException) {
       link.lost(
           new WireFault(WireFault.Kind.CLOSED, "the connection was lost: " + cause.getMessage()));
-    } else if (cause instanceof WireFault fault) { // found by what lies between us and the socket
+    } else if (cause instanceof WireFault fault) { // Raised by a handler closer to the socket.
       link.fail(fault);
       link.pump();
     } else {
@@ -125,7 +125,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
     }
   }
 
-  // ---- for the link
+  // ---- Carrier methods
 
   @Override
   public InetSocketAddress socketAddress() {

@@ -10,41 +10,42 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sockets that carry libp2p's bytes, over TCP alone or in a WebSocket: those of a machine, or those
- * that a web page has. Each becomes a carrier, for which a function makes the link.
+ * Opens the sockets for libp2p connections, over plain TCP or WebSocket. Implementations use the
+ * sockets of the machine or the WebSockets of a web page. Each socket becomes a carrier, for which
+ * a function from the caller creates the link.
  */
 public interface Sockets {
-  /** Listens on all the addresses, or on none. */
+  /** Listens on all of the addresses, or on none if one of them fails. */
   void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted);
 
-  /** The addresses that others can dial, as this machine has them now. */
+  /** Returns the addresses that peers can dial, based on the current addresses of this machine. */
   List<Multiaddr> listening();
 
-  /** Whether targets of this kind can be dialled at all. */
+  /** Returns whether targets of this type can be dialled. */
   default boolean canDial(TcpTarget target) {
     return true;
   }
 
-  /** How many may be open at a time. */
+  /** Returns the maximum number of sockets that may be open at a time. */
   default int socketsMax() {
     return Integer.MAX_VALUE;
   }
 
-  /** Whether the addresses of this machine may change, so that they are to be watched. */
+  /** Returns whether the addresses of this machine may change and must therefore be monitored. */
   default boolean changesNetworks() {
     return true;
   }
 
   /**
-   * Connects to the first address of the target that answers.
+   * Connects to the first address of the target that responds.
    *
-   * @param failed told in a few words why nothing did
+   * @param failed receives a short reason if no address responds
    */
   void connect(TcpTarget target, Function<Carrier, Link> connected, Consumer<String> failed);
 
   /**
-   * The same from a given address and port of ours, which other sockets that we have connected may
-   * use too, though none that listens.
+   * Connects like {@link #connect}, from the given local address and port. Other outbound sockets
+   * may use the same port, but a listening socket may not.
    */
   void connectFrom(
       InetSocketAddress local,
@@ -52,14 +53,14 @@ public interface Sockets {
       Function<Carrier, Link> connected,
       Consumer<String> failed);
 
-  /** Runs a task once some time has passed; never after the end. */
+  /** Runs a task after a delay. The task never runs after {@link #close}. */
   void later(long millis, Runnable task);
 
   void stopListening();
 
   /**
-   * Ends everything. Gives the connections a moment for their last words, and waits, so that
-   * nothing of ours is left when it returns.
+   * Closes all sockets. Gives the connections a short time to send their final bytes, and waits
+   * until all resources are released.
    */
   void close();
 }

@@ -6,17 +6,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tells the links of one event loop that time passes, by one timer for all. Few are told four times
- * a second; many take turns, down to once in two seconds, which is soon enough for limits of ten
- * seconds and more. For the thread of that loop.
+ * Sends periodic ticks to all links of one event loop, using a single timer. With few links, each
+ * is ticked four times a second. With many links, they are ticked in rotation, at least once every
+ * two seconds, which is sufficient for timeouts of ten seconds and more. Must be used only on the
+ * thread of that event loop.
  */
 final class Ticks {
   static final int ROUND_MILLIS = 250;
 
-  /** Up to so many links each is told in every round. */
+  /** Up to this number of links, every link is ticked in every round. */
   static final int ALL_TOLD_MAX = 128;
 
-  /** Rounds after which every link has been told, however many there are. */
+  /** The number of rounds within which every link is ticked, however many links there are. */
   static final int ROUNDS_MAX = 8;
 
   private final Consumer<Runnable> nextRound;
@@ -24,7 +25,7 @@ final class Ticks {
   private boolean isRunning;
 
   /**
-   * Rests until there is a link.
+   * Creates a scheduler, which stays idle until a link is added.
    *
    * @param nextRound runs a task after {@link #ROUND_MILLIS}
    */
@@ -32,7 +33,7 @@ final class Ticks {
     this.nextRound = nextRound;
   }
 
-  /** Tells a link again and again, until it answers false. */
+  /** Ticks a link repeatedly until its callback returns false. */
   void add(BooleanSupplier link) {
     links.add(link);
     if (!isRunning) {

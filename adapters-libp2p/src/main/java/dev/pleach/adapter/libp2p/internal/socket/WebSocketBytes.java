@@ -22,20 +22,24 @@ import io.netty.util.ReferenceCountUtil;
 import java.security.GeneralSecurityException;
 
 /**
- * Carries bytes in the binary frames of a WebSocket, whose borders mean nothing: to the handlers
- * behind it the channel is a bare socket, which takes no bytes until the WebSocket is open. Stands
- * behind HTTP's codec and aggregator.
+ * Presents a WebSocket as a plain byte stream. Bytes are carried in binary frames, whose boundaries
+ * have no meaning. To the following handlers, the channel behaves like a plain socket that is not
+ * writable until the WebSocket is open. Must be placed after the HTTP codec and aggregator in the
+ * pipeline.
  */
 abstract class WebSocketBytes extends ChannelDuplexHandler {
-  /** Longest frame that is read: js-libp2p sends what it has at once, beyond the usual 65,536. */
+  /**
+   * The maximum size of a received frame. js-libp2p sends all available data in one frame, which
+   * can exceed the usual 65,536 bytes.
+   */
   static final int FRAME_BYTES_MAX = 262_144;
 
-  /** Longest head of a request or an answer. */
+  /** The maximum size of the headers of a request or a response. */
   static final int HEAD_BYTES_MAX = 8_192;
 
   private boolean open;
 
-  /** Takes the other side's half of the opening. */
+  /** Handles the other side's HTTP message in the opening handshake. */
   abstract void shakeHands(ChannelHandlerContext context, FullHttpMessage message);
 
   @Override
@@ -44,16 +48,18 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
     context.fireChannelActive();
   }
 
-  /** The WebSocket is open, and bytes may be written. */
+  /** Marks the WebSocket as open and allows writes. */
   final void opened(ChannelHandlerContext context) {
     open = true;
     letWrite(context, true);
   }
 
-  /** Tells writers by the signal that they know from a full socket. */
+  /**
+   * Sets the writability of the channel, the same signal that writers receive from a full socket.
+   */
   private static void letWrite(ChannelHandlerContext context, boolean may) {
     ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
-    if (unsent != null) { // else the channel has closed
+    if (unsent != null) { // Null if the channel has closed.
       unsent.setUserDefinedWritability(1, may);
     }
   }
@@ -77,7 +83,7 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
 
   private static void control(ChannelHandlerContext context, Object message) {
     if (message instanceof PingWebSocketFrame ping) {
-      // One that does not read its answers gets no more of them, as RFC 6455, 5.5.3, allows.
+      // A peer that does not read its pongs receives no more of them, as RFC 6455, 5.5.3, allows.
       if (context.channel().isWritable()) {
         var unused = context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
       }
@@ -85,7 +91,7 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
       ChannelFuture unused = context.channel().close();
     } else if (!(message instanceof PongWebSocketFrame)) {
       throw new CorruptedWebSocketFrameException(
-          WebSocketCloseStatus.INVALID_MESSAGE_TYPE, "a frame of text");
+          WebSocketCloseStatus.INVALID_MESSAGE_TYPE, "received a WebSocket text frame");
     }
   }
 
@@ -106,7 +112,10 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
     var unused = context.close(promise);
   }
 
-  /** What came is no TLS, no HTTP or no WebSocket; or we do not trust who answered. */
+  /**
+   * Converts an exception to a fault if the input is not valid TLS, HTTP or WebSocket, or if the
+   * server is not trusted.
+   */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof CodecException || cause instanceof WebSocketHandshakeException) {

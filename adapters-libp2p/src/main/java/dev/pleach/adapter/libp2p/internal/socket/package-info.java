@@ -1,4 +1,4 @@
-/** TCP sockets, bare or below a WebSocket, and the names that lead to them. */
+/** Provides TCP sockets, with or without a WebSocket layer, and host name resolution. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.socket;
 

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which addresses of a name are tried, in which order, and which one wins; without sockets. */
+/**
+ * Tests which addresses of a host name are tried, in which order, and which attempt wins. Uses no
+ * sockets.
+ */
 class DialRaceTest {
   private final List<String> tried = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
@@ -63,7 +66,7 @@ class DialRaceTest {
     DialRace race = race("127.0.0.1", "127.0.0.2", "127.0.0.3");
     race.failed("refused 1");
     assertThat(tried).containsExactly("127.0.0.1", "127.0.0.2");
-    timers.get(0).run(); // that of the first: the second has begun already
+    timers.get(0).run(); // The timer of the first attempt; the second has already started.
     assertThat(tried).hasSize(2);
     race.failed("refused 2");
     race.failed("refused 3");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests how {@link OpenFiles} derives the socket limit from the open file limit. */
 class OpenFilesTest {
   @ParameterizedTest
   @CsvSource({"1024, 768", "65536, 61440", "unlimited, 2147483647", "1073741816, 2147483647"})

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests how often {@link Ticks} ticks each link. */
 class TicksTest {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private final Ticks ticks = new Ticks(timers::add);
