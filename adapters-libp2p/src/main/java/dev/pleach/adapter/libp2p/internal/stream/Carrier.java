@@ -4,39 +4,52 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * What carries the bytes of a {@link Link}: a socket, or a stream through a relay. It tells the
- * link what happens by {@link Link#receive}, {@link Link#pump} (also once it is open), {@link
- * Link#tick} and {@link Link#lost}. Only {@link #execute} may be called from any thread, the rest
- * on that of the link.
+ * The byte channel under a {@link Link}: a socket, or a stream through a relay. A carrier reports
+ * events to its link by calling {@link Link#receive}, {@link Link#pump} (also when the carrier
+ * opens), {@link Link#tick} and {@link Link#lost}. Only {@link #execute} may be called from any
+ * thread. The other methods must be called on the thread of the link.
  */
 public interface Carrier {
-  /** The other end of the socket below; port 0 if it is not known. */
+  /**
+   * Returns the remote address of the underlying socket. The port is 0 if the address is unknown.
+   */
   InetSocketAddress socketAddress();
 
-  /** Our own end of that socket; port 0 if it is not known. */
+  /**
+   * Returns the local address of the underlying socket. The port is 0 if the address is unknown.
+   */
   InetSocketAddress localAddress();
 
-  /** The link that carries this one, if it is not a socket. */
+  /** Returns the link to the relay, or an empty optional if this carrier is a socket. */
   Optional<Link> below();
 
-  /** Whether bytes can be sent and received. */
+  /** Returns whether bytes can be sent and received. */
   boolean isOpen();
 
-  /** Whether bytes may be written now; if not, {@link Link#pump} is called when they may be. */
+  /**
+   * Returns whether bytes may be written now. If not, {@link Link#pump} is called when the carrier
+   * becomes writable.
+   */
   boolean isWritable();
 
-  /** Takes the first bytes of the array, which the caller goes on using. */
+  /** Writes the first {@code size} bytes of the array. The caller reuses the array afterwards. */
   void write(byte[] bytes, int size);
 
-  /** Sends what was written. */
+  /** Sends the bytes that have been written. */
   void flush();
 
-  /** Closes behind what was written, or without it if that takes too long. */
+  /**
+   * Closes the carrier after the written bytes have been sent, or earlier if sending takes too
+   * long.
+   */
   void finish();
 
-  /** Closes at once. */
+  /** Closes the carrier immediately. */
   void close();
 
-  /** Runs a task on the thread of the link; false if that has ended, and the task is dropped. */
+  /**
+   * Runs a task on the thread of the link. Returns false and drops the task if that thread has
+   * stopped.
+   */
   boolean execute(Runnable task);
 }

@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What the futures of Android 13 lack. */
+/** Provides {@link CompletableFuture} methods that are missing on Android 13. */
 public final class Futures {
   private Futures() {}
 
-  /** As {@code first.exceptionallyCompose(second)}. */
+  /** Returns the equivalent of {@code first.exceptionallyCompose(second)}. */
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> first, Function<Throwable, CompletableFuture<T>> second) {
     return first

@@ -8,33 +8,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves bytes between one {@link Carrier} and one {@link Wire}: the only place where the two meet.
- * All of it runs on the event loop of the carrier; {@link #execute} and {@link #close} may be
- * called from any thread.
+ * One libp2p connection, which moves bytes between a {@link Carrier} and a {@link Wire}. This class
+ * is the only place where the two interact. All methods run on the event loop of the carrier,
+ * except that {@link #execute} and {@link #close} may be called from any thread.
  */
 public final class Link implements Wire.Events {
-  /** Messages from this size on are sent at once; smaller ones together. */
+  /** Messages of at least this size are flushed immediately. Smaller messages are batched. */
   private static final int FLUSH_BYTES = 32_768;
 
   private static final ThreadLocal<byte[]> POLL =
       ThreadLocal.withInitial(() -> new byte[Wire.POLL_BYTES_MAX]);
 
-  /** What a link asks of its surroundings, on its event loop. */
+  /**
+   * The services that a link needs from its host. The methods are called on the link's event loop.
+   */
   public interface Host {
-    /** The protocols stack of a new link. */
+    /** Creates the protocol stack for a new link. */
     Wire wire(Link link, boolean dialer, Optional<PeerId> expected);
 
     long nowMillis();
 
-    /** The peer is proven; a fault refuses it. */
+    /** Reports that the peer is authenticated. The host throws a fault to reject the peer. */
     void secured(Link link) throws WireFault;
 
     void streamFailed(Link link, String protocol, WireFault fault);
 
-    /** The link is over; said exactly once, also for links that were never secured. */
+    /**
+     * Reports that the link has closed. Called exactly once, even for links that were never
+     * secured.
+     */
     void ended(Link link, WireFault fault);
 
-    /** Our own mistake. */
+    /** Reports an internal error, as opposed to an error of the peer. */
     void broken(Link link, Throwable cause);
   }
 
@@ -58,46 +63,48 @@ public final class Link implements Wire.Events {
     return dialer;
   }
 
-  /** The proven peer. */
+  /** Returns the authenticated peer. */
   public PeerId remote() {
-    return remote.orElseThrow(() -> new IllegalStateException("the peer is not proven yet"));
+    return remote.orElseThrow(() -> new IllegalStateException("the peer is not authenticated yet"));
   }
 
   public boolean isSecured() {
     return remote.isPresent();
   }
 
-  /** Where the other end of the socket is; of a relayed link, that of the relay. */
+  /**
+   * Returns the remote address of the socket. For a relayed link, this is the address of the relay.
+   */
   public InetSocketAddress socketAddress() {
     return carrier.socketAddress();
   }
 
-  /** Our own end of that socket. */
+  /** Returns the local address of the socket. */
   public InetSocketAddress localAddress() {
     return carrier.localAddress();
   }
 
-  /** Whether a relay carries it, who may limit it. */
+  /** Returns whether the link goes through a relay, which may limit the link. */
   public boolean isRelayed() {
     return relay().isPresent();
   }
 
-  /** The link to the relay that carries this one, if one does. */
+  /** Returns the link to the relay that carries this link, if there is one. */
   public Optional<Link> relay() {
     return carrier.below();
   }
 
-  /** A few words for a log line. */
+  /** Returns a short description of the link for log lines. */
   public String name() {
-    return remote.map(PeerId::toString).orElse("a stranger")
-        + (isRelayed() ? " by the relay at " : " at ")
+    return remote.map(PeerId::toString).orElse("an unauthenticated peer")
+        + (isRelayed() ? " through the relay at " : " at ")
         + socketAddress();
   }
 
   /**
-   * Runs a task on the event loop and sends what it gave rise to.
+   * Runs a task on the event loop, and then sends the output that the task has produced.
    *
-   * @return false if the event loop has ended: the task is dropped
+   * @return false if the event loop has stopped, in which case the task is dropped
    */
   public boolean execute(Runnable task) {
     return carrier.execute(
@@ -107,7 +114,7 @@ public final class Link implements Wire.Events {
         });
   }
 
-  /** Opens a stream; only on the event loop. */
+  /** Opens a stream. Must be called on the event loop. */
   public boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
     return wire.open(proposals, eager, handler);
   }
@@ -116,35 +123,41 @@ public final class Link implements Wire.Events {
     return wire.openStreams();
   }
 
-  /** Says goodbye and closes; the reason is for our own log. */
+  /** Sends a yamux GoAway and closes the link. The reason is only used locally and is not sent. */
   public void close(String reason) {
     execute(() -> wire.close(reason));
   }
 
-  /** The same unless there are streams that it is needed for. */
+  /** Closes the link like {@link #close}, unless a stream still needs the link. */
   public void closeIfUnused(String reason) {
     execute(
         () -> {
           if (!wire.isHeld()) {
-            wire.close(reason); // in the same step, or a stream might be opened in between
+            wire.close(reason); // In the same task, so that no stream can open in between.
           }
         });
   }
 
-  /** Ends the link for a fault that was found above it; only on the event loop. */
+  /**
+   * Closes the link because of a fault that a higher layer detected. Must be called on the event
+   * loop.
+   */
   public void fail(WireFault fault) {
     wire.fail(fault);
   }
 
-  // ---- what the carrier tells
+  // ---- carrier events
 
-  /** Time passes; called about four times a second, among thousands of links every other second. */
+  /**
+   * Checks the timeouts. Called about four times a second, or every two seconds if there are
+   * thousands of links.
+   */
   public void tick() {
     guard(() -> wire.tick(host.nowMillis()));
     pump();
   }
 
-  /** Bytes came; they are used before this returns. */
+  /** Processes received bytes. The buffer is fully consumed before this method returns. */
   public void receive(ByteBuffer bytes) {
     if (!closing) {
       guard(() -> wire.receive(bytes, host.nowMillis()));
@@ -152,13 +165,15 @@ public final class Link implements Wire.Events {
     }
   }
 
-  /** The carrier is closed, or has failed; then it is closed here. */
+  /** Handles a carrier that has closed or failed. A failed carrier is closed by this method. */
   public void lost(WireFault why) {
     end(why);
     carrier.close();
   }
 
-  /** Runs a step of ours; what it throws is a mistake of ours and costs this connection alone. */
+  /**
+   * Runs a step. An exception from the step is an internal error, and closes only this connection.
+   */
   private void guard(Runnable step) {
     try {
       step.run();
@@ -167,14 +182,14 @@ public final class Link implements Wire.Events {
     }
   }
 
-  /** Ends the link over a mistake of ours. */
+  /** Closes the link because of an internal error. */
   public void breakOff(Throwable cause) {
     host.broken(this, cause);
-    end(new WireFault(WireFault.Kind.CLOSED, "an error of ours: " + cause));
+    end(new WireFault(WireFault.Kind.CLOSED, "internal error: " + cause));
     carrier.close();
   }
 
-  /** Sends what there is to send, as far as the carrier takes it. */
+  /** Sends pending output for as long as the carrier accepts it. */
   public void pump() {
     if (pumping || closing || !carrier.isOpen()) {
       return;
@@ -200,12 +215,12 @@ public final class Link implements Wire.Events {
       }
       carrier.write(scratch, size);
       if (size >= FLUSH_BYTES) {
-        carrier.flush(); // so that the other side opens this one while we seal the next
+        carrier.flush(); // The peer can decrypt this message while we encrypt the next.
       }
     }
   }
 
-  /** The wire is over: the last words are on their way, so close behind them. */
+  /** Closes the carrier after the final bytes, once the protocol stack has terminated. */
   private void finish(WireFault fault) {
     closing = true;
     end(fault);
@@ -221,7 +236,7 @@ public final class Link implements Wire.Events {
     }
   }
 
-  // ---- events of the wire
+  // ---- protocol stack events
 
   @Override
   public void secured(PeerId peer) throws WireFault {

@@ -12,17 +12,19 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /**
- * One run of multistream-select 1.0.0: both sides settle on the protocol of a connection or stream.
+ * Runs one multistream-select 1.0.0 negotiation, in which both sides agree on the protocol of a
+ * connection or stream.
  *
- * <p>Messages are {@code LP(text ‖ newline)}. The dialer writes the header and its first proposal
- * in one piece; the listener answers each proposal with itself or {@code na}. Bytes after the
- * agreed message are left in the input: they belong to the protocol. For one thread.
+ * <p>Each message is a length-prefixed line, {@code LP(text ‖ newline)}. The dialer sends the
+ * header and its first proposal together. The listener responds to each proposal by echoing it or
+ * with {@code na}. Bytes after the agreed message are left in the input, because they belong to the
+ * negotiated protocol. Not thread-safe.
  */
 public final class Negotiation {
-  /** Longest message, newline included. */
+  /** The maximum size of a message, including the newline. */
   static final int MESSAGE_BYTES_MAX = 1_024;
 
-  /** Proposals that are made or answered in one run. */
+  /** The maximum number of proposals that are sent or answered in one negotiation. */
   static final int PROPOSALS_MAX = 16;
 
   private static final String HEADER = "/multistream/1.0.0";
@@ -45,7 +47,10 @@ public final class Negotiation {
     this.supported = supported;
   }
 
-  /** The dialer's side, with at least one proposal, the best first. */
+  /**
+   * Creates the dialer's side. Requires at least one proposal; the proposals are in order of
+   * preference.
+   */
   public static Negotiation dialer(List<String> proposals) {
     if (proposals.isEmpty() || proposals.size() > PROPOSALS_MAX) {
       throw new IllegalArgumentException(proposals.size() + " proposals");
@@ -60,19 +65,22 @@ public final class Negotiation {
     return new Negotiation(false, List.of(), supported);
   }
 
-  /** What was agreed; then no more input is taken. */
+  /** Returns the agreed protocol, if any. After agreement, no more input is consumed. */
   public Optional<String> agreed() {
     return agreed;
   }
 
-  /** The bytes to send now; empty when there are none. */
+  /** Returns the bytes to send now, or an empty array if there are none. */
   public byte[] poll() {
     byte[] bytes = out.toByteArray();
     out.reset();
     return bytes;
   }
 
-  /** Takes input up to the end of the agreed message, or all of it. */
+  /**
+   * Consumes the input up to the end of the agreed message, or all input if there is no agreement
+   * yet.
+   */
   public void receive(ByteBuffer in) throws WireFault {
     takeHeader(in);
     while (agreed.isEmpty() && headerTaken == HEADER_BYTES.length) {
@@ -84,7 +92,10 @@ public final class Negotiation {
     }
   }
 
-  /** Compared byte by byte, so that a peer of another protocol is known by its first wrong byte. */
+  /**
+   * Compares the header byte by byte, so that a peer with another protocol is detected at its first
+   * wrong byte.
+   */
   private void takeHeader(ByteBuffer in) throws WireFault {
     while (headerTaken < HEADER_BYTES.length && in.hasRemaining()) {
       if (in.get() != HEADER_BYTES[headerTaken++]) {
@@ -138,7 +149,10 @@ public final class Negotiation {
     return Varint.prefixed((message + '\n').getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Collects one message byte by byte from pieces of any size, without its newline. */
+  /**
+   * Assembles one message byte by byte from fragments of any size, and returns the message without
+   * its newline.
+   */
   private Optional<String> next(ByteBuffer in) throws WireFault {
     while (in.hasRemaining()) {
       held.put(in.get());

@@ -6,9 +6,9 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Waits for one message on a stream, and may then hand the stream over to another handler. */
+/** Waits for one message on a stream, and can then transfer the stream to another handler. */
 public abstract class OneMessage implements StreamHandler {
-  /** Longest message, its prefix included. */
+  /** The maximum size of the message, including its prefix. */
   public static final int BYTES_MAX = 4_096;
 
   private static final int MILLIS_MAX = 10_000;
@@ -21,9 +21,9 @@ public abstract class OneMessage implements StreamHandler {
   private long sinceMillis = Long.MIN_VALUE;
 
   /**
-   * Begins.
+   * Creates the handler.
    *
-   * @param what names the message where something is wrong with it
+   * @param what the name of the message, for error messages
    */
   protected OneMessage(WireStream stream, String what) {
     this.stream = stream;
@@ -31,17 +31,19 @@ public abstract class OneMessage implements StreamHandler {
     this.received = new PrefixedMessages(what, BYTES_MAX);
   }
 
-  /** Takes the message. */
+  /** Handles the message. */
   protected abstract void take(byte[] message) throws WireFault;
 
-  /** The stream is gone, and was not handed over. */
+  /** Reports that the stream has ended without being transferred to another handler. */
   protected void failed(String why) {}
 
   protected final void say(byte[] message) {
     stream.write(ByteBuffer.wrap(Varint.prefixed(message)));
   }
 
-  /** From here on the stream is another's, with what has come behind the message. */
+  /**
+   * Transfers the stream to another handler, together with the bytes received after the message.
+   */
   protected final void handOver(StreamHandler handler) throws WireFault {
     next = Optional.of(handler);
     handler.opened();
@@ -72,7 +74,7 @@ public abstract class OneMessage implements StreamHandler {
     if (next.isPresent()) {
       next.get().remoteClosed();
     } else if (!taken) {
-      throw WireFault.malformed("closed without a message");
+      throw WireFault.malformed("the stream was closed without a message");
     } else {
       stream.closeWrite();
     }

@@ -19,8 +19,9 @@ import java.util.Queue;
 import java.util.stream.Stream;
 
 /**
- * A secured connection: opens sealed messages, feeds the muxer, settles on a protocol for each
- * stream and passes the stream's bytes to its handler. For one thread.
+ * Runs the streams of a secured connection. The session decrypts messages, passes them to the
+ * muxer, negotiates a protocol for each stream, and passes each stream's bytes to its handler. Not
+ * thread-safe.
  */
 public final class Session {
   private final PeerId remote;
@@ -36,7 +37,7 @@ public final class Session {
   private long heardMillis;
   private long askedMillis = Long.MIN_VALUE;
 
-  /** Told of streams that failed while the connection goes on. */
+  /** Receives the faults of streams that failed while the connection stays open. */
   public interface Faults {
     void streamFailed(String protocol, WireFault fault);
   }
@@ -59,9 +60,9 @@ public final class Session {
     this.heardMillis = nowMillis;
   }
 
-  // ---- what arrived
+  // ---- input
 
-  /** Takes sealed bytes. */
+  /** Processes encrypted bytes. */
   void receive(ByteBuffer in) throws WireFault {
     Optional<ByteBuffer> plain = noise.open(in);
     while (plain.isPresent()) {
@@ -70,7 +71,7 @@ public final class Session {
     }
   }
 
-  /** Takes bytes of the muxer that were opened already. */
+  /** Processes muxer bytes that are already decrypted. */
   void receivePlain(ByteBuffer plain) throws WireFault {
     heardMillis = nowMillis;
     askedMillis = Long.MIN_VALUE;
@@ -98,23 +99,25 @@ public final class Session {
       askedMillis = nowMillis;
       yamux.ping((int) nowMillis);
     } else if (silent && nowMillis - askedMillis >= options.limit(Limit.ANSWER_MILLIS_MAX)) {
-      throw WireFault.timeout("a sign of life", options.limit(Limit.ANSWER_MILLIS_MAX));
+      throw WireFault.timeout(
+          "the response to a keep-alive ping", options.limit(Limit.ANSWER_MILLIS_MAX));
     }
   }
 
   private static WireFault goodbye() {
-    return new WireFault(WireFault.Kind.CLOSED, "the peer said goodbye");
+    return new WireFault(WireFault.Kind.CLOSED, "the peer closed the connection");
   }
 
   // ---- commands
 
   /**
-   * Opens a stream for one of these protocols, best first. If the peer lets us open no more at the
-   * moment, it is opened later.
+   * Opens a stream for one of the given protocols, which are in order of preference. If the peer
+   * currently allows no more streams, the stream is opened later.
    *
-   * @param eager whether the handler may write before the peer has agreed; for a single proposal
-   * @return false if the peer said goodbye or too many streams wait already; no handler is made
-   *     then
+   * @param eager whether the handler may write before the peer has agreed; only for a single
+   *     proposal
+   * @return false if the peer has sent GoAway or too many streams are waiting; in that case no
+   *     handler is created
    */
   boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
     if (peerSaidGoodbye || waiting.size() >= options.limit(Limit.WAITING_STREAMS_MAX)) {
@@ -137,17 +140,20 @@ public final class Session {
     }
   }
 
-  /** Says goodbye to the peer: no more streams. */
+  /** Sends GoAway to the peer, after which no more streams are opened. */
   void goAway(int code) {
     yamux.goAway(code);
   }
 
-  /** Streams that are alive or wait to be, for tests that look for leaks. */
+  /**
+   * Returns the number of streams that are open or waiting to be opened. Tests use this number to
+   * detect leaks.
+   */
   int openStreams() {
     return yamux.openStreams() + waiting.size();
   }
 
-  /** Whether there are streams that the connection is needed for. */
+  /** Returns whether any stream needs the connection to stay open. */
   boolean isHeld() {
     long others =
         Stream.concat(slots.values().stream(), waiting.stream())
@@ -156,7 +162,7 @@ public final class Session {
     return openStreams() > others;
   }
 
-  /** Tells every handler that its stream is gone with the connection. */
+  /** Notifies every handler that its stream has ended because the connection has closed. */
   void end(String reason) {
     List<Slot> gone = new ArrayList<>(slots.values());
     gone.addAll(waiting);
@@ -165,13 +171,13 @@ public final class Session {
     gone.forEach(slot -> slot.handler.ifPresent(handler -> handler.ended(reason)));
   }
 
-  // ---- what goes out
+  // ---- output
 
   /**
-   * Writes one sealed message into {@code out}, of at most {@link NoiseTransport#MESSAGE_BYTES_MAX}
-   * + 2 bytes.
+   * Writes one encrypted message of at most {@link NoiseTransport#MESSAGE_BYTES_MAX} + 2 bytes into
+   * {@code out}.
    *
-   * @return the bytes written; 0 when there is nothing to send
+   * @return the number of bytes written, or 0 if there is nothing to send
    */
   int poll(byte[] out, int at) throws WireFault {
     int plain = yamux.poll(out, at + 2, NoiseTransport.PLAIN_BYTES_MAX);
@@ -216,7 +222,9 @@ public final class Session {
     }
   }
 
-  /** One stream: first its negotiation, then its handler. */
+  /**
+   * The state of one stream, which first negotiates its protocol and then delegates to its handler.
+   */
   private final class Slot implements WireStream {
     private final Negotiation negotiation;
     private final boolean eager;
@@ -231,7 +239,7 @@ public final class Session {
     private final long sinceMillis = nowMillis;
     private long activeMillis = nowMillis;
 
-    /** A stream of ours. */
+    /** Creates an outbound stream. */
     Slot(StreamHandler.Factory handler, List<String> proposals, boolean eager) {
       this.handler = Optional.of(handler.create(this));
       this.negotiation = Negotiation.dialer(proposals);
@@ -239,7 +247,7 @@ public final class Session {
       this.eager = eager;
     }
 
-    /** A stream of the peer's. */
+    /** Creates an inbound stream. */
     Slot(int id) {
       this.id = id;
       this.handler = Optional.empty();
@@ -252,7 +260,7 @@ public final class Session {
       return protocols.containsKey(name);
     }
 
-    /** Runs a step; if it fails, the stream ends and the connection goes on. */
+    /** Runs a step. If the step fails, the stream is reset and the connection stays open. */
     void run(Wire.Step step) {
       try {
         step.run();
@@ -293,7 +301,7 @@ public final class Session {
             handler.orElseThrow().writable();
           }
         }
-        default -> throw new IllegalStateException("not a stream's event: " + event.kind());
+        default -> throw new IllegalStateException("not a stream event: " + event.kind());
       }
     }
 
@@ -369,7 +377,7 @@ public final class Session {
             "stream negotiation", options.limit(Limit.STREAM_NEGOTIATION_MILLIS_MAX));
       }
       if (agreed && idleMillisMax > 0 && nowMillis - activeMillis >= idleMillisMax) {
-        throw WireFault.timeout("silence on a stream of " + protocol, idleMillisMax);
+        throw WireFault.timeout("the idle period on a stream of " + protocol, idleMillisMax);
       }
       if (opened) {
         handler.orElseThrow().tick(nowMillis);

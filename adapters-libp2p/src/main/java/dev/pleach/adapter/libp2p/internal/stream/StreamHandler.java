@@ -4,39 +4,51 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.nio.ByteBuffer;
 
 /**
- * One end of one stream: a machine that is told what happens and answers through its {@link
- * WireStream}. All calls come from the one thread of its connection and must not block.
+ * Handles the local end of one stream. A handler is a state machine that receives events and
+ * responds through its {@link WireStream}. All methods are called on the single thread of the
+ * connection and must not block.
  *
- * <p>A {@link WireFault} thrown from here resets the stream and leaves the connection alone.
+ * <p>A {@link WireFault} thrown by a handler resets the stream and does not affect the connection.
  */
 public interface StreamHandler {
-  /** The protocol is agreed (or, if opened eagerly, about to be): bytes may be written. */
+  /**
+   * Reports that bytes may be written. The protocol has been agreed or, if the stream was opened
+   * eagerly, is still being negotiated.
+   */
   default void opened() throws WireFault {}
 
   /**
-   * Bytes arrived, the receiver's own. They count against the peer's window until {@link
-   * WireStream#consumed} is told of them.
+   * Receives bytes, which the handler then owns. The bytes count against the peer's window until
+   * the handler calls {@link WireStream#consumed}.
    */
   void data(ByteBuffer bytes) throws WireFault;
 
-  /** The peer will send no more. A handler that is done closes its own side then. */
+  /**
+   * Reports that the peer will send no more data. A handler that has finished should then close its
+   * own side.
+   */
   void remoteClosed() throws WireFault;
 
-  /** A write that said "not now" may go on. */
+  /** Reports that writing may continue after a write returned false. */
   default void writable() throws WireFault {}
 
-  /** Time passes; called about four times a second. */
+  /** Reports the current time. Called about four times a second. */
   default void tick(long nowMillis) throws WireFault {}
 
-  /** Whether the connection is needed for this stream's sake. */
+  /** Returns whether this stream needs the connection to stay open. */
   default boolean holdsLink() {
     return true;
   }
 
-  /** The stream is gone other than by both sides closing it; nothing is called after this. */
+  /**
+   * Reports that the stream has ended in any way other than a close by both sides. No method is
+   * called afterwards.
+   */
   default void ended(String reason) {}
 
-  /** Makes the handler of one stream; the stream takes writes from {@link #opened} on. */
+  /**
+   * Creates the handler of one stream. The stream accepts writes once {@link #opened} is called.
+   */
   interface Factory {
     StreamHandler create(WireStream stream);
   }

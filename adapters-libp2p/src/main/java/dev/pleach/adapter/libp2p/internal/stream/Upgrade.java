@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sets up a connection: multistream settles on {@code /noise}, Noise proves both identities, and
- * the muxer is settled on inside the handshake or, if the peer offers none there, by multistream
- * again.
+ * Upgrades a raw connection to an encrypted and multiplexed connection. First, multistream-select
+ * negotiates {@code /noise}. Noise then authenticates both identities. The muxer is negotiated
+ * inside the handshake or, if the peer offers none there, by a second multistream-select
+ * negotiation.
  *
- * <p>Reads at most {@link #bytesMax} bytes before it is done; what follows is left in the input. A
- * dialer that expects a certain peer sends its own identity only after it has seen that one. For
- * one thread.
+ * <p>The upgrade reads at most {@link #bytesMax} bytes, and leaves the following bytes in the
+ * input. A dialer that expects a specific peer sends its own identity only after it has verified
+ * that peer's identity. Not thread-safe.
  */
 public final class Upgrade {
   static final String NOISE = "/noise";
@@ -47,12 +48,12 @@ public final class Upgrade {
   private int received;
 
   /**
-   * Begins.
+   * Starts an upgrade.
    *
-   * @param expected whom the dialer wants to reach; empty to take whoever answers
-   * @param secrets 64 random bytes, used for this connection alone
+   * @param expected the peer that the dialer wants to reach; empty to accept any peer
+   * @param secrets 64 random bytes, used only for this connection
    * @param inlineMuxer whether to offer the muxer inside the handshake
-   * @param bytesMax bytes read at most before the connection is set up
+   * @param bytesMax the maximum number of bytes to read before the connection is set up
    */
   public Upgrade(
       boolean dialer,
@@ -79,22 +80,22 @@ public final class Upgrade {
     return phase == Phase.DONE;
   }
 
-  /** The proven peer, once {@link #isDone}. */
+  /** Returns the authenticated peer. Requires {@link #isDone}. */
   PeerId remote() {
     return new PeerId(handshake.remote().orElseThrow());
   }
 
-  /** The cipher of the connection, once {@link #isDone}. */
+  /** Returns the encrypted channel of the connection. Requires {@link #isDone}. */
   NoiseTransport transport() {
     return transport.orElseThrow();
   }
 
-  /** Plain text that came in one sealed message with the end of the set-up. */
+  /** Returns the plaintext that followed the end of the set-up in the same encrypted message. */
   ByteBuffer rest() {
     return rest;
   }
 
-  /** The bytes to send now. */
+  /** Returns the bytes to send now. */
   byte[] poll() {
     byte[] bytes = out.toByteArray();
     out.reset();

@@ -11,30 +11,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All protocols of one connection, stacked: raw bytes and times go in, raw bytes and events come
- * out, and at the end one fault. No socket, thread or clock is within, and nothing is thrown for
- * what the peer does. For one thread.
+ * Combines all protocols of one connection into one state machine. The inputs are raw bytes and
+ * timestamps. The outputs are raw bytes, events and one final fault. The class uses no socket,
+ * thread or clock, and throws no exception because of the peer's behaviour. Not thread-safe.
  *
- * <p>Order of calls: {@link #receive} or {@link #tick} or a command, then {@link #poll} until it
- * gives nothing, then the next. Once {@link #fault} is there, {@link #poll} may still give last
- * words; then the connection is to be closed and {@link #end} to be called.
+ * <p>The caller first calls {@link #receive}, {@link #tick} or a command. The caller then calls
+ * {@link #poll} until it returns 0, and repeats. Once {@link #fault} is present, {@link #poll} may
+ * still return final bytes. After those, the caller must close the connection and call {@link
+ * #end}.
  */
 public final class Wire {
-  /** Room that {@link #poll} needs: one full sealed message with its prefix. */
+  /**
+   * The buffer size that {@link #poll} needs: one encrypted message of maximum size, with its
+   * prefix.
+   */
   static final int POLL_BYTES_MAX = NoiseTransport.MESSAGE_BYTES_MAX + 2;
 
-  /** Told what happens on the connection, inside the call that makes it happen. */
+  /** Receives the events of the connection, synchronously within the call that causes them. */
   public interface Events extends Session.Faults {
-    /** The peer is proven, and streams can be opened; a fault thrown here ends the connection. */
+    /**
+     * Reports that the peer is authenticated and that streams can be opened. A fault thrown by this
+     * method closes the connection.
+     */
     void secured(PeerId remote) throws WireFault;
   }
 
-  /** Makes the session when the peer is proven. */
+  /** Creates the session when the peer is authenticated. */
   public interface Sessions {
     Session create(PeerId remote, NoiseTransport noise, long nowMillis);
   }
 
-  /** Until the peer is proven; then its keys and buffers go. */
+  /**
+   * Present until the peer is authenticated. The keys and buffers of the upgrade are then released.
+   */
   private Optional<Upgrade> upgrade;
 
   private final Sessions sessions;
@@ -56,7 +65,7 @@ public final class Wire {
     this.startedMillis = nowMillis;
   }
 
-  /** Takes what came from the network. All of it is used before the call returns. */
+  /** Processes bytes from the network. The buffer is fully consumed before this method returns. */
   void receive(ByteBuffer in, long nowMillis) {
     guard(
         () -> {
@@ -76,7 +85,8 @@ public final class Wire {
       Session secured = sessions.create(begun.remote(), begun.transport(), nowMillis);
       session = Optional.of(secured);
       upgrade = Optional.empty();
-      // Refused here, a dialled connection stays unproven to the peer: it never gets the last word.
+      // If an outbound connection is rejected here, the last handshake message is not sent, so the
+      // peer never considers the connection authenticated.
       events.secured(begun.remote());
       keepPending(last);
       secured.receivePlain(begun.rest());
@@ -94,7 +104,7 @@ public final class Wire {
         });
   }
 
-  /** Opens a stream; see {@link Session#open}. False also when the connection is not open. */
+  /** Opens a stream; see {@link Session#open}. Also returns false if the connection is not open. */
   boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
     return fault.isEmpty() && session.isPresent() && session.get().open(proposals, eager, handler);
   }
@@ -108,9 +118,9 @@ public final class Wire {
   }
 
   /**
-   * Writes the next bytes to send into {@code out}, which has {@link #POLL_BYTES_MAX} bytes.
+   * Writes the next bytes to send into {@code out}, which must have {@link #POLL_BYTES_MAX} bytes.
    *
-   * @return the bytes written; 0 when there is nothing to send
+   * @return the number of bytes written, or 0 if there is nothing to send
    */
   int poll(byte[] out) {
     if (upgrade.isPresent() && fault.isEmpty()) {
@@ -142,13 +152,14 @@ public final class Wire {
     }
   }
 
-  /** Why the connection is over, once it is. */
+  /** Returns the reason why the connection has ended, or an empty optional if it has not ended. */
   Optional<WireFault> fault() {
     return fault;
   }
 
   /**
-   * Says goodbye; {@link #poll} gives what is left to say, and then the connection can be closed.
+   * Queues a GoAway. The connection can be closed after {@link #poll} has returned the remaining
+   * bytes.
    */
   void close(String reason) {
     if (fault.isEmpty()) {
@@ -157,7 +168,10 @@ public final class Wire {
     }
   }
 
-  /** The network connection is gone: tells the handlers of all streams. Repeating does nothing. */
+  /**
+   * Notifies the handlers of all streams that the network connection has closed. Further calls have
+   * no effect.
+   */
   void end(String reason) {
     if (fault.isEmpty()) {
       fault = Optional.of(new WireFault(WireFault.Kind.CLOSED, reason));
@@ -168,7 +182,7 @@ public final class Wire {
     }
   }
 
-  /** Something to do that what the peer did may keep from working. */
+  /** An action that may fail because of the peer's behaviour. */
   interface Step {
     void run() throws WireFault;
   }
@@ -184,7 +198,7 @@ public final class Wire {
     }
   }
 
-  /** Ends the connection for a fault that was found, here or by what stands above. */
+  /** Ends the connection because of a fault that this class or a higher layer detected. */
   void fail(WireFault e) {
     if (fault.isEmpty()) {
       fault = Optional.of(e);

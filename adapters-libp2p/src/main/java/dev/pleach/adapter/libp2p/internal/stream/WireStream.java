@@ -4,29 +4,29 @@ import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
 
 /**
- * What a {@link StreamHandler} can do with its stream. Only for the thread of the connection. On a
- * stream that is gone every command does nothing.
+ * The operations that a {@link StreamHandler} can perform on its stream. Must be used only on the
+ * thread of the connection. After the stream has ended, the operations have no effect.
  */
 public interface WireStream {
-  /** The proven peer at the other end. */
+  /** Returns the authenticated peer at the other end. */
   PeerId remote();
 
   /**
-   * Queues bytes; the array under them must not be changed afterwards.
+   * Queues bytes. The backing array must not be changed afterwards.
    *
-   * @return false when enough is waiting; then {@link StreamHandler#writable} follows
+   * @return false if the send buffer is full; {@link StreamHandler#writable} is then called later
    */
   boolean write(ByteBuffer bytes);
 
-  /** Bytes written and not yet on their way. */
+  /** Returns the number of bytes that have been written but not yet sent. */
   long unsent();
 
-  /** Allows the peer to send so many bytes again. */
+  /** Reports consumed bytes, which allows the peer to send that many more. */
   void consumed(int count);
 
-  /** Says that we send no more; what was written is still sent. */
+  /** Closes the sending direction. Bytes that have already been written are still sent. */
   void closeWrite();
 
-  /** Ends the stream at once, in both directions. */
+  /** Ends the stream immediately in both directions. */
   void reset();
 }

@@ -1,4 +1,4 @@
-/** One connection: protocols are negotiated, secured and divided into streams. */
+/** Implements one connection: protocol negotiation, encryption and multiplexing into streams. */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.stream;
 

@@ -6,8 +6,9 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Carries bytes between two {@link Wire}s without a socket, in one thread: cut and merged at random
- * places, from one seed, with a clock that moves when it is told to.
+ * Transfers bytes between two {@link Wire}s on one thread, without a socket. The bytes are split
+ * and merged at random positions that derive from one seed. The clock advances only when the test
+ * advances it.
  */
 final class FragmentingPipe {
   private final Wire left;
@@ -27,21 +28,21 @@ final class FragmentingPipe {
     this.pieceMax = pieceMax;
   }
 
-  /** Bytes carried so far, both ways together. */
+  /** Returns the number of bytes transferred so far, in both directions together. */
   long carried() {
     return carried;
   }
 
-  /** Moves bytes until both sides have nothing more to say; fails instead of running for ever. */
+  /** Transfers bytes until neither side has anything to send. Fails instead of looping forever. */
   void drive() {
     for (int round = 0; step(); round++) {
       if (round > 10_000_000) {
-        throw new AssertionError("the two sides do not come to rest");
+        throw new AssertionError("the two sides never become idle");
       }
     }
   }
 
-  /** One piece one way; answers false when nothing is on its way. */
+  /** Transfers one fragment in one direction. Returns false if no bytes are in transit. */
   boolean step() {
     poll(left, toRight);
     poll(right, toLeft);
@@ -54,7 +55,7 @@ final class FragmentingPipe {
   }
 
   private void poll(Wire from, ByteQueue to) {
-    // A network holds little: like a socket, it takes no more when it is full.
+    // Like a socket, the pipe has a small buffer and accepts no more bytes when it is full.
     while (to.size() < 256 * 1024) {
       int count = from.poll(scratch);
       if (count == 0) {
@@ -70,7 +71,10 @@ final class FragmentingPipe {
     to.receive(ByteBuffer.wrap(from.take(size)), millis);
   }
 
-  /** Lets time pass in steps of a quarter second, carrying what there is to carry. */
+  /**
+   * Advances the clock in steps of a quarter second, and transfers all pending bytes after each
+   * step.
+   */
   void pass(long duration) {
     long end = millis + duration;
     while (millis < end) {

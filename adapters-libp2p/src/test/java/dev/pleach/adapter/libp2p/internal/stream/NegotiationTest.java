@@ -16,6 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/** Tests the multistream-select protocol in {@link Negotiation}. */
 class NegotiationTest {
   private static final String HEADER = "/multistream/1.0.0";
 

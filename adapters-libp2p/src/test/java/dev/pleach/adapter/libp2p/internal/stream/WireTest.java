@@ -32,12 +32,15 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** Whole connections over a seeded pipe that cuts and merges: no socket, no clock. */
+/**
+ * Tests complete connections over a seeded pipe that splits and merges bytes, without a socket or a
+ * real clock.
+ */
 class WireTest {
   private static final Libp2pOptions LIMITS =
       Libp2pOptions.defaults().withLimit(Libp2pOptions.Limit.WAITING_STREAMS_MAX, 64);
 
-  /** One end, with all that happened to it. */
+  /** One end of a connection, which records its events. */
   private static final class End implements Wire.Events {
     final SigningKey key;
     final Wire wire;
@@ -108,7 +111,7 @@ class WireTest {
       steps++;
     }
     assertThat(steps)
-        .isEqualTo(5); // header+proposal, header+answer+…, and three handshake messages
+        .isEqualTo(5); // Header and proposal, header and response, and three handshake messages.
   }
 
   @Test
@@ -121,7 +124,7 @@ class WireTest {
     assertThat(listener.secured).isEmpty();
   }
 
-  /** N8: a connection to ourselves. */
+  /** N8: a node connects to itself. */
   @Test
   void ourselves_areRefused() {
     End mirror = new End(false, 1, Optional.empty(), true);
@@ -130,7 +133,7 @@ class WireTest {
     assertThat(self.wire.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.SELF);
   }
 
-  /** N4: a byte a second must not hold a connection open. */
+  /** N4: sending one byte per second must not keep a connection open. */
   @Test
   void setUp_upTo10Seconds() {
     for (long millis = 1_000; millis < 10_000; millis += 1_000) {
@@ -166,7 +169,7 @@ class WireTest {
     assertThat(end.secured).isEmpty();
   }
 
-  /** A flipped bit anywhere in the set-up or after it never becomes data. */
+  /** A flipped bit, anywhere during or after the set-up, is never delivered as data. */
   @Property(tries = 200)
   void flippedBit_neverBecomesData(
       @ForAll @IntRange(max = 700) int at, @ForAll @IntRange(max = 7) int bit) {
@@ -193,7 +196,8 @@ class WireTest {
             List.of("/echo"), true, s -> collector.on(s, "hello".getBytes(StandardCharsets.UTF_8)));
       }
     }
-    // Noticed at once, or as a length that never fills; but other bytes never come out.
+    // The corruption is detected immediately, or causes a length that is never reached. Corrupted
+    // bytes are never delivered.
     assertThat(new String(collector.received(), StandardCharsets.UTF_8)).isIn("", "hello");
     if (!flipped) {
       assertThat(collector.remoteClosed).isTrue();
@@ -202,7 +206,10 @@ class WireTest {
 
   // ---- streams
 
-  /** T19: small messages and bulk, both ways, whole and in order, however the bytes are cut. */
+  /**
+   * T19: small and large payloads arrive intact and in order in both directions, however the bytes
+   * are fragmented.
+   */
   @Property(tries = 12)
   void t19_echo_comesBackWhole(
       @ForAll long seed,
@@ -249,7 +256,10 @@ class WireTest {
     assertThat(listener.wire.openStreams()).isZero();
   }
 
-  /** T1: the responder half-closes, so that a fresh ping stream every 10 s never piles up. */
+  /**
+   * T1: the responder half-closes, so the ping streams that are opened every 10 s do not
+   * accumulate.
+   */
   @Test
   void t1_pings_leaveNoStreamBehind() {
     listener.offer(Ping.ID, 2, Ping::new);
@@ -280,7 +290,10 @@ class WireTest {
     assertThat(ping(listener)).isNotNull();
   }
 
-  /** A pinger who sends and does not read stops at the window; nothing piles up on our side. */
+  /**
+   * A peer that sends pings without reading is stopped by the window, so no data accumulates on the
+   * responder's side.
+   */
   @Test
   void pingFlood_isHeldByTheWindow() {
     listener.offer(Ping.ID, 2, Ping::new);
@@ -291,7 +304,7 @@ class WireTest {
     dialer.wire.open(List.of(Ping.ID), false, s -> flood.on(s, new byte[4_000_000]));
     pipe.drive();
     pipe.pass(1_000);
-    // Both windows are full: one of pings, one of answers.
+    // Both windows are full: one with pings and one with responses.
     assertThat(pipe.carried()).isLessThan(3 * 262_144);
     assertThat(dialer.wire.fault()).isEmpty();
   }
@@ -302,7 +315,7 @@ class WireTest {
     pipe.drive();
     StreamHandler.Factory never = s -> new Collector().silent(s);
     dialer.wire.open(List.of("/echo"), false, never);
-    // The listener never gets the proposal: time passes on the dialer's side alone.
+    // The listener never receives the proposal, because only the dialer's clock advances.
     dialer.wire.tick(9_999);
     assertThat(dialer.failed).isEmpty();
     dialer.wire.tick(10_000);
@@ -314,13 +327,13 @@ class WireTest {
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
     pipe.drive();
     pipe.pass(300_000);
-    assertThat(dialer.wire.fault()).isEmpty(); // it answers, so it lives
+    assertThat(dialer.wire.fault()).isEmpty(); // The peer responds to pings.
     long now = pipe.millis();
     for (long t = 0; t <= 41_000; t += 250) {
       dialer.wire.tick(now + t);
     }
     assertThat(dialer.wire.fault().orElseThrow().text())
-        .isEqualTo("a sign of life took longer than 10000 ms");
+        .isEqualTo("the response to a keep-alive ping took longer than 10000 ms");
   }
 
   @Test
@@ -329,7 +342,8 @@ class WireTest {
     pipe.drive();
     dialer.wire.close("done");
     pipe.drive();
-    assertThat(listener.wire.fault().orElseThrow().text()).isEqualTo("the peer said goodbye");
+    assertThat(listener.wire.fault().orElseThrow().text())
+        .isEqualTo("the peer closed the connection");
   }
 
   // ---- identify
@@ -372,7 +386,7 @@ class WireTest {
     pipe.drive();
     assertThat(heard).isEmpty();
     assertThat(dialer.failed)
-        .containsExactly("/ipfs/id/1.0.0 identify: another key than the connection's");
+        .containsExactly("/ipfs/id/1.0.0 identify: the key differs from the key of the connection");
   }
 
   private static CompletableFuture<Long> ping(End end) {
