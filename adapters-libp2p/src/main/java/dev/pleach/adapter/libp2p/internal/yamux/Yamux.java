@@ -14,23 +14,25 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One side of a yamux 1.0.0 session: many streams over one ordered byte stream.
+ * Multiplexes many streams over one ordered byte stream, as one side of a yamux 1.0.0 session. Not
+ * thread-safe.
  *
- * <p>Header, big endian: version 0 (1 byte) ‖ type (1) ‖ flags (2) ‖ stream id (4) ‖ length (4).
- * The dialer's ids are odd from 1, the listener's even from 2.
+ * <p>The header is big endian: version 0 (1 byte) ‖ type (1) ‖ flags (2) ‖ stream id (4) ‖ length
+ * (4). The dialer uses odd stream ids from 1, and the listener uses even ids from 2.
  *
- * <p><b>Order of calls.</b> What arrived goes into {@link #receive}; then {@link #event} is called
- * until it is empty. Commands ({@link #open}, {@link #write}, {@link #closeWrite}, {@link #reset},
- * {@link #consumed}) queue frames, and {@link #poll} hands them out: frames without data first,
- * then the streams in turn, at most their credit. {@link #tick} tells the time. For one thread.
+ * <p><b>Order of calls.</b> Pass received bytes to {@link #receive}, and then call {@link #event}
+ * until it returns an empty optional. The commands ({@link #open}, {@link #write}, {@link
+ * #closeWrite}, {@link #reset}, {@link #consumed}) queue frames, and {@link #poll} returns them.
+ * Frames without data come first. The streams then follow in round-robin order, each up to its send
+ * credit. {@link #tick} supplies the current time.
  *
- * <p><b>Flow.</b> A stream's window is granted again when its reader has consumed the bytes and not
- * when they arrive, so that a slow reader slows its sender. A frame's body is passed on in the
- * pieces in which it comes; nothing is allocated for a declared length. After a fault the session
- * is dead; what {@link #poll} still gives is its last word to the peer.
+ * <p><b>Flow control.</b> A stream's window is replenished when its reader has consumed the bytes,
+ * not when the bytes arrive, so a slow reader slows the sender. The body of a frame is delivered in
+ * the fragments in which it arrives, and no memory is allocated for a declared length. After a
+ * fault the session is unusable, and {@link #poll} returns only the final bytes for the peer.
  *
- * <p>Commands for a stream that is gone do nothing: the peer may end it at any time, and the caller
- * learns of it by an event later.
+ * <p>Commands for a stream that has ended have no effect, because the peer may end a stream at any
+ * time and the caller receives the event later.
  */
 public final class Yamux {
   static final int HEADER_BYTES = 12;
@@ -48,15 +50,23 @@ public final class Yamux {
   static final int FIN = 4;
   static final int RST = 8;
 
-  /** Frames without data that wait to be sent; beyond it the peer asks and does not read. */
+  /**
+   * The maximum number of queued frames without data. A peer that exceeds the limit is sending
+   * requests without reading the responses.
+   */
   static final int UNSENT_CONTROL_FRAMES_MAX = 1_024;
 
-  /** Frames without data that a frame with data pays for, in either direction. */
+  /**
+   * The number of frames without data that each data frame, in either direction, adds to the
+   * allowance.
+   */
   private static final int ALLOWANCE_PER_DATA_FRAME = 2;
 
   private static final int ALLOWANCE_MAX = 65_536;
 
-  /** A data frame is not begun in a rest of space smaller than this, when it has more to say. */
+  /**
+   * The minimum free space in which a data frame is started, if the stream has more data than fits.
+   */
   private static final int WORTHWHILE_BYTES = 4_096;
 
   private record Control(int type, int flags, int stream, int length) {}
@@ -92,7 +102,7 @@ public final class Yamux {
     this.allowance = options.limit(Limit.CONTROL_FRAMES_PER_SECOND_MAX);
   }
 
-  // ---- what arrived
+  // ---- input
 
   public void receive(ByteBuffer in) throws WireFault {
     while (in.hasRemaining()) {
@@ -104,7 +114,7 @@ public final class Yamux {
     }
   }
 
-  /** Refills the allowance of control frames; call it about once a second. */
+  /** Refills the allowance of control frames. Call this method about once a second. */
   public void tick(long nowMillis) {
     int perSecond = options.limit(Limit.CONTROL_FRAMES_PER_SECOND_MAX);
     if (allowanceMillis != Long.MIN_VALUE && allowance < perSecond) {
@@ -114,14 +124,17 @@ public final class Yamux {
     allowanceMillis = nowMillis;
   }
 
-  /** The next thing that happened. */
+  /** Returns the next event, or an empty optional if there is none. */
   public Optional<YamuxEvent> event() {
     return Optional.ofNullable(events.poll());
   }
 
   // ---- commands
 
-  /** Opens a stream, unless limits or the peer's farewell forbid it at the moment. */
+  /**
+   * Opens a stream and returns its id. Returns an empty optional if a limit or a GoAway currently
+   * prevents new streams.
+   */
   public OptionalInt open() {
     boolean early = !answered && opened >= options.limit(Limit.EARLY_STREAMS_MAX);
     if (early
@@ -140,9 +153,9 @@ public final class Yamux {
   }
 
   /**
-   * Queues bytes; the array under them must not be changed afterwards.
+   * Queues bytes. The backing array must not be changed afterwards.
    *
-   * @return whether more may be written now; if not, a WRITABLE event follows
+   * @return whether more bytes may be written now; if not, a WRITABLE event follows
    */
   public boolean write(int id, ByteBuffer bytes) {
     YamuxStream stream = streams.get(id);
@@ -158,13 +171,13 @@ public final class Yamux {
     return !stream.blocked;
   }
 
-  /** Bytes written and not yet handed to {@link #poll}. */
+  /** Returns the number of bytes that have been written but not yet returned by {@link #poll}. */
   public long unsent(int id) {
     YamuxStream stream = streams.get(id);
     return stream == null ? 0 : stream.unsent.size();
   }
 
-  /** Says FIN after what was written. */
+  /** Sends FIN after the bytes that have been written. */
   public void closeWrite(int id) {
     YamuxStream stream = streams.get(id);
     if (stream != null) {
@@ -181,7 +194,10 @@ public final class Yamux {
     }
   }
 
-  /** The reader of the stream is done with that many bytes, which may be granted again. */
+  /**
+   * Reports that the reader of the stream has consumed this many bytes, which may then be granted
+   * to the peer again.
+   */
   public void consumed(int id, int count) {
     YamuxStream stream = streams.get(id);
     if (stream == null) {
@@ -202,7 +218,7 @@ public final class Yamux {
     forgetIfFinished(stream);
   }
 
-  /** Asks the peer for a sign of life; whatever comes from it then is one. */
+  /** Sends a keep-alive ping. Any data that the peer sends afterwards counts as a response. */
   public void ping(int value) {
     controls.add(new Control(PING, SYN, 0, value));
   }
@@ -212,22 +228,22 @@ public final class Yamux {
     controls.add(new Control(GO_AWAY, 0, 0, code));
   }
 
-  /** The lowest bit of the ids that we open. */
+  /** Returns the lowest bit of the ids of the streams that this side opens. */
   public int ownParity() {
     return ownParity;
   }
 
-  /** Streams that are alive, for tests that look for leaks. */
+  /** Returns the number of open streams. Tests use this number to detect leaks. */
   public int openStreams() {
     return streams.size();
   }
 
-  // ---- what goes out
+  // ---- output
 
   /**
-   * Writes whole frames into {@code out}, as many as fit into {@code space}.
+   * Writes as many complete frames into {@code out} as fit into {@code space}.
    *
-   * @return the bytes written; 0 when there is nothing to send
+   * @return the number of bytes written, or 0 if there is nothing to send
    */
   public int poll(byte[] out, int at, int space) {
     ByteBuffer buffer = ByteBuffer.wrap(out, at, space);
@@ -275,8 +291,9 @@ public final class Yamux {
   }
 
   /**
-   * FIN goes in a frame of its own. It may ride on data, but js-libp2p (yamux 8.0.1) looks at the
-   * flags of a frame before its data, and then its reader has ended when the data comes.
+   * Sends FIN in a separate frame. The protocol allows FIN on a data frame, but js-libp2p (yamux
+   * 8.0.1) processes the flags of a frame before its data, so its reader would end before receiving
+   * the data.
    */
   private static void sendFin(YamuxStream stream, ByteBuffer out) {
     boolean due = stream.finWanted && !stream.finSent && stream.unsent.isEmpty();
@@ -297,7 +314,7 @@ public final class Yamux {
     }
   }
 
-  // ---- frames of the peer
+  // ---- received frames
 
   private void takeHeader(ByteBuffer in) throws WireFault {
     while (header.hasRemaining() && in.hasRemaining()) {
@@ -330,7 +347,10 @@ public final class Yamux {
     }
   }
 
-  /** An answer to our own opening is free, once; all other frames without data cost one. */
+  /**
+   * Deducts one from the allowance for a frame without data. The first acknowledgement of an
+   * outbound stream is exempt.
+   */
   private void chargeControl(int type, int flags, int id) throws WireFault {
     YamuxStream stream = streams.get(id);
     boolean opening = stream != null && !stream.inbound && !stream.acknowledged;
@@ -339,7 +359,7 @@ public final class Yamux {
     }
     if (--allowance < 0) {
       throw WireFault.tooMany(
-          "yamux control frames a second beyond traffic",
+          "yamux control frames per second in excess of the allowance for data",
           options.limit(Limit.CONTROL_FRAMES_PER_SECOND_MAX));
     }
   }
@@ -388,7 +408,7 @@ public final class Yamux {
 
   private void onSyn(int id) throws WireFault {
     if (id < 0 || (id & 1) == ownParity || streams.containsKey(id)) {
-      throw WireFault.malformed("yamux: the peer opens stream " + id);
+      throw WireFault.malformed("yamux: the peer may not open stream " + id);
     }
     int max =
         anyConsumed
@@ -425,7 +445,7 @@ public final class Yamux {
       throws WireFault {
     if (length < 0 || length > (stream == null ? WINDOW_BYTES : stream.receiveWindow)) {
       throw WireFault.tooLarge(
-          "yamux: data beyond the window,", length & 0xffff_ffffL, WINDOW_BYTES);
+          "yamux: data exceeds the window: length", length & 0xffff_ffffL, WINDOW_BYTES);
     }
     if (stream != null) {
       if (stream.finReceived && length > 0) {

@@ -3,29 +3,29 @@ package dev.pleach.adapter.libp2p.internal.yamux;
 import java.nio.ByteBuffer;
 
 /**
- * What happened to a stream of a {@link Yamux} session.
+ * An event of a {@link Yamux} session or of one of its streams.
  *
- * @param kind what
- * @param stream the stream it happened to; 0 for the session
- * @param bytes the data of {@link Kind#DATA}, the receiver's own; else empty
- * @param value the reason of {@link Kind#GO_AWAY}; else 0
+ * @param kind the type of event
+ * @param stream the id of the stream, or 0 for the session
+ * @param bytes the data of a {@link Kind#DATA} event, which the receiver owns; otherwise empty
+ * @param value the reason code of a {@link Kind#GO_AWAY} event; otherwise 0
  */
 public record YamuxEvent(Kind kind, int stream, ByteBuffer bytes, long value) {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
-  /** The kinds of event. */
+  /** The types of event. */
   public enum Kind {
     /** The peer opened the stream. */
     OPENED,
-    /** Bytes came; they count against the window until they are consumed. */
+    /** Bytes have arrived. They count against the window until they are consumed. */
     DATA,
-    /** The peer will send no more. */
+    /** The peer will send no more data. */
     REMOTE_CLOSED,
-    /** The stream is gone, by the peer or because its unread bytes were too many. */
+    /** The stream was reset, either by the peer or because it had too many unread bytes. */
     RESET,
-    /** A write said "not now", and there is room again. */
+    /** The stream accepts bytes again after a write returned false. */
     WRITABLE,
-    /** The peer ends the session; value 0 is a normal end. */
+    /** The peer is ending the session. The value 0 means a normal end. */
     GO_AWAY
   }
 

@@ -2,41 +2,44 @@ package dev.pleach.adapter.libp2p.internal.yamux;
 
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
 
-/** What a {@link Yamux} session knows of one stream. Only the session touches it. */
+/** The state of one stream in a {@link Yamux} session. Only the session accesses this state. */
 final class YamuxStream {
   final int id;
 
-  /** Whether the peer opened it. */
+  /** Whether the peer opened the stream. */
   final boolean inbound;
 
   /** Bytes waiting to be sent. */
   final ByteQueue unsent = new ByteQueue();
 
-  /** Bytes the peer still lets us send; saturated, so that no grant can overflow it. */
+  /**
+   * The number of bytes that the peer still allows this side to send. The value saturates, so a
+   * window update cannot overflow it.
+   */
   long sendCredit = Yamux.WINDOW_BYTES;
 
-  /** Bytes we still let the peer send. */
+  /** The number of bytes that the peer is still allowed to send. */
   int receiveWindow = Yamux.WINDOW_BYTES;
 
-  /** Bytes received and not consumed. */
+  /** The number of bytes that have been received but not consumed. */
   int unread;
 
-  /** Bytes consumed and not granted again. */
+  /** The number of bytes that have been consumed but not yet granted to the peer again. */
   int owed;
 
-  /** The peer answered our opening. */
+  /** Whether the peer has acknowledged the opening of the stream. */
   boolean acknowledged;
 
-  /** We shall send no more, once {@link #unsent} is empty. */
+  /** Whether FIN is to be sent once {@link #unsent} is empty. */
   boolean finWanted;
 
   boolean finSent;
   boolean finReceived;
 
-  /** A write said "not now": tell when there is room. */
+  /** Whether a write returned false, so that a WRITABLE event is due when the buffer has space. */
   boolean blocked;
 
-  /** It stands in the session's queue of streams that have something to send. */
+  /** Whether the stream is in the session's queue of streams that have data to send. */
   boolean queued;
 
   YamuxStream(int id, boolean inbound) {
@@ -44,7 +47,7 @@ final class YamuxStream {
     this.inbound = inbound;
   }
 
-  /** Whether a frame could be sent now. */
+  /** Returns whether a frame could be sent now. */
   boolean isReady() {
     return unsent.isEmpty() ? finWanted && !finSent : sendCredit > 0;
   }

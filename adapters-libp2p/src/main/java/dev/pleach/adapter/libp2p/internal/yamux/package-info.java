@@ -1,4 +1,7 @@
-/** Streams over one connection, with a window for each. */
+/**
+ * Implements yamux, which multiplexes streams over one connection with a flow control window for
+ * each stream.
+ */
 @NullMarked
 package dev.pleach.adapter.libp2p.internal.yamux;
 

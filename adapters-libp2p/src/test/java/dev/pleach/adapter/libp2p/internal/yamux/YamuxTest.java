@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests the framing, flow control, stream lifecycle and limits of {@link Yamux}. */
 class YamuxTest {
   private static final int ROOM = 65_519;
   private static final byte[] BUFFER = new byte[ROOM];
@@ -20,7 +21,7 @@ class YamuxTest {
   private final Yamux dialer = new Yamux(true, Libp2pOptions.defaults());
   private final Yamux listener = new Yamux(false, Libp2pOptions.defaults());
 
-  // ---- frames, as the specification writes them
+  // ---- frame encoding, as defined in the specification
 
   @Test
   void open_thenWrite_sendsSynThenData() {
@@ -40,7 +41,10 @@ class YamuxTest {
     assertThat(listener.open()).hasValue(2);
   }
 
-  /** T22: js-libp2p loses the data of a frame that carries FIN, so FIN stands alone. */
+  /**
+   * T22: js-libp2p loses the data of a frame that has the FIN flag, so FIN is sent in a separate
+   * frame.
+   */
   @Test
   void t22_fin_followsTheDataInAFrameOfItsOwn() {
     int id = dialer.open().orElseThrow();
@@ -69,7 +73,7 @@ class YamuxTest {
     assertThat(out(listener)).isEqualTo(frame(Yamux.PING, Yamux.ACK, 0, 0xcafe));
   }
 
-  /** T4: js-libp2p aborts on an answer that it did not ask for, so none may be sent. */
+  /** T4: js-libp2p aborts on a ping response that it did not request, so none may be sent. */
   @Test
   void t4_pingAnswers_areNeverAnswered() throws WireFault {
     listener.receive(wrap(frame(Yamux.PING, Yamux.ACK, 0, 5)));
@@ -85,9 +89,12 @@ class YamuxTest {
     assertThat(out(dialer)).isEqualTo(frame(Yamux.PING, Yamux.SYN, 0, 2));
   }
 
-  // ---- flow
+  // ---- flow control
 
-  /** T2: a reader that stops stops its sender at the window, and frees it by consuming. */
+  /**
+   * T2: a reader that stops consuming blocks the sender at the window, and unblocks the sender by
+   * consuming.
+   */
   @Test
   void t2_windowIsGrantedOnConsumption() throws WireFault {
     int id = openBoth();
@@ -108,7 +115,7 @@ class YamuxTest {
     listener.receive(ByteBuffer.wrap(new byte[Yamux.WINDOW_BYTES]));
     assertThatThrownBy(() -> listener.receive(wrap(frame(Yamux.DATA, 0, id, 1))))
         .isInstanceOf(WireFault.class)
-        .hasMessageContaining("beyond the window");
+        .hasMessageContaining("exceeds the window");
   }
 
   @Test
@@ -116,11 +123,11 @@ class YamuxTest {
     int id = openBoth();
     for (int length : new int[] {Integer.MAX_VALUE, Integer.MIN_VALUE, -1}) {
       assertThatThrownBy(() -> listener.receive(wrap(frame(Yamux.DATA, 0, id, length))))
-          .hasMessageContaining("beyond the window");
+          .hasMessageContaining("exceeds the window");
     }
   }
 
-  /** T5: a frame may be as long as the window; its body is passed on as it comes. */
+  /** T5: a frame may be as long as the window, and its body is delivered as it arrives. */
   @Test
   void t5_longFrame_isPassedOnInPieces() throws WireFault {
     int id = openBoth();
@@ -167,7 +174,7 @@ class YamuxTest {
         .containsExactly(YamuxEvent.Kind.WRITABLE);
   }
 
-  // ---- ends
+  // ---- closing streams
 
   @Test
   void stream_isForgotten_whenBothClosedAndAllIsConsumed() throws WireFault {
@@ -193,7 +200,7 @@ class YamuxTest {
     assertThat(dialer.openStreams() + listener.openStreams()).isZero();
   }
 
-  /** T15: a million streams leave nothing behind. */
+  /** T15: a very large number of streams leaks no state. */
   @Test
   void t15_manyStreams_leaveNothing() throws WireFault {
     for (int i = 0; i < 100_000; i++) {
@@ -238,8 +245,8 @@ class YamuxTest {
           frame(Yamux.PING, Yamux.SYN | Yamux.ACK, 0, 0),
           frame(Yamux.PING, Yamux.SYN, 1, 0),
           frame(Yamux.GO_AWAY, 0, 1, 0),
-          frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 1, 0), // alive
-          frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 2, 0), // ours to open
+          frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 1, 0), // Already open.
+          frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 2, 0), // An id of the listener.
         }) {
       assertThatThrownBy(() -> listener.receive(ByteBuffer.wrap(bytes)))
           .describedAs(Arrays.toString(bytes))
@@ -306,10 +313,10 @@ class YamuxTest {
       listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, i)));
     }
     assertThatThrownBy(() -> listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, 0))))
-        .hasMessageContaining("control frames a second");
+        .hasMessageContaining("control frames per second");
   }
 
-  /** Opening and resetting without end is refused like any other flood. */
+  /** Endless opening and resetting of streams is rejected like any other flood. */
   @Test
   void rapidReset_isAFlood() {
     assertThatThrownBy(
@@ -319,7 +326,7 @@ class YamuxTest {
                 listener.receive(wrap(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 2 * i + 1, 0)));
               }
             })
-        .hasMessageContaining("control frames a second");
+        .hasMessageContaining("control frames per second");
   }
 
   @Test
@@ -360,7 +367,7 @@ class YamuxTest {
     return id;
   }
 
-  /** Carries all frames over; answers the bytes of data among them. */
+  /** Transfers all pending frames, and returns the number of data bytes in them. */
   private static int pass(Yamux from, Yamux to) throws WireFault {
     int data = 0;
     for (byte[] bytes = out(from); bytes.length > 0; bytes = out(from)) {
@@ -388,7 +395,9 @@ class YamuxTest {
     return Arrays.copyOfRange(frames, frames.length - Yamux.HEADER_BYTES, frames.length);
   }
 
-  /** A frame of data for a stream that is not there: pays for control frames. */
+  /**
+   * Sends a data frame for a nonexistent stream, which increases the allowance of control frames.
+   */
   private static void earn(Yamux yamux) throws WireFault {
     data(yamux, 99_999, 1);
   }
