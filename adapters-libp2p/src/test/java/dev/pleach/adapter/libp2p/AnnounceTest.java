@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Addresses that are named instead of the sockets; none of them is dialled here. */
+/**
+ * Tests the addresses that are announced instead of the socket addresses. None of the announced
+ * addresses is dialled.
+ */
 @Tag("integration")
 class AnnounceTest {
   private static final String PUBLIC = "/dns/node.example/tcp/443/wss";
@@ -64,7 +67,9 @@ class AnnounceTest {
       await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().listenAddresses())
           .containsExactly(Multiaddr.parse(PUBLIC));
-      assertThat(alice.transport.canFollow(bob.address())).as("a hint at its machine").isFalse();
+      assertThat(alice.transport.canFollow(bob.address()))
+          .as("a hint that points to its own machine")
+          .isFalse();
     }
   }
 
@@ -78,6 +83,6 @@ class AnnounceTest {
       assertThat(alice.transport.listenAddresses()).containsExactly(new PeerAddress(named));
     }
     assertThatThrownBy(() -> Node.started(2, announcing(named)))
-        .hasMessageContainingAll(named, "leave /p2p/");
+        .hasMessageContainingAll(named, "omit /p2p/");
   }
 }

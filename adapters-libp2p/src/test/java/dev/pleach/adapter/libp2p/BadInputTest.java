@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What strangers do to a listening node while two honest peers go on talking. */
+/**
+ * Tests that a listening node rejects invalid input from untrusted peers while two honest peers
+ * continue to communicate.
+ */
 @Timeout(120)
 @Tag("integration")
 class BadInputTest {
@@ -52,7 +55,10 @@ class BadInputTest {
     atBob = Node.await(bob.connected);
   }
 
-  /** Whatever was done: the honest connection works, and nothing of the stranger is left. */
+  /**
+   * Verifies after each test that the honest connection works and that no connection of the
+   * untrusted peer remains.
+   */
   @AfterEach
   void honestPeersGoOn() throws Exception {
     try (Node first = alice;
@@ -74,7 +80,7 @@ class BadInputTest {
       assertEnds(stranger);
     }
     assertThat(Node.await(bob.faultQueue))
-        .startsWith("closed the connection with a stranger at /127.0.0.1:")
+        .startsWith("closed the connection with an unauthenticated peer at /127.0.0.1:")
         .contains("multistream");
     assertThat(bob.faultQueue).isEmpty();
   }
@@ -88,7 +94,7 @@ class BadInputTest {
     assertThat(Node.await(bob.faultQueue)).contains("closed the connection");
   }
 
-  /** N4: a half-open handshake ends at the set-up limit, here one second. */
+  /** N4: a half-open handshake is closed at the set-up timeout, which is one second here. */
   @Test
   void n4_halfOpenHandshake_endsAtTheLimit() throws Exception {
     try (Socket stranger = stranger()) {
@@ -121,7 +127,10 @@ class BadInputTest {
     assertThat(Node.await(bob.faultQueue)).contains("more than 16 multistream proposals");
   }
 
-  /** N4: more who say nothing than there is room for; the honest one comes from their address. */
+  /**
+   * N4: there are more silent connections than the limit allows, and an honest peer connects from
+   * the same address.
+   */
   @Test
   void n4_silentStrangers_keepNobodyOut() throws Exception {
     List<Socket> strangers = new ArrayList<>();
@@ -168,7 +177,7 @@ class BadInputTest {
     }
   }
 
-  /** A server that accepts and says nothing: the dial ends by itself. */
+  /** The server accepts the connection and sends nothing, so the dial must time out. */
   @Test
   void silentServer_endsTheDial() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -198,16 +207,16 @@ class BadInputTest {
     try (Socket client = server.accept()) {
       client.getOutputStream().write("SSH-2.0-OpenSSH_9.2\r\n".getBytes(StandardCharsets.UTF_8));
       while (client.getInputStream().read() >= 0) {
-        // until it closes
+        // Read until the client closes the connection.
       }
     } catch (IOException closed) {
-      // as it should
+      // The client is expected to close the connection.
     }
   }
 
-  // ---- proven peers that misbehave: a bare switch speaks for the stranger
+  // ---- authenticated peers that misbehave, simulated by a switch without a transport
 
-  /** B5: a frame above the limit is refused at its prefix. */
+  /** B5: a frame above the size limit is rejected as soon as its prefix arrives. */
   @Test
   void b5_oversizedFrame_isRefusedAtItsPrefix() throws Exception {
     try (Node mallory = mallory()) {
@@ -253,7 +262,7 @@ class BadInputTest {
     }
   }
 
-  /** N3: streams opened and never used stop at the limit; the connection goes on. */
+  /** N3: unused streams are capped at the limit, and the connection stays open. */
   @Test
   void n3_streamFlood_isHeld() throws Exception {
     try (Node mallory = mallory()) {
@@ -290,7 +299,9 @@ class BadInputTest {
     }
   }
 
-  /** A node whose switch is used alone, so that it can say what it likes on the streams. */
+  /**
+   * Creates a node that uses only its switch, so that a test can send arbitrary bytes on streams.
+   */
   private static Node mallory() {
     Node mallory = new Node(66, Libp2pOptions.defaults());
     mallory.host.start(
@@ -337,20 +348,20 @@ class BadInputTest {
       out.write(bytes);
       out.flush();
     } catch (IOException closedAlready) {
-      // The other side may close while we still send.
+      // The other side may close the connection while the test is still sending.
     }
   }
 
-  /** The other side closes; what it said before does not matter. */
+  /** Asserts that the other side closes the connection. Any data before the close is ignored. */
   private static void assertEnds(Socket socket) {
     try {
       while (socket.getInputStream().read() >= 0) {
-        // its last words
+        // Discard the final bytes.
       }
     } catch (java.net.SocketTimeoutException e) {
       throw new AssertionError("the connection was not closed", e);
     } catch (IOException reset) {
-      // closed with our bytes unread
+      // The other side closed the connection without reading all bytes.
     }
   }
 

@@ -9,14 +9,17 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Base64;
 
-/** Certificates for loopback, made by the JDK's keytool, and the JDK's trust in one of them. */
+/**
+ * Generates loopback certificates with the JDK's keytool, and temporarily makes the JDK trust one
+ * of them.
+ */
 final class Certificates implements AutoCloseable {
   private static final String TRUSTED = "javax.net.ssl.trustStore";
   private static final String PASSWORD = "pleach-test";
 
   private Certificates() {}
 
-  /** Makes a certificate for 127.0.0.1, and for the name {@code node.test}. */
+  /** Generates a certificate for 127.0.0.1 and for the host name {@code node.test}. */
   static Libp2pOptions.TlsFiles make(Path folder) throws Exception {
     Process keytool =
         new ProcessBuilder(
@@ -60,7 +63,9 @@ final class Certificates implements AutoCloseable {
         file, "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n");
   }
 
-  /** Has the JDK trust the certificate of a folder alone, until this is closed. */
+  /**
+   * Makes the JDK trust only the certificate in the folder, until the returned object is closed.
+   */
   static Certificates trust(Path folder) {
     System.setProperty(TRUSTED, store(folder));
     System.setProperty(TRUSTED + "Password", PASSWORD);

@@ -6,7 +6,10 @@ import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** A stream's end for tests: sends what it is given as the window allows, and keeps what comes. */
+/**
+ * Creates stream handlers for tests that send the given bytes as the window allows and record the
+ * received bytes.
+ */
 public final class Collector {
   final ByteQueue received = new ByteQueue();
   private long expected = -1;
@@ -18,23 +21,26 @@ public final class Collector {
     return received.take((int) received.size());
   }
 
-  /** Sends these bytes and closes its side. */
+  /** Returns a handler that sends the bytes and closes its side. */
   public StreamHandler on(WireStream stream, byte[] bytes) {
     return new End(stream, bytes, true);
   }
 
-  /** Sends these bytes and closes its side when as many have come back. */
+  /**
+   * Returns a handler that sends the bytes and closes its side after it has received the same
+   * number of bytes.
+   */
   StreamHandler asking(WireStream stream, byte[] bytes) {
     expected = bytes.length;
     return new End(stream, bytes, false);
   }
 
-  /** Sends these bytes and keeps its side open. */
+  /** Returns a handler that sends the bytes and leaves its side open. */
   StreamHandler holding(WireStream stream, byte[] bytes) {
     return new End(stream, bytes, false);
   }
 
-  /** Sends nothing and keeps its side open. */
+  /** Returns a handler that sends nothing and leaves its side open. */
   public StreamHandler silent(WireStream stream) {
     return new End(stream, new byte[0], false);
   }

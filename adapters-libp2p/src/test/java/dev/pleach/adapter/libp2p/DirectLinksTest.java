@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What peers at a relay do to reach each other without it; all on loopback, which counts as public
- * where a test says so. Real routers stand in {@code HomesTest} of verification.
+ * Tests how relayed peers establish a direct connection. All nodes use loopback, which some tests
+ * treat as a public address. {@code HomesTest} in the verification module tests with real routers.
  */
 @Timeout(180)
 @Tag("integration")
@@ -63,7 +63,7 @@ class DirectLinksTest {
     }
   }
 
-  /** A stranger cannot point us at our own machine. */
+  /** An untrusted peer cannot make a node dial the node's own machine. */
   @Test
   void addressesThatAreNotPublic_areNotDialled() throws Exception {
     Set<InetAddress> judged = ConcurrentHashMap.newKeySet();
@@ -89,7 +89,9 @@ class DirectLinksTest {
 
   private static final String REFUSED = "0801" + "1a02" + "0865";
 
-  /** Asks a relay to dial us at some addresses, and gives its answer in hexadecimal. */
+  /**
+   * Asks a relay to dial the peer at the given addresses, and returns the response in hexadecimal.
+   */
   private static String asked(Node relay, Node peer, List<String> addresses) throws Exception {
     peer.dial(relay);
     StringBuilder inner =
@@ -131,7 +133,7 @@ class DirectLinksTest {
     }
   }
 
-  /** Of what a stranger names no more is dialled than the limits say. */
+  /** The number of dialled addresses from an untrusted peer does not exceed the limits. */
   @Test
   void addressesThatAreDialled_upToTheirMaximum() throws Exception {
     for (Limit limit :

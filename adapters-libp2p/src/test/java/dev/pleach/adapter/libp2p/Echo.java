@@ -5,7 +5,10 @@ import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
 import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 
-/** Sends back what comes, taking no more than it can pass on; closes when the peer does. */
+/**
+ * Echoes the received bytes, and consumes them only as fast as it can send them. Closes its side
+ * when the peer does.
+ */
 public final class Echo implements StreamHandler {
   static final String ID = "/pleach/test/echo/1";
 

@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A program that measures what one connection on loopback does, in the terms of the design's table:
- * echo round trips of 64 bytes, a sink that answers each MiB, streams opened, echoed and closed,
- * and the port's frames. Numbers of one run compare with each other only.
+ * Benchmarks one connection on loopback, with the measurements of the design's table. The program
+ * measures echo round trips of 64 bytes, throughput to a sink that acknowledges each MiB, streams
+ * that are opened, echoed and closed, and the frames of the transport port. Results are comparable
+ * only within one run.
  */
 final class Figures {
   private static final int ECHOES = 20_000;
@@ -27,7 +28,7 @@ final class Figures {
 
   private Figures() {}
 
-  /** Measures three times; the first is the warm-up. */
+  /** Runs the measurements three times. The first run is the warm-up. */
   public static void main(String[] arguments) throws Exception {
     try (Node alice = new Node(1, Libp2pOptions.defaults());
         Node bob = Node.started(2)) {
@@ -72,7 +73,10 @@ final class Figures {
     done.get();
   }
 
-  /** Streams in turn: the next is opened when the last has been closed by both sides. */
+  /**
+   * Opens streams sequentially. Each stream is opened after both sides have closed the previous
+   * one.
+   */
   private static void open(Link link, int count) throws Exception {
     for (int i = 0; i < count; i++) {
       Collector one = new Collector();
@@ -126,7 +130,7 @@ final class Figures {
     there.writable.clear();
   }
 
-  /** Against a js-libp2p peer, both ways. */
+  /** Measures both directions against a js-libp2p peer. */
   private static void js(Node ours) throws Exception {
     try (JsPeer js = JsPeer.start()) {
       Multiaddr address = Multiaddr.parse(js.address());
@@ -161,7 +165,7 @@ final class Figures {
     js.run("pingPong", "peer", JsPeer.quoted(ours.id()), "count", "5000");
   }
 
-  /** Sends 64 bytes, waits for them, sends them again. */
+  /** Repeatedly sends 64 bytes and waits for their echo. */
   private static final class PingPong extends Quiet {
     private int left;
     private int missing;
@@ -194,7 +198,7 @@ final class Figures {
     }
   }
 
-  /** Sends messages of 64 KiB, at most four MiB before their acknowledgement. */
+  /** Sends messages of 64 KiB, with at most four MiB unacknowledged. */
   private static final class Pour extends Quiet {
     private int sent;
     private int acknowledgedMib;
@@ -223,7 +227,7 @@ final class Figures {
     }
   }
 
-  /** Takes all and answers a byte for each MiB. */
+  /** Discards all received bytes and responds with one byte per MiB. */
   private static final class Sink extends Quiet {
     private int received;
 
@@ -270,7 +274,7 @@ final class Figures {
     }
   }
 
-  /** Tells when the other side has closed. */
+  /** Completes a future when the other side has closed the stream. */
   private record Closing(StreamHandler handler, CompletableFuture<Boolean> closed)
       implements StreamHandler {
     @Override

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Gossip with go-libp2p, which checks our signatures as we do its; see {@code peer.go}. */
+/**
+ * Tests gossip with go-libp2p, where each side verifies the other's signatures; see {@code
+ * peer.go}.
+ */
 @Tag("interop")
 @Timeout(180)
 class GoGossipInteropTest {
@@ -47,7 +50,7 @@ class GoGossipInteropTest {
         String line;
         do {
           broadcaster.publish(TOPIC, new byte[size]);
-          tell(in, "publish 2"); // so that it says something
+          tell(in, "publish 2"); // Ensure that the Go peer prints a line.
           line = out.readLine();
         } while (!line.equals("message " + ours.id() + " " + size));
       }
@@ -63,7 +66,7 @@ class GoGossipInteropTest {
       in.write(line + "\n");
       in.flush();
     } catch (IOException e) {
-      throw new AssertionError("the peer of go-libp2p has ended", e);
+      throw new AssertionError("the go-libp2p peer has exited", e);
     }
   }
 }

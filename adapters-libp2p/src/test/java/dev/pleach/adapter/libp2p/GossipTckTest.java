@@ -5,7 +5,7 @@ import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.BroadcasterTck;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of broadcasters, on loopback. */
+/** Tests the libp2p transport against the broadcaster contract, on loopback. */
 @Tag("integration")
 class GossipTckTest extends BroadcasterTck {
   @Override

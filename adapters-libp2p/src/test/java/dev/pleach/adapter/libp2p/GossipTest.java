@@ -20,14 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Short messages between transports, beyond what the contract asks for; all on loopback. */
+/**
+ * Tests gossip between transports on loopback, in cases that the broadcaster contract does not
+ * cover.
+ */
 @Timeout(180)
 @Tag("integration")
 class GossipTest {
   private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
   private static final Topic TOPIC = new Topic("hedges");
 
-  /** What one node hears under a topic, as {@code peer: text}. */
+  /** Records the messages that one node receives on the topic, as {@code peer: text}. */
   private static final class Ear implements Broadcaster.Listener {
     final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
 
@@ -45,7 +48,10 @@ class GossipTest {
     return node.transport.broadcaster().orElseThrow();
   }
 
-  /** Says it until it is heard: who has just met does not know yet what the other listens to. */
+  /**
+   * Publishes the message until it is received, because newly connected peers do not yet know each
+   * other's subscriptions.
+   */
   private static void assertHeard(Node from, String text, Ear... ears) {
     String expected = from.id() + ": " + text;
     await()
@@ -69,7 +75,7 @@ class GossipTest {
       assertHeard(alice, "hello", atBob);
       assertHeard(bob, "hello to you", atAlice);
       connection.connection.close("enough");
-      await().until(() -> alice.host.connections() == 0); // that to the relay too
+      await().until(() -> alice.host.connections() == 0); // Includes the connection to the relay.
     }
   }
 
@@ -102,7 +108,7 @@ class GossipTest {
     }
   }
 
-  /** Who listens and does not read loses messages, and nobody else does. */
+  /** A subscriber that does not read loses messages, but no other subscriber does. */
   @Test
   void peerThatStopsReading_isNotWaitedFor() throws Exception {
     try (Node alice = Node.started(1);
@@ -148,7 +154,9 @@ class GossipTest {
     }
   }
 
-  /** A node whose switch is used alone, so that it can say what it likes on the streams. */
+  /**
+   * Creates a node that uses only its switch, so that a test can send arbitrary bytes on streams.
+   */
   private static Node stranger() {
     Node stranger = new Node(66, USUAL.withoutGossip());
     stranger.host.start(

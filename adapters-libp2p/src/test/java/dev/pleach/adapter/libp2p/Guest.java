@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A program on a host of a {@link LocalNetwork}; its first line is its name. */
+/**
+ * Runs a program on one host of a {@link LocalNetwork}. The program's first output line is its
+ * name.
+ */
 final class Guest implements AutoCloseable {
   private final Process process;
   private final BufferedReader out;
@@ -38,12 +41,15 @@ final class Guest implements AutoCloseable {
     return name;
   }
 
-  /** Returns its next line. */
+  /** Returns the next output line of the program. */
   String hear() throws IOException {
     return Optional.ofNullable(out.readLine()).orElse("the end");
   }
 
-  /** Ends its input, at which it may say goodbye, and then the program if it does not listen. */
+  /**
+   * Closes the program's input so that the program can exit cleanly, and kills the program if it
+   * does not exit.
+   */
   @Override
   public void close() throws IOException {
     process.getOutputStream().close();
@@ -53,7 +59,7 @@ final class Guest implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      process.destroyForcibly(); // one left over would hold the build's output open for ever
+      process.destroyForcibly(); // A leftover process would keep the build's output open.
     }
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Gossip with js-libp2p, which checks our signatures as we do its. */
+/** Tests gossip with js-libp2p, where each side verifies the other's signatures. */
 @Tag("interop")
 @Timeout(300)
 class JsGossipInteropTest {
@@ -55,7 +55,7 @@ class JsGossipInteropTest {
     }
   }
 
-  /** Publishes until js has heard it. */
+  /** Publishes a message until the js-libp2p peer has received it. */
   private static void assertJsHears(JsPeer js, Node author, int size) {
     byte[] message = new byte[size];
     String expected = "message " + author.id() + " " + TOPIC + " " + size + " " + sha256(message);
@@ -67,7 +67,7 @@ class JsGossipInteropTest {
             });
   }
 
-  /** Has js publish until we have heard it. */
+  /** Makes the js-libp2p peer publish a message until the Java node has received it. */
   private void assertWeHear(JsPeer js, int size) {
     await()
         .until(
@@ -106,7 +106,10 @@ class JsGossipInteropTest {
     }
   }
 
-  /** Outside every mesh, js hears and is heard by offers alone: both sides name messages alike. */
+  /**
+   * Outside every mesh, js-libp2p exchanges messages only through offers and requests. This works
+   * only if both sides use the same message ids.
+   */
   @Test
   void jsOutsideTheMesh_offersAndRequestsAreUnderstood() throws Exception {
     try (JsPeer js = JsPeer.start(ANYWHERE, "unmeshed");
@@ -119,7 +122,8 @@ class JsGossipInteropTest {
         assertWeHear(js, i);
       }
       assertThat(run(js, "gossip", "topic", NAMED).get("mesh")).asList().isEmpty();
-      double later = number(js, "beats") + 5; // js waits three seconds for what was offered
+      double later =
+          number(js, "beats") + 5; // js-libp2p waits three seconds for an offered message.
       await().until(() -> number(js, "beats") >= later);
       assertThat(number(js, "lowestScore")).isZero();
     }

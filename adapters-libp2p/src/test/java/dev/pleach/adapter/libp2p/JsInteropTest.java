@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Against js-libp2p, dialled and dialling. The seconds of idling: {@code pleach.idleSeconds}. */
+/**
+ * Tests interoperability with js-libp2p, with either side dialling. The property {@code
+ * pleach.idleSeconds} sets the duration of the idle test.
+ */
 @Tag("interop")
 @Timeout(300)
 class JsInteropTest {
@@ -73,7 +76,7 @@ class JsInteropTest {
     return PeerId.parse(js.id());
   }
 
-  // ---- ping and identify, both ways over one connection
+  // ---- ping and identify, in both directions over one connection
 
   @Test
   void weDial_pingAndIdentify_bothWays() throws Exception {
@@ -111,7 +114,7 @@ class JsInteropTest {
     }
   }
 
-  /** What js keeps of us after identify. */
+  /** Returns what js-libp2p has stored about the Java node after identify. */
   private String known() {
     try {
       return js.run("known", "peer", us()).toString();
@@ -120,8 +123,9 @@ class JsInteropTest {
     }
   }
 
-  // ---- a custom protocol, small and large (T5, T6, T19). We close behind the answer: js does not
-  // notice a FIN that comes before its handler has begun to read.
+  // ---- a custom protocol with small and large payloads (T5, T6, T19). The Java side closes only
+  // after the response, because js-libp2p misses a FIN that arrives before its handler has started
+  // to read.
 
   @Test
   void t19_weDialAndEcho_64BytesAnd16MiB() throws Exception {
@@ -129,7 +133,7 @@ class JsInteropTest {
     for (int size : new int[] {64, 8 * 1024, BULK}) {
       assertOurEcho(link, size);
     }
-    await().until(() -> link.openStreams() == 1); // the sync stream, which js answers too
+    await().until(() -> link.openStreams() == 1); // The sync stream, which the JS peer also serves.
   }
 
   @Test
@@ -175,7 +179,7 @@ class JsInteropTest {
     assertThat(result).containsEntry("same", "true").containsEntry("received", "" + size);
   }
 
-  /** T14: many streams in turn leave none behind, here or there. */
+  /** T14: opening and closing many streams in sequence leaks no stream on either side. */
   @Test
   void t14_manyStreamsInTurn_leaveNone() throws Exception {
     dialOurs();
@@ -192,7 +196,9 @@ class JsInteropTest {
     }
   }
 
-  /** T6: a burst of streams right after the set-up does not get us cut off. */
+  /**
+   * T6: a burst of streams directly after the set-up does not make js-libp2p close the connection.
+   */
   @Test
   void t6_burstOfStreams_rightAfterTheSetUp() throws Exception {
     Link link = dialJs();
@@ -213,7 +219,7 @@ class JsInteropTest {
     assertThat(echoes).allMatch(e -> e.ended.isEmpty() && e.received().length == 100);
   }
 
-  /** T2: js stops reading what we echo; it is held at the window, and we at ours. */
+  /** T2: if the Java side stops consuming, js-libp2p sends no more than the flow control window. */
   @Test
   void t2_weStopReading_jsIsHeldAtTheWindow() throws Exception {
     Collector deaf = new Collector();
@@ -225,12 +231,12 @@ class JsInteropTest {
     int negotiated = 20 + Echo.ID.length() + 2;
     int window = Yamux.WINDOW_BYTES - negotiated;
     await().until(() -> deaf.received.size() >= window);
-    js.run("ping", "peer", us()); // the connection goes on, and nothing more has come
+    js.run("ping", "peer", us()); // The connection works, and no more data has arrived.
     assertThat(deaf.received.size()).isEqualTo(window);
     assertThat(echo).isNotDone();
   }
 
-  // ---- our own protocol, spoken by a js peer
+  // ---- the Pleach sync protocol with a js-libp2p peer
 
   @Test
   void transport_dialsJsThatSpeaksSync_framesBothWays() throws Exception {
@@ -242,7 +248,7 @@ class JsInteropTest {
       heard.connection.send(frame.clone());
       assertThat(heard.nextFrame()).isEqualTo(frame);
     }
-    for (int i = 0; i < 256; i++) { // 16 MiB there and back
+    for (int i = 0; i < 256; i++) { // 16 MiB in each direction.
       if (!heard.connection.send(new byte[65_533])) {
         Node.await(heard.writable);
       }
@@ -264,9 +270,12 @@ class JsInteropTest {
     assertThat(echo.get(60, TimeUnit.SECONDS)).containsEntry("same", "true");
   }
 
-  // ---- life
+  // ---- connection lifecycle
 
-  /** T1, T4: js pings every ten seconds on a fresh stream, and its muxer too; we outlive both. */
+  /**
+   * T1, T4: js-libp2p pings every ten seconds on a new stream, and its muxer also sends pings. The
+   * connection survives both.
+   */
   @Test
   void t1_idleConnections_stayOpen() throws Exception {
     int seconds = Integer.getInteger("pleach.idleSeconds", 120);
@@ -292,7 +301,7 @@ class JsInteropTest {
     assertThat(link.isSecured()).isTrue();
   }
 
-  /** T16: we say goodbye, and js hears the end of the connection. */
+  /** T16: the Java side closes the connection, and js-libp2p reports the close. */
   @Test
   void t16_weHangUp_andJsHearsIt() throws Exception {
     Link link = dialJs();

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** js-libp2p finds us on a local network, and we understand what it says there. */
+/**
+ * Tests that js-libp2p discovers a Pleach node on a local network, and that Pleach can parse the
+ * announcements of js-libp2p.
+ */
 @Tag("interop")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JsLocalNetworkInteropTest {

@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A js-libp2p peer as a child process, commanded by JSON lines; see {@code src/test/js/peer.mjs}.
+ * Runs a js-libp2p peer as a child process and controls it with JSON lines; see {@code
+ * src/test/js/peer.mjs}.
  */
 final class JsPeer implements AutoCloseable {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
@@ -38,8 +39,8 @@ final class JsPeer implements AutoCloseable {
   private final CompletableFuture<Map<String, Object>> greeting = new CompletableFuture<>();
 
   /**
-   * {@code open <peer>} and {@code close <peer>}, as the peer saw its connections, and {@code
-   * message <author> <topic> <bytes> <sha256>}.
+   * The events that the peer has reported: {@code open <peer>} and {@code close <peer>} for its
+   * connections, and {@code message <author> <topic> <bytes> <sha256>}.
    */
   final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -54,7 +55,10 @@ final class JsPeer implements AutoCloseable {
         "js-libp2p is not installed: run .ci/interop-setup, or build with -Pinterop");
   }
 
-  /** The command that runs a module of the fixture; skips as {@link #start} does. */
+  /**
+   * Returns the command that runs a module of the fixture. Skips the test under the same condition
+   * as {@link #start}.
+   */
   static List<String> command(String module, String... arguments) {
     assumeInstalled();
     List<String> command = new ArrayList<>();
@@ -64,7 +68,10 @@ final class JsPeer implements AutoCloseable {
     return command;
   }
 
-  /** Makes one file for a web page of a module and all it imports; skips as {@link #start} does. */
+  /**
+   * Bundles a module and all its imports into one file for a web page. Skips the test under the
+   * same condition as {@link #start}.
+   */
   static byte[] bundle(String module, Path into) throws Exception {
     assumeInstalled();
     Process esbuild =
@@ -82,7 +89,7 @@ final class JsPeer implements AutoCloseable {
     return Files.readAllBytes(into);
   }
 
-  /** Starts a peer, or skips the test with a line that says what is missing. */
+  /** Starts a peer, or skips the test with a message that explains what is missing. */
   static JsPeer start() throws Exception {
     return start("/ip4/127.0.0.1/tcp/0");
   }
@@ -91,7 +98,10 @@ final class JsPeer implements AutoCloseable {
     return start(listen, "");
   }
 
-  /** Starts a peer that gossips in the way that {@code peer.mjs} names so, or does not. */
+  /**
+   * Starts a peer with one of the gossip modes of {@code peer.mjs}, or without gossip if the mode
+   * is empty.
+   */
   static JsPeer start(String listen, String gossip) throws Exception {
     assumeInstalled();
     Process process =
@@ -115,7 +125,9 @@ final class JsPeer implements AutoCloseable {
     return String.valueOf(((List<?>) greeting.join().get("addrs")).get(0));
   }
 
-  /** Does a command; the arguments are names and JSON values in turn. */
+  /**
+   * Runs a command and waits for its result. The arguments alternate between names and JSON values.
+   */
   Map<String, Object> run(String command, String... arguments) throws Exception {
     Map<String, Object> result = begin(command, arguments).get(180, TimeUnit.SECONDS);
     assertThat(result).describedAs(command).doesNotContainKey("error");

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Circuits with js-libp2p as the relay, as the peer that is dialled and as the one that dials. */
+/**
+ * Tests circuit relay with js-libp2p as the relay, as the dialled peer and as the dialling peer.
+ */
 @Tag("interop")
 @Timeout(300)
 class JsRelayInteropTest {
@@ -62,7 +64,10 @@ class JsRelayInteropTest {
     }
   }
 
-  /** Its limit is 128 KiB, which ends the connection and not the reservation. */
+  /**
+   * The js-libp2p relay has a limit of 128 KiB, which closes the connection but does not cancel the
+   * reservation.
+   */
   @Test
   void weListenAtAJsRelay_andReachEachOther() throws Exception {
     try (JsPeer relay = JsPeer.start();

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** WebSockets with js-libp2p, on Node and in a web page; the stack above is in JsInteropTest. */
+/**
+ * Tests WebSocket connections with js-libp2p, on Node.js and in a web page. {@link JsInteropTest}
+ * covers the protocols above the WebSocket.
+ */
 @Tag("interop")
 @Timeout(300)
 class JsWebSocketInteropTest {
@@ -56,7 +59,7 @@ class JsWebSocketInteropTest {
           .isEqualTo(PeerId.parse(js.id()));
       assertEchoes(js, ours);
       Node.Heard heard = Node.await(ours.connected);
-      for (int i = 0; i < 256; i++) { // 16 MiB there and back
+      for (int i = 0; i < 256; i++) { // 16 MiB in each direction.
         if (!heard.connection.send(new byte[65_533])) {
           Node.await(heard.writable);
         }
@@ -70,7 +73,7 @@ class JsWebSocketInteropTest {
   private static void assertEchoes(JsPeer js, Node ours) throws Exception {
     String us = JsPeer.quoted(ours.id());
     js.run("ping", "peer", us);
-    // In pieces as large as the window: js makes frames of them that are longer than usual.
+    // Use chunks as large as the window, so that js-libp2p sends frames that are longer than usual.
     Map<String, Object> result = js.run("echo", "peer", us, "size", "" + BULK, "piece", "262144");
     assertThat(result).containsEntry("same", "true").containsEntry("received", "" + BULK);
     assertThat(ours.faults).isEmpty();

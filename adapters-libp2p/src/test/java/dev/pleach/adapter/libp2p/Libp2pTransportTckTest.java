@@ -7,7 +7,7 @@ import dev.pleach.testkit.tck.TransportTck;
 import java.security.SecureRandom;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of transports, on loopback. */
+/** Tests the libp2p transport against the transport contract, on loopback. */
 @Tag("integration")
 class Libp2pTransportTckTest extends TransportTck {
   @Override

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two transports on loopback. */
+/** Tests dialling, frame exchange and shutdown between two libp2p transports on loopback. */
 @Timeout(120)
 @Tag("integration")
 class Libp2pTransportTest {
@@ -72,7 +72,7 @@ class Libp2pTransportTest {
     }
   }
 
-  /** T19: 16 MiB both ways at once, respecting back-pressure. */
+  /** T19: sends 16 MiB in both directions at the same time, and respects backpressure. */
   @Test
   void t19_bulk_bothWays() throws Exception {
     try (Node alice = Node.started(1);
@@ -112,7 +112,9 @@ class Libp2pTransportTest {
     }
   }
 
-  /** T2: a receiver that consumes nothing blocks its sender, and frees it by consuming. */
+  /**
+   * T2: a receiver that consumes nothing blocks the sender, and unblocks the sender by consuming.
+   */
   @Test
   void t2_receiverThatDoesNotConsume_blocksTheSender() throws Exception {
     try (Node alice = Node.started(1);
@@ -125,7 +127,7 @@ class Libp2pTransportTest {
         sent++;
       }
       assertThat(sent * 60_000).isLessThan(3_000_000);
-      for (int i = 0; i < 4; i++) { // the window of 262,144 bytes holds four of them
+      for (int i = 0; i < 4; i++) { // The window of 262,144 bytes fits four frames.
         atBob.nextFrame();
       }
       assertThat(atBob.frames).isEmpty();
@@ -195,7 +197,7 @@ class Libp2pTransportTest {
       atAlice.connection.close("again");
       assertThat(Node.await(atAlice.closed)).isEqualTo("enough");
       Node.await(atBob.closed);
-      assertThat(atAlice.connection.send(new byte[1])).isTrue(); // does nothing
+      assertThat(atAlice.connection.send(new byte[1])).isTrue(); // Has no effect.
       Node.Heard again = alice.dial(bob);
       again.connection.send(new byte[] {5});
       assertThat(Node.await(bob.connected).nextFrame()).containsExactly(5);
@@ -204,7 +206,10 @@ class Libp2pTransportTest {
     }
   }
 
-  /** Listeners run on the threads that serve the sockets, which must not wait for themselves. */
+  /**
+   * Listeners run on the threads that serve the sockets, and those threads must not wait for
+   * themselves to end.
+   */
   @Test
   void transportClosedByItsListener_endsBothEnds() throws Exception {
     try (Node alice = Node.started(1);
@@ -244,7 +249,7 @@ class Libp2pTransportTest {
                 @Override
                 public void frame(byte[] frame) {
                   frames.add(frame);
-                  throw new IllegalStateException("as if");
+                  throw new IllegalStateException("simulated listener failure");
                 }
 
                 @Override
@@ -294,7 +299,8 @@ class Libp2pTransportTest {
   }
 
   /**
-   * T21, N8: both dial at once, many times; each time exactly one connection stays, and it works.
+   * T21, N8: both sides dial simultaneously, in many rounds. In each round exactly one working
+   * connection survives.
    */
   @Test
   void t21_simultaneousDials_leaveOneConnection() throws Exception {
@@ -305,9 +311,8 @@ class Libp2pTransportTest {
         CompletionStage<PeerId> back = bob.transport.dial(alice.address());
         assertThat(Node.get(there)).isEqualTo(bob.id());
         assertThat(Node.get(back)).isEqualTo(alice.id());
-        // The dials are done, so the one that stays is reported; the other may still be closing,
-        // and
-        // for a moment each side may hold another one.
+        // The dials are complete, so the surviving connection has been reported. The other
+        // connection may still be closing, and the two sides may briefly use different connections.
         await().until(() -> holdTheSame(alice, bob));
         Node.Heard atAlice = alice.open.get(0);
         Node.Heard atBob = bob.open.get(0);
@@ -323,7 +328,10 @@ class Libp2pTransportTest {
     }
   }
 
-  /** Of two crossing connections each side dialled one, so the ends of one and the same differ. */
+  /**
+   * Returns whether both nodes use the same connection. Each side dialled one of the two
+   * connections, so exactly one end of the same connection is the dialer.
+   */
   private static boolean holdTheSame(Node alice, Node bob) {
     List<Node.Heard> atAlice = List.copyOf(alice.open);
     List<Node.Heard> atBob = List.copyOf(bob.open);
@@ -332,7 +340,7 @@ class Libp2pTransportTest {
         && atAlice.get(0).connection.isDialler() != atBob.get(0).connection.isDialler();
   }
 
-  /** As after a restart: all devices behind one address come back in the same moment. */
+  /** Simulates a restart, after which all devices behind one address reconnect at the same time. */
   @Test
   @Tag("long")
   void dials_ofManyAtOnce_fromOneAddress_allSucceed() throws Exception {
@@ -376,7 +384,7 @@ class Libp2pTransportTest {
   void dial_ofOurselves_fails() throws Exception {
     try (Node alice = Node.started(1)) {
       assertThatThrownBy(() -> Node.get(alice.transport.dial(alice.address())))
-          .hasMessageContaining("it is our own address");
+          .hasMessageContaining("the address belongs to this node");
       String withoutPeer = alice.address().text().replaceAll("/p2p/.*", "");
       assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(withoutPeer))))
           .hasMessageContaining("the other end is this node itself");
@@ -447,15 +455,17 @@ class Libp2pTransportTest {
       assertThat(said.agentVersion()).contains("pleach");
       await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().protocols())
-          .describedAs("who dials opens the sync stream, so the dialler offers none")
+          .describedAs(
+              "the dialer opens the sync stream, so the dialer does not offer the protocol")
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID)
           .doesNotContain(SyncStream.ID);
     }
   }
 
   /**
-   * Nothing of ours is left when close returns. The JVM opens a descriptor of its own now and then,
-   * for a library it reads on, so what is looked for is one more in every circle.
+   * Verifies that close releases all threads and descriptors. The JVM occasionally opens a
+   * descriptor of its own to read a library, so the test looks for a leak of one descriptor per
+   * cycle.
    */
   @Test
   void close_leavesNoThreadAndNoDescriptor() throws Exception {
@@ -492,7 +502,7 @@ class Libp2pTransportTest {
         : 0;
   }
 
-  /** The JDK calls every interface "::", whatever was asked for. */
+  /** The JDK reports every wildcard address as "::", regardless of the requested address family. */
   @Test
   void everyInterface_isNamedByItsIpv4Address() {
     try (Node node = Node.listening(1, Libp2pOptions.defaults(), "/ip4/0.0.0.0/tcp/0")) {

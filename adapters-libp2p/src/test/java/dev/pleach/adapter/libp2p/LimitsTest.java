@@ -34,7 +34,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The limits of the smaller parts, at n and n + 1. */
+/** Tests the limits of the smaller components, at each limit n and at n + 1. */
 @Tag("integration")
 @net.jqwik.api.Tag("integration")
 class LimitsTest {
@@ -68,7 +68,10 @@ class LimitsTest {
     assertThat(table.get(peer(3))).contains("three");
   }
 
-  /** T21: whatever the order, both sides keep the connection whose dialer is smaller. */
+  /**
+   * T21: in every order of arrival, both sides retain the connection whose dialer has the smaller
+   * peer id.
+   */
   @Property(tries = 50)
   void t21_bothSidesKeepTheSame(
       @ForAll @IntRange(max = 9) int a, @ForAll @IntRange(min = 10, max = 19) int b)
@@ -101,7 +104,10 @@ class LimitsTest {
     }
   }
 
-  /** It would not dial if it still had the other, whatever kind that is. */
+  /**
+   * A peer would not dial again if it still had the older connection, whether that is direct or
+   * relayed.
+   */
   @Test
   void peerThatDialsAgainLater_hasLostTheOlderConnection() throws WireFault {
     for (boolean weDialled : new boolean[] {true, false}) {
@@ -158,7 +164,7 @@ class LimitsTest {
           for (int i = 0; i < Identify.PROTOCOLS_MAX; i++) {
             out.bytes(3, "/a".getBytes(StandardCharsets.UTF_8));
           }
-          out.bytes(3 + 100, new byte[9]); // unknown: skipped
+          out.bytes(3 + 100, new byte[9]); // An unknown field, which is skipped.
         };
     Identify read = Identify.decode(Protobuf.write(most));
     assertThat(read.listenAddresses()).hasSize(64);
@@ -255,7 +261,7 @@ class LimitsTest {
     assertThat(reader.size()).isZero();
   }
 
-  /** The queue against the plainest model: an array. */
+  /** Compares the queue with the simplest model, an array. */
   @Property
   void byteQueue_isAQueue(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 10_000) int pieceMax) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Three hosts on one local network, 10.9.0.1 to 10.9.0.3, out of network namespaces: nothing leaves
- * it, and it ends with this object.
+ * Creates three hosts on one isolated local network, 10.9.0.1 to 10.9.0.3, from network namespaces.
+ * No traffic leaves the network, and closing this object removes the network.
  */
 final class LocalNetwork implements AutoCloseable {
   private static final String BUILD =
@@ -32,14 +32,14 @@ final class LocalNetwork implements AutoCloseable {
       done
       """;
 
-  /** Holds the namespaces; ends when its input does. */
+  /** The process that keeps the namespaces alive. It exits when its input is closed. */
   private final Process holder;
 
   private LocalNetwork(Process holder) {
     this.holder = holder;
   }
 
-  /** Builds it, or skips the test with a line that says what is missing. */
+  /** Creates the network, or skips the test with a message that explains what is missing. */
   static LocalNetwork orSkip() throws IOException {
     Process holder;
     try {
@@ -55,18 +55,18 @@ final class LocalNetwork implements AutoCloseable {
               .redirectErrorStream(true)
               .start();
     } catch (IOException e) {
-      return abort("a local network skipped: " + e.getMessage());
+      return abort("local network test skipped: " + e.getMessage());
     }
     BufferedReader out = holder.inputReader(StandardCharsets.UTF_8);
-    String line = Optional.ofNullable(out.readLine()).orElse("no word");
+    String line = Optional.ofNullable(out.readLine()).orElse("no output");
     if (!line.equals("ready")) {
       holder.destroy();
-      abort("a local network skipped: it needs root and ip (Debian: iproute2): " + line);
+      abort("local network test skipped: it needs root and ip (Debian: iproute2): " + line);
     }
     return new LocalNetwork(holder);
   }
 
-  /** The command that runs another one on a host. */
+  /** Returns a command line that runs the given command on a host. */
   List<String> on(int host, List<String> command) {
     List<String> all = new ArrayList<>();
     all.addAll(List.of("nsenter", "--target", String.valueOf(holder.pid()), "--net", "--mount"));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Peers on one local network find each other without a word about where they are. */
+/** Tests that peers on one local network discover each other without any configured address. */
 @Tag("long")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LocalNetworkTest {
@@ -44,11 +44,13 @@ class LocalNetworkTest {
         assertThat(bob.hear())
             .isEqualTo("found " + alice.name() + " /ip4/10.9.0.1/tcp/4001/p2p/" + alice.name());
       }
-      assertThat(alice.hear()).as("at his goodbye").startsWith("lost ");
+      assertThat(alice.hear()).as("after Bob's mDNS goodbye").startsWith("lost ");
       try (Guest third = neighbour(3, "/ip4/0.0.0.0/tcp/4003", "garden")) {
         assertThat(third.hear()).isEqualTo("reachable true");
         assertThat(third.hear()).as("on one machine").startsWith("found " + stranger.name());
-        assertThat(stranger.hear()).as("nobody before").startsWith("found " + third.name());
+        assertThat(stranger.hear())
+            .as("no peer was found earlier")
+            .startsWith("found " + third.name());
       }
     }
   }

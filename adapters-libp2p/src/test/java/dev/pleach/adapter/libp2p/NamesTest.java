@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Dials of names, which a table instead of a name server leads to loopback. */
+/** Tests dialling by host name, with a fake resolver that maps names to loopback addresses. */
 @Timeout(120)
 @Tag("integration")
 class NamesTest {
@@ -32,7 +32,9 @@ class NamesTest {
     return node;
   }
 
-  /** The peer is at one address of the name, and the other one refuses. */
+  /**
+   * The peer listens on one address of the host name, and the other address refuses connections.
+   */
   @ParameterizedTest
   @CsvSource({
     "/ip4/127.0.0.1, dns",

@@ -11,8 +11,9 @@ import dev.pleach.port.Transport;
 import java.io.IOException;
 
 /**
- * A peer that gathers under a topic, in a process of its own: {@code Neighbour LISTEN TOPIC}. It
- * says who it is, and then whom it finds and loses, a line each, until its input ends.
+ * Runs a peer that joins a discovery topic in its own process: {@code DiscoveryPeer LISTEN TOPIC}.
+ * The program prints its peer id, and then one line for each peer that it finds or loses, until its
+ * input ends.
  */
 final class Neighbour {
   private Neighbour() {}
@@ -26,7 +27,7 @@ final class Neighbour {
       say(transport.self().toString());
       var unused = transport.discovery().orElseThrow().join(new Topic(arguments[1]), new Teller());
       while (System.in.read() >= 0) {
-        // until it ends
+        // Wait until the input ends.
       }
     }
   }
@@ -36,7 +37,7 @@ final class Neighbour {
     System.out.flush();
   }
 
-  /** Finding is all that is looked at. */
+  /** Ignores connection events, because only discovery is tested. */
   private static final class Nobody implements ConnectionListener {
     @Override
     public void frame(byte[] frame) {}

@@ -28,14 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A transport on loopback for tests, with all that its listener heard. */
+/** A loopback transport for tests, which records all events that its listener receives. */
 final class Node implements TransportListener, AutoCloseable {
-  /** How long anything on loopback may take on a busy machine before a test gives up. */
+  /** The timeout for any loopback operation, long enough for a busy machine. */
   static final int PATIENCE_SECONDS = 30;
 
   static final PeerAddress LOOPBACK = new PeerAddress("/ip4/127.0.0.1/tcp/0");
 
-  /** One connection as its listener saw it. */
+  /** Records the listener events of one connection. */
   final class Heard implements ConnectionListener {
     final Connection connection;
     final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
@@ -48,7 +48,7 @@ final class Node implements TransportListener, AutoCloseable {
 
     @Override
     public void frame(byte[] frame) {
-      boolean takes = consumes; // once the frame is seen, the test may have changed its mind
+      boolean takes = consumes; // Read first: the test may change it after seeing the frame.
       frames.add(frame);
       if (takes) {
         connection.consumed(frame.length);
@@ -123,7 +123,7 @@ final class Node implements TransportListener, AutoCloseable {
     this.transport = new Libp2pTransport(host, options);
   }
 
-  /** A started node that listens on loopback, on any port. */
+  /** Returns a started node that listens on any loopback port. */
   static Node started(int seed) {
     return started(seed, Libp2pOptions.defaults());
   }
@@ -139,7 +139,7 @@ final class Node implements TransportListener, AutoCloseable {
     return node;
   }
 
-  /** Asks a peer for a sign of life; completes with the round trip in nanoseconds. */
+  /** Pings a peer. The result completes with the round-trip time in nanoseconds. */
   CompletionStage<Long> ping(PeerId peer) {
     CompletableFuture<Long> answer = new CompletableFuture<>();
     Link link = host.link(peer).orElseThrow();
@@ -175,7 +175,7 @@ final class Node implements TransportListener, AutoCloseable {
     return heard;
   }
 
-  /** Dials the other and gives our end of the connection. */
+  /** Dials the other node and returns the local end of the connection. */
   Heard dial(Node other) throws Exception {
     assertThat(get(transport.dial(other.address()))).isEqualTo(other.id());
     return await(connected);
@@ -183,7 +183,7 @@ final class Node implements TransportListener, AutoCloseable {
 
   static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
     T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(next).describedAs("something within %s s", PATIENCE_SECONDS).isNotNull();
+    assertThat(next).describedAs("an element within %s s", PATIENCE_SECONDS).isNotNull();
     return next;
   }
 

@@ -12,8 +12,9 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The side that asks, once: completes with the round trip in nanoseconds. It closes only behind the
- * answer: a js-libp2p peer does not notice a FIN that comes before its handler has begun to read.
+ * Sends one ping and completes a future with the round-trip time in nanoseconds. The handler closes
+ * its side only after the response, because js-libp2p misses a FIN that arrives before its handler
+ * has started to read.
  */
 public final class PingAsker implements StreamHandler {
   private final WireStream stream;
@@ -24,7 +25,7 @@ public final class PingAsker implements StreamHandler {
   private final ByteQueue received = new ByteQueue();
   private final long startedNanos;
 
-  /** Asks with 32 random bytes. */
+  /** Creates a handler that sends the given 32 random bytes. */
   public PingAsker(
       WireStream stream,
       byte[] question,
@@ -49,11 +50,11 @@ public final class PingAsker implements StreamHandler {
     stream.consumed(bytes.remaining());
     received.add(bytes);
     if (received.size() > Ping.BYTES) {
-      throw WireFault.malformed("ping: more than " + Ping.BYTES + " bytes came back");
+      throw WireFault.malformed("ping: more than " + Ping.BYTES + " bytes were returned");
     }
     if (received.size() == Ping.BYTES) {
       if (!Arrays.equals(question, received.take(Ping.BYTES))) {
-        throw WireFault.malformed("ping: other bytes came back");
+        throw WireFault.malformed("ping: the response differs from the request");
       }
       answer.complete(ticker.nanos() - startedNanos);
       stream.closeWrite();

@@ -20,20 +20,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A peer that nobody can dial, a relay, and others who want to reach it; all on loopback. */
+/**
+ * Tests how peers reach a peer that cannot be dialled directly through a relay. All nodes use
+ * loopback.
+ */
 @Timeout(180)
 @Tag("integration")
 class RelayTest {
   private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
 
-  /** A peer that is nowhere. */
+  /** The id of a peer that does not exist. */
   private static final String GONE = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
   private static Node relay(Libp2pOptions options) {
     return Node.started(1, options.asRelay());
   }
 
-  /** A node that listens at the relay alone. */
+  /** Starts a node that listens only on the relay. */
   private static Node hidden(int seed, Node relay) {
     Node node = Node.listening(seed, USUAL, relay.address().text() + "/p2p-circuit");
     await()
@@ -57,7 +60,7 @@ class RelayTest {
       assertThat(atBob.connection.remote()).isEqualTo(alice.id());
       assertThat(atAlice.connection.route()).isEqualTo(Route.RELAYED);
       assertThat(atBob.connection.route()).isEqualTo(Route.RELAYED);
-      for (int i = 0; i < 128; i++) { // 8 MiB each way
+      for (int i = 0; i < 128; i++) { // 8 MiB in each direction.
         byte[] frame = new byte[65_533];
         Arrays.fill(frame, (byte) i);
         atAlice.connection.send(frame.clone());
@@ -65,17 +68,17 @@ class RelayTest {
         assertThat(atBob.nextFrame()).isEqualTo(frame);
         assertThat(atAlice.nextFrame()).isEqualTo(frame);
       }
-      assertThat(relay.connected).describedAs("the relay is nobody's peer here").isEmpty();
+      assertThat(relay.connected).describedAs("no node has dialled the relay as a peer").isEmpty();
       atAlice.connection.close("enough");
       Node.await(atBob.closed);
       assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
       Node.await(alice.connected).connection.close("enough");
-      await().until(() -> alice.host.connections() == 0); // that to the relay too
+      await().until(() -> alice.host.connections() == 0); // Includes the connection to the relay.
       assertThat(bob.host.isReserved()).isTrue();
     }
   }
 
-  /** T2 across the relay: it holds no more than the windows. */
+  /** T2 across a relay: the relay buffers no more than the flow control windows. */
   @Test
   void receiverThatStops_stopsTheSender() throws Exception {
     try (Node relay = relay(USUAL);
@@ -137,7 +140,7 @@ class RelayTest {
           new PeerAddress(relay.address().text() + "/p2p-circuit/p2p/" + bob.id());
       assertThatThrownBy(() -> Node.get(alice.transport.dial(address)))
           .hasMessageContaining(address.text())
-          .hasMessageContaining("the peer has no reservation there");
+          .hasMessageContaining("the peer has no reservation at the relay");
     }
   }
 
@@ -146,8 +149,8 @@ class RelayTest {
     try (Node noRelay = Node.started(1);
         Node bob = hidden(2, noRelay)) {
       assertThat(bob.faults.toString())
-          .contains("not reachable by the relay " + noRelay.address().text())
-          .contains("it is not a relay; a node of Pleach is one if started with --relay");
+          .contains("not reachable through the relay " + noRelay.address().text())
+          .contains("the peer is not a relay; start a Pleach node with --relay to make it one");
       assertThat(bob.host.isReserved()).isFalse();
     }
   }
@@ -168,7 +171,10 @@ class RelayTest {
     }
   }
 
-  /** A connection to a relay is left when nothing uses it, and just then somebody may want it. */
+  /**
+   * An unused connection to a relay is closed, and a dial may need the connection at exactly that
+   * moment.
+   */
   @Test
   void relayThatWeLeave_isDialledAgainForWhoeverNeedsIt() throws Exception {
     try (Node relay = relay(USUAL);
@@ -198,7 +204,7 @@ class RelayTest {
           Node third = hidden(4, relay)) {
         assertThat(first.host.isReserved() && second.host.isReserved()).isTrue();
         assertThat(third.host.isReserved()).isFalse();
-        assertThat(third.faults.toString()).contains("it takes no more reservations");
+        assertThat(third.faults.toString()).contains("the relay accepts no more reservations");
       }
     }
   }
@@ -214,7 +220,7 @@ class RelayTest {
       Node.Heard first = diallers.get(0).dial(bob);
       diallers.get(1).dial(bob);
       assertThatThrownBy(() -> Node.get(diallers.get(2).transport.dial(bob.address())))
-          .hasMessageContaining("it carries too many connections already");
+          .hasMessageContaining("the relay has too many connections");
       first.connection.close("enough");
       await().until(() -> reaches(diallers.get(2), bob));
     } finally {

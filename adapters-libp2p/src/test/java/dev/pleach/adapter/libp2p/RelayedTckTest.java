@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of transports, between peers that reach each other through a relay alone. */
+/** Tests the transport contract between peers that reach each other only through a relay. */
 @Tag("long")
 class RelayedTckTest extends TransportTck {
   private static Node relay;
@@ -35,7 +35,7 @@ class RelayedTckTest extends TransportTck {
     return new Reserved(new Node(key, Libp2pOptions.defaults().withListen(listen)));
   }
 
-  /** A transport that has started once others can reach it. */
+  /** Wraps a transport so that {@code start} returns only after the relay reservation is made. */
   private record Reserved(Node node) implements Transport {
     @Override
     public PeerId self() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of transports, in WebSockets over TLS on loopback. */
+/** Tests the transport contract with WebSockets over TLS, on loopback. */
 @Tag("long")
 class SecureWebSocketTckTest extends TransportTck {
   @TempDir private static Path folder;

@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds and reads the public test vectors; tests that need them skip where they are absent. */
+/**
+ * Locates and reads the public test vectors. Tests that need the vectors are skipped if the vectors
+ * are absent.
+ */
 public final class Vectors {
   private Vectors() {}
 
-  /** Reads a JSON file below the folder of vectors. */
+  /** Reads a JSON file from the test vector folder. */
   @SuppressWarnings("unchecked")
   public static Map<String, Object> read(String name) throws IOException {
     Path file = folder().resolve(name);

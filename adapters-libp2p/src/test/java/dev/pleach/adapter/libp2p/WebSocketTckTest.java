@@ -5,7 +5,7 @@ import dev.pleach.port.Transport;
 import dev.pleach.testkit.tck.TransportTck;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of transports, in WebSockets on loopback. */
+/** Tests the transport contract with WebSockets, on loopback. */
 @Tag("integration")
 class WebSocketTckTest extends TransportTck {
   @Override

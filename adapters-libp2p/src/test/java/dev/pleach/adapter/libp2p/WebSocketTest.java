@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is particular to WebSockets; what they share with TCP is in the contract suite. */
+/**
+ * Tests the behaviour that is specific to WebSockets. The contract suite covers the behaviour that
+ * they share with TCP.
+ */
 @Timeout(120)
 @Tag("integration")
 class WebSocketTest {
@@ -58,7 +61,10 @@ class WebSocketTest {
     }
   }
 
-  /** T3: full messages both ways, each in a frame longer than what libraries take by default. */
+  /**
+   * T3: sends messages of maximum size in both directions. Each is in a frame that exceeds the
+   * default limit of WebSocket libraries.
+   */
   @Test
   void t3_fullMessages_pass() throws Exception {
     try (Node alice = Node.listening(1, PATIENT, ANY);
@@ -76,7 +82,7 @@ class WebSocketTest {
     }
   }
 
-  // ---- strangers at the door
+  // ---- invalid inbound requests
 
   @Test
   void browser_isToldWhatThisIs() throws Exception {
@@ -117,7 +123,7 @@ class WebSocketTest {
       WebSocket stranger = open(alice, "/any/path?at=all", closed);
       Node.get(stranger.sendText("hello", true));
       Node.get(closed.done);
-      assertThat(Node.await(alice.faultQueue)).contains("a frame of text");
+      assertThat(Node.await(alice.faultQueue)).contains("received a WebSocket text frame");
       assertEmptied(alice);
     }
   }
@@ -125,7 +131,7 @@ class WebSocketTest {
   @Test
   void frames_upTo262144Bytes_areRead() throws Exception {
     try (Node alice = Node.listening(1, PATIENT, ANY)) {
-      String header = "\u0082\u00ff\0\0\0\0\0\4\0\1"; // binary, masked, 262,145 bytes
+      String header = "\u0082\u00ff\0\0\0\0\0\4\0\1"; // Binary, masked, 262,145 bytes.
       assertThat(ask(alice, opening(""), header)).startsWith("HTTP/1.1 101");
       assertThat(Node.await(alice.faultQueue)).contains("262144");
       assertEmptied(alice);
@@ -163,7 +169,10 @@ class WebSocketTest {
     }
   }
 
-  /** Peers in Java name the address that they dial, and a proxy may have changed the Host. */
+  /**
+   * Java peers send the address that they dial as their origin, and a proxy may have changed the
+   * Host header.
+   */
   @Test
   void programs_mayCome_whateverTheirOrigin() throws Exception {
     Libp2pOptions some = PATIENT.withOrigins(new WebOrigin("https://ours.example"));
@@ -200,7 +209,9 @@ class WebSocketTest {
         + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
   }
 
-  /** Sends each part once the one before was answered, and gives all answers. */
+  /**
+   * Sends each part after the response to the previous part has started, and returns all responses.
+   */
   private static String ask(Node node, String... parts) throws IOException {
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(30_000);
@@ -230,7 +241,7 @@ class WebSocketTest {
     await().until(() -> node.host.connections() == 0 && node.host.connectionsBeingSetUp() == 0);
   }
 
-  /** Hears the end of a WebSocket. */
+  /** Completes a future when a WebSocket closes. */
   private static final class Closed implements WebSocket.Listener {
     private final CompletableFuture<String> done = new CompletableFuture<>();
 
@@ -246,7 +257,7 @@ class WebSocketTest {
     }
   }
 
-  // ---- servers that are none
+  // ---- servers that are not libp2p WebSocket servers
 
   @Test
   void dial_ofAWebServer_saysWhatItAnswered() throws Exception {
@@ -258,7 +269,8 @@ class WebSocketTest {
       String address = "/ip4/127.0.0.1/tcp/" + server.getLocalPort() + "/ws/http-path/a%20b";
       assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(address))))
           .hasMessageContaining(address)
-          .hasMessageContaining("the server answered 404 Not Found and opened no WebSocket");
+          .hasMessageContaining(
+              "the server responded with 404 Not Found and did not open a WebSocket");
       assertThat(Node.get(asked))
           .startsWith("GET /a%20b HTTP/1.1\r\n")
           .containsIgnoringCase("host: 127.0.0.1:" + server.getLocalPort() + "\r\n");
@@ -272,7 +284,7 @@ class WebSocketTest {
       int size = client.getInputStream().read(request);
       client.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
       while (client.getInputStream().read() >= 0) {
-        // until it closes
+        // Read until the client closes the connection.
       }
       return new String(request, 0, size, StandardCharsets.UTF_8);
     } catch (IOException e) {
