@@ -1,6 +1,7 @@
-// A go-libp2p peer for the interop tests: listens on loopback and gossips under its first argument.
-// Its first line is its address. "dial ADDRESS" and "publish BYTES" on stdin are answered by "done", and
-// what it hears is told as "message AUTHOR BYTES".
+// A go-libp2p peer for the interop tests. It listens on loopback and joins the gossip topic in its
+// first argument. Its first output line is its address. It reads the commands "dial ADDRESS" and
+// "publish BYTES" from stdin, and responds to each with "done". Each received message is printed as
+// "message AUTHOR BYTES".
 package main
 
 import (

@@ -1,5 +1,5 @@
-// A js-libp2p peer that listens at its argument and looks for others by mDNS, until its input ends.
-// It says who it is, and then whom it finds and where, a line each.
+// A js-libp2p peer that listens on the address in its argument and discovers peers by mDNS, until its
+// input ends. It prints its peer id, and then one line for each discovered peer with its addresses.
 import { noise } from '@chainsafe/libp2p-noise'
 import { yamux } from '@chainsafe/libp2p-yamux'
 import { mdns } from '@libp2p/mdns'

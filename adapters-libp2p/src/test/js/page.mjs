@@ -1,5 +1,5 @@
-// A js-libp2p peer in a web page, for the interop tests: dials the address behind '#', has a mebibyte
-// echoed, and posts to /tell what came of it. Bundled by esbuild.
+// A js-libp2p peer in a web page, for the interop tests. It dials the address after '#', sends one
+// mebibyte to the echo protocol, and posts the result to /tell. This file is bundled by esbuild.
 import { noise } from '@chainsafe/libp2p-noise'
 import { yamux } from '@chainsafe/libp2p-yamux'
 import { identify } from '@libp2p/identify'

@@ -1,7 +1,9 @@
-// A js-libp2p peer for the interop tests: listens at its arguments, answers echo streams, and does what
-// JSON lines on stdin ask for. First line of stdout: {"peerId","addrs"}; then one line for each
-// command: {"id", ...result} or {"id", "error"}; and {"event": ...} when connections come and go, or a
-// message comes. A last argument has it gossip: 'meshed', or 'unmeshed' to go by offers alone.
+// A js-libp2p peer for the interop tests. It listens on the addresses in its arguments, serves echo
+// streams, and runs the commands that it reads as JSON lines from stdin.
+// The first line of stdout is {"peerId","addrs"}. Each command then produces one line, either
+// {"id", ...result} or {"id", "error"}. A line {"event": ...} is printed when a connection opens or
+// closes, or when a gossip message arrives.
+// An optional last argument enables gossip: 'meshed', or 'unmeshed' to use only offers and requests.
 import { createHash } from 'node:crypto'
 import { createInterface } from 'node:readline'
 import { noise } from '@chainsafe/libp2p-noise'
@@ -27,7 +29,7 @@ const gossip = {
   meshed: {},
   unmeshed: { D: 0, Dlo: 0, Dhi: 0, Dout: 0, Dscore: 0, floodPublish: false }
 }[process.argv.at(-1)]
-// js-libp2p names a public address only once several peers have confirmed it, or when it is told to.
+// js-libp2p announces a public address only if several peers have confirmed it or if it is configured.
 const isPublic = address => !/^\/ip4\/(0|127)\.|p2p-circuit/.test(address)
 
 const node = await createLibp2p({
@@ -55,7 +57,7 @@ async function echo (stream) {
   await stream.close()
 }
 
-// What is echoed byte by byte is echoed frame by frame, so one handler serves both.
+// Echoing the bytes also echoes the frames, so one handler serves both protocols.
 await node.handle(ECHO, echo, options)
 await node.handle(SYNC, echo, options)
 
@@ -65,7 +67,7 @@ node.addEventListener('connection:close', e => say({ event: 'close', peer: e.det
 node.services.pubsub?.addEventListener('message', ({ detail: { from, topic, data } }) =>
   say({ event: 'message', peer: `${from} ${topic} ${data.length} ${sha256(data)}` }))
 
-// What js thinks of its peers falls and rises again within seconds.
+// Peer scores drop and recover within seconds, so the lowest score is recorded at each heartbeat.
 let beats = 0
 let lowestScore = 0
 node.services.pubsub?.addEventListener('gossipsub:heartbeat', () => {
@@ -132,7 +134,7 @@ async function syncEcho (peer, sizes) {
   return { received, same: Buffer.concat(parts).equals(bytes) }
 }
 
-// A reader that stops: takes nothing until it is told to go on.
+// Paused streams, which read nothing until they are resumed.
 const paused = new Map()
 async function openPaused (peer) {
   const stream = await node.dialProtocol(peerIdFromString(peer), ECHO, options)
@@ -201,7 +203,7 @@ const commands = {
 say({ peerId: node.peerId.toString(), addrs: node.getMultiaddrs().map(a => a.toString()) })
 for await (const line of createInterface({ input: process.stdin })) {
   const command = JSON.parse(line)
-  // Not awaited: commands run side by side.
+  // The command is not awaited, so commands run concurrently.
   commands[command.do](command)
     .then(result => say({ id: command.id, ...result }))
     .catch(e => say({ id: command.id, error: `${e.name}: ${e.message}` }))
