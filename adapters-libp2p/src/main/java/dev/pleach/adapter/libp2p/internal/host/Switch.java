@@ -54,9 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the connections of a libp2p host. The switch listens, dials, authenticates peers and
- * maintains one connection per peer. It serves identify, ping and all protocols that are registered
- * with it. Thread-safe.
+ * Manages the connections of a libp2p host: listens, dials, authenticates peers and maintains one
+ * connection per peer. Serves identify, ping and all registered protocols. Thread-safe.
  */
 public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Switch.class);
@@ -238,18 +237,12 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return gossip;
   }
 
-  /**
-   * Registers an inbound protocol for all future links. The function receives the link, so that the
-   * handler can use it.
-   */
+  /** Registers an inbound protocol on all future links. The function receives the link. */
   public void answer(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> Optional.of(protocol.apply(link)));
   }
 
-  /**
-   * Registers an inbound protocol only for links that the peer has dialled. On other links the
-   * protocol is neither advertised nor accepted.
-   */
+  /** Registers a protocol that is advertised and accepted only on links that the peer dialled. */
   void answerDialers(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> link.isDialer() ? Optional.empty() : Optional.of(protocol.apply(link)));
   }
@@ -267,10 +260,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     relays.listen(atRelays.stream().flatMap(a -> a.relay().stream()).toList());
   }
 
-  /**
-   * Reports that the device has moved to another network, so that retry delays from the previous
-   * network can be cancelled.
-   */
+  /** Reports a network change, so that retry delays from the previous network are cancelled. */
   void networkChanged() {
     relays.networkChanged();
     listener.networkChanged();
@@ -292,9 +282,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     networks.callBack();
   }
 
-  /**
-   * Returns whether this node dialled the peer to use it as a relay, possibly for no other purpose.
-   */
+  /** Returns whether this node dialled the peer to use it as a relay, possibly only for that. */
   boolean isRelay(PeerId peer) {
     return relays.isRelay(peer);
   }
@@ -304,10 +292,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return relays.isReserved();
   }
 
-  /**
-   * Returns the addresses at which peers can dial this node, with the actual ports and without the
-   * peer id.
-   */
+  /** Returns the addresses that peers can dial, with the actual ports and without the peer id. */
   public List<Multiaddr> listening() {
     List<Multiaddr> here = listeningHere();
     return announced.isEmpty() || here.isEmpty()
@@ -315,10 +300,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         : Stream.concat(announced.stream(), listenedAtRelays.stream()).toList();
   }
 
-  /**
-   * Returns the addresses like {@link #listening}, but ignores the announced addresses. Used for
-   * the local network.
-   */
+  /** Returns the addresses for the local network, which ignore the announced addresses. */
   public List<Multiaddr> listeningHere() {
     List<Multiaddr> all = new ArrayList<>(sockets.listening());
     all.addAll(listenedAtRelays);
@@ -525,10 +507,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     whenIdentified.accept(link, push);
   }
 
-  /**
-   * Registers a callback for the identify messages of peers. The callback runs on the event loop of
-   * the link. Must be called before {@link #start}.
-   */
+  /** Adds an identify callback, which runs on the link's event loop. Call before starting. */
   void whenIdentified(BiConsumer<Link, Identify> heard) {
     whenIdentified = whenIdentified.andThen(heard);
   }
