@@ -1,8 +1,10 @@
 package dev.pleach.docdb;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -52,25 +54,32 @@ public final class Aggregation {
 
   /** Runs it and returns the documents. */
   public List<Document> toList() {
-    return source().whole(() -> stream().toList());
+    return readConsistently(Stream::toList);
   }
 
   /** Runs it and returns the first document, or empty. */
   public Optional<Document> first() {
-    return source().whole(() -> stream().findFirst());
+    return readConsistently(Stream::findFirst);
   }
 
-  private FindSource source() {
-    return new FindSource(collection.scope, collection.uncommitted);
+  /** Opening a collection blocks, so repeated runs reuse the collections of the first run. */
+  private <T> T readConsistently(Function<Stream<Document>, T> collector) {
+    Map<String, Collection> opened = new HashMap<>();
+    return new FindSource(collection.scope, collection.uncommitted)
+        .whole(() -> collector.apply(stream(name -> opened.computeIfAbsent(name, collections))));
   }
 
   /** Runs it and returns the documents one by one; up to a group or sort, as they are found. */
   public Stream<Document> stream() {
+    return stream(collections);
+  }
+
+  private Stream<Document> stream(Function<String, Collection> others) {
     Plan plan = plan();
     Stream<Document> documents =
         plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
     for (Step step : plan.rest()) {
-      documents = step.run(documents, collections);
+      documents = step.run(documents, others);
     }
     return documents;
   }

@@ -131,7 +131,7 @@ public final class Collection extends CollectionWrites {
    * elements.
    */
   public List<Value> distinct(String path, Filter filter) {
-    return Distinct.of(FieldPath.parse(path), find(filter).stream());
+    return find(filter).distinct(FieldPath.parse(path));
   }
 
   /** As {@link #distinct(String, Filter)}, by either form of a filter. */

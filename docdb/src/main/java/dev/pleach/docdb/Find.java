@@ -1,9 +1,11 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -13,8 +15,8 @@ import java.util.stream.Stream;
  * <p>An immutable value, safe to share between threads. It may be run anywhere, on the engine's
  * thread too, and reads the store there. It uses the indexes of the collection that serve it
  * ({@link #explain}), and memory for what it returns, or has to sort. A query that runs beside a
- * commit sees each document whole, either before or after it. {@link #toList} and {@link #count}
- * see a transaction whole too; a {@link #stream} may not.
+ * commit sees each document whole, either before or after it. {@link #toList}, {@link #first} and
+ * {@link #count} see each transaction completely or not at all; a {@link #stream} may see a part.
  */
 public final class Find {
   private final FindSource source;
@@ -97,14 +99,23 @@ public final class Find {
 
   /** Runs it and returns the documents. */
   public List<Document> toList() {
-    return filter.requiredId().isPresent()
-        ? stream().toList()
-        : source.whole(() -> stream().toList());
+    return readConsistently(() -> stream().toList());
   }
 
   /** Runs it and returns the first document, or empty. */
   public Optional<Document> first() {
-    return limit(Math.min(limit, 1)).stream().findFirst();
+    Find one = limit(Math.min(limit, 1));
+    return readConsistently(() -> one.stream().findFirst());
+  }
+
+  /** Returns the distinct values at a path. */
+  List<Value> distinct(FieldPath path) {
+    return readConsistently(() -> Distinct.of(path, stream()));
+  }
+
+  /** Runs a query in isolation from transactions. A read of one document is always consistent. */
+  private <T> T readConsistently(Supplier<T> query) {
+    return filter.requiredId().isPresent() ? query.get() : source.whole(query);
   }
 
   /** Runs it and returns the documents one by one; without a sort, as they are found. */

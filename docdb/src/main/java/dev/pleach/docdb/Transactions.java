@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Optional;
@@ -13,11 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the transactions of a node, and runs them again if their documents change meanwhile. */
 final class Transactions {
+  private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
+
   static final int TRIES_MAX = 100;
-  private static final int QUERY_REPEATS_MAX = 4;
+
+  /** How often a query is repeated on the caller's thread before it runs on the engine thread. */
+  private static final int QUERY_REPEATS_MAX = 3;
 
   private final Replica replica;
   private final EngineLane lane;
@@ -93,9 +100,13 @@ final class Transactions {
   }
 
   /**
-   * Runs a query so that it sees no transaction in part. A long one would never find a gap between
-   * the commits of a busy program, so these wait for it from its second run on. Those of peers do
-   * not: the sync waits for nobody.
+   * Runs a query so that the result contains each transaction completely or not at all.
+   *
+   * <p>The query is repeated if a transaction commits meanwhile. Local transactions wait for the
+   * repeated runs, but transactions from peers do not wait. The last run therefore uses the engine
+   * thread, where no commit can interleave.
+   *
+   * @param query must not block, except in its first run
    */
   <T> T whole(Supplier<T> query) {
     long before = replica.transactionStamp();
@@ -106,17 +117,28 @@ final class Transactions {
     CompletableFuture<Void> end = new CompletableFuture<>();
     repeated.add(end);
     try {
-      for (int i = 0; i < QUERY_REPEATS_MAX; i++) {
-        before = lane.await(() -> lane.call(replica::transactionStamp));
-        result = query.get();
-        if (isSame(before)) {
-          break;
-        }
-      }
-      return result;
+      return repeat(query);
     } finally {
       repeated.remove(end);
       end.complete(null);
+    }
+  }
+
+  private <T> T repeat(Supplier<T> query) {
+    while (true) {
+      for (int i = 0; i < QUERY_REPEATS_MAX; i++) {
+        long before = lane.await(() -> lane.call(replica::transactionStamp));
+        T result = query.get();
+        if (isSame(before)) {
+          return result;
+        }
+      }
+      try {
+        return lane.await(() -> lane.call(query));
+      } catch (CorruptDataException e) {
+        // The engine thread cannot wait for the repair of a view, but the caller's thread can.
+        LOG.debug("a query has read a corrupt view, and is repeated", e);
+      }
     }
   }
 

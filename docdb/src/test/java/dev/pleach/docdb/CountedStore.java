@@ -12,10 +12,14 @@ import java.util.function.BiPredicate;
  * Passes all on, and counts how often rows are looked through and blocks asked for. For any number
  * of threads.
  */
-record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads)
+record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
     implements ForwardingStore {
   CountedStore(Store inner) {
-    this(inner, new AtomicInteger(), new AtomicInteger());
+    this(inner, () -> {});
+  }
+
+  CountedStore(Store inner, Runnable beforeScan) {
+    this(inner, new AtomicInteger(), new AtomicInteger(), beforeScan);
   }
 
   @Override
@@ -40,6 +44,7 @@ record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads)
           byte[] from,
           BiPredicate<? super byte[], ? super byte[]> visitor) {
         scans.incrementAndGet();
+        beforeScan.run();
         rows.scan(index, prefix, from, visitor);
       }
     };

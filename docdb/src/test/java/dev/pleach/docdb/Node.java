@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 
 /** A node over memory that can be closed and opened again. For one thread. */
 final class Node implements AutoCloseable {
-  private final CountedStore store = new CountedStore(InMemStore.create());
+  private volatile Runnable beforeScan = () -> {};
+  private final CountedStore store = new CountedStore(InMemStore.create(), () -> beforeScan.run());
   private volatile Consumer<Batch> beforeCommit = batch -> {};
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private final InMemNetwork network;
@@ -67,6 +68,11 @@ final class Node implements AutoCloseable {
   /** Shows each batch to somebody first, who may throw. */
   void beforeEachCommit(Consumer<Batch> watcher) {
     beforeCommit = watcher;
+  }
+
+  /** Runs a task before each scan of rows, on the thread that scans. */
+  void beforeEachScan(Runnable task) {
+    beforeScan = task;
   }
 
   private final class Watched implements ForwardingStore {
