@@ -2,7 +2,10 @@ package dev.pleach.node;
 
 import dev.pleach.node.internal.text.Terminal;
 
-/** Says at a terminal how much of a file has gone: each percent, or each megabyte. */
+/**
+ * Shows the progress of a file transfer on a terminal. The line is updated for each percent, or for
+ * each megabyte if the length is unknown.
+ */
 final class ByteProgress {
   private static final long MEGABYTE = 1_000_000;
 
@@ -12,9 +15,9 @@ final class ByteProgress {
   private long said = -1;
 
   /**
-   * Begins with nothing.
+   * Creates an indicator that starts at zero bytes.
    *
-   * @param length how many bytes there are, or 0 if nobody knows
+   * @param length the total number of bytes, or 0 if the length is unknown
    */
   ByteProgress(long length) {
     this.length = length;
@@ -30,7 +33,7 @@ final class ByteProgress {
     }
   }
 
-  /** Ends the line. */
+  /** Ends the progress line, if any progress was printed. */
   void end() {
     if (said >= 0) {
       System.err.println();

@@ -19,15 +19,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Talks to a running node; one JSON value per line. */
-@Command(name = "client", description = "Talks to a running node; prints one JSON value per line.")
+/**
+ * Implements {@code pleach client}, which sends requests to a running node and prints one JSON
+ * value per line.
+ */
+@Command(
+    name = "client",
+    description = "Sends requests to a running node and prints one JSON value per line.")
 final class ClientCommand extends CommandGroup {
-  /** After so long it is said what a status waits for. */
+  /** The time after which {@code status} explains why the response is slow. */
   private static final int PATIENCE_SECONDS = 3;
 
   @Mixin private NodeClient client = new NodeClient();
 
-  /** Adds the groups below {@code client}. */
+  /** Adds the command groups to the {@code client} command. */
   static void addGroups(CommandLine all, Subcommands subcommands) {
     all.getSubcommands().values().stream()
         .filter(command -> command.getCommand() instanceof ClientCommand)
@@ -45,17 +50,18 @@ final class ClientCommand extends CommandGroup {
   @Command(
       name = "status",
       description = {
-        "Shows the state of the node: peers, replicators, what is not synced yet, errors.",
-        "Prints text on a terminal, and JSON to a file or another program."
+        "Shows the status of the node: peers, replicators, data that is not synced yet,"
+            + " and errors.",
+        "Prints text on a terminal, and JSON if the output goes to a file or another program."
       })
   void status(
-      @Option(names = "--text", description = "Prints text in any case.") boolean isText,
-      @Option(names = "--json", description = "Prints JSON in any case.") boolean isJson,
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson,
       @Option(
               names = "--no-roots",
               description =
-                  "Leaves out the hashes that show whether two nodes have the same documents."
-                      + " To compute them the node reads all its documents.")
+                  "Omits the hashes that show whether two nodes have the same documents. The node"
+                      + " must read all its documents to compute the hashes.")
           boolean isWithoutRoots) {
     boolean isForPeople = isText || !isJson && Terminal.isThere();
     boolean hasRoots = !isForPeople && !isWithoutRoots;
@@ -78,15 +84,17 @@ final class ClientCommand extends CommandGroup {
 
   private static @Nullable Void sayWhy(Throwable late) {
     System.err.println(
-        "pleach: the node reads all its documents to compute hashes; --no-roots leaves them out");
+        "pleach: the node is reading all its documents to compute hashes; use"
+            + " --no-roots to skip the hashes");
     return null;
   }
 
   @Command(
       name = "compact",
       description = {
-        "Clears the node's files of what was erased or dropped, and gives its room back.",
-        "The node goes on working meanwhile, and does this by itself within some hours."
+        "Removes erased and dropped data from the node's files, and frees the disk space.",
+        "The node keeps working during compaction. The node also compacts automatically"
+            + " within a few hours."
       })
   void compact() {
     call("compact");
@@ -98,15 +106,16 @@ final class ClientCommand extends CommandGroup {
       @Option(
               names = "--existing",
               description =
-                  "Prints the existing documents first, each as added; changes made meanwhile follow.")
+                  "Prints the existing documents first, each as an 'added' change. Changes that"
+                      + " are made in the meantime follow.")
           boolean isExisting) {
     call(NodeClient.WATCH, Json.node("collection", collection, "existing", isExisting));
   }
 
-  /** Collections. */
+  /** Groups the {@code client collection} commands. */
   @Command(
       name = "collection",
-      description = "Collections.",
+      description = "Manages the collections of a database.",
       subcommands = ErasingCommand.EraseCollection.class)
   static final class CollectionGroup extends CommandGroup {
     @Command(name = "create", description = "Creates a collection.")
@@ -118,11 +127,14 @@ final class ClientCommand extends CommandGroup {
         name = "list",
         description = {
           "Lists the collections of the database, each with its state.",
-          "'here': on this node. 'elsewhere': known by name; it comes when a command names it, and"
-              + " is 'arriving' until a peer or a storage has given all of it."
+          "'here': the collection is on this node. 'elsewhere': only the name is known,"
+              + " and the collection is downloaded when a command uses it. 'arriving': no peer"
+              + " or remote storage has delivered the complete collection yet."
         })
     void list(
-        @Option(names = "--here", description = "Only those that are here or arriving.")
+        @Option(
+                names = "--here",
+                description = "Lists only collections in the state 'here' or 'arriving'.")
             boolean isHereOnly) {
       call("collection/list", "here", isHereOnly);
     }
@@ -130,8 +142,8 @@ final class ClientCommand extends CommandGroup {
     @Command(
         name = "status",
         description =
-            "Prints how many documents of a collection are here, deleted ones too, and which"
-                + " connected peers and storages have all of them.")
+            "Prints how many documents of a collection are on this node, including deleted"
+                + " documents, and which connected peers and remote storages have all of them.")
     void status(@Parameters(paramLabel = "COLLECTION") String name) {
       call("collection/status", "collection", name);
     }
@@ -140,14 +152,15 @@ final class ClientCommand extends CommandGroup {
         name = "drop",
         description = {
           "Deletes a collection from this node only, with its indexes and its schema.",
-          "Changes that no other device has are lost. On a terminal it asks first, unless a peer"
-              + " or a storage is known to have all of it."
+          "Changes that no other device has are lost. On a terminal, the command asks for"
+              + " confirmation unless a peer or a remote storage is known to have a complete"
+              + " copy."
         })
     void drop(
         @Parameters(paramLabel = "COLLECTION") String name,
         @Option(
                 names = {"--yes", "-y"},
-                description = "Does not ask.")
+                description = "Does not ask for confirmation.")
             boolean isSure) {
       if (!isSure && Terminal.isThere()) {
         List<JsonNode> status = new ArrayList<>();
@@ -159,20 +172,22 @@ final class ClientCommand extends CommandGroup {
           Json.node("collection", name),
           dropped -> {
             Json.print(dropped);
-            if (dropped.has("documents")) { // nodes of before delete nothing
+            if (dropped.has("documents")) { // nodes of earlier releases delete nothing
               System.err.println("pleach: " + DropWarning.told(dropped));
             }
           });
     }
   }
 
-  /** The network. */
+  /** Groups the {@code client p2p} commands, which manage connections to other nodes. */
   @Command(
       name = "p2p",
-      description = "Connections to other nodes.",
+      description = "Manages connections to other nodes.",
       subcommands = {ReplicatorGroup.class, PubsubGroup.class})
   static final class P2pGroup extends CommandGroup {
-    @Command(name = "info", description = "Prints peer id and listen addresses.")
+    @Command(
+        name = "info",
+        description = "Prints the peer id and the listen addresses of the node.")
     void info() {
       call("p2p/info");
     }
@@ -187,25 +202,26 @@ final class ClientCommand extends CommandGroup {
       call("p2p/connect", "address", address);
     }
 
-    @Command(name = "disconnect", description = "Ends the connection to a peer.")
+    @Command(name = "disconnect", description = "Closes the connection to a peer.")
     void disconnect(@Parameters(paramLabel = "PEERID") String peer) {
       call("p2p/disconnect", "peer", peer);
     }
   }
 
-  /** Short messages to whoever listens. */
+  /** Groups the {@code client p2p pubsub} commands, which publish and receive short messages. */
   @Command(
       name = "pubsub",
       description = {
-        "Short messages to all who subscribe to a topic at that moment; nothing is stored.",
-        "With --database only members of that database can send and receive them."
+        "Sends short messages to the current subscribers of a topic. Messages are not stored.",
+        "With --database, only members of that database can send and receive the messages."
       })
   static final class PubsubGroup extends CommandGroup {
     @Command(
         name = "subscribe",
         description = {
           "Prints each message, until interrupted.",
-          "Each has 'from', its sender, and 'text', or 'base64' if it is not text."
+          "Each message has the field 'from' (the sender) and the field 'text', or"
+              + " 'base64' if the message is not text."
         })
     void subscribe(@Parameters(paramLabel = "TOPIC") String topic) {
       call(NodeClient.SUBSCRIBE, "topic", topic);
@@ -218,7 +234,7 @@ final class ClientCommand extends CommandGroup {
                 paramLabel = "MESSAGE",
                 description = "The text, or - to read it from standard input.")
             String message,
-        @Option(names = "--base64", description = "MESSAGE is the bytes to send, in base64.")
+        @Option(names = "--base64", description = "Decodes MESSAGE as base64 and sends the bytes.")
             boolean isBase64) {
       String said =
           message.equals("-") ? TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX) : message;
@@ -226,15 +242,19 @@ final class ClientCommand extends CommandGroup {
     }
   }
 
-  /** Duties to keep peers up to date. */
+  /**
+   * Groups the {@code client p2p replicator} commands, which manage persistent sync with a peer.
+   */
   @Command(
       name = "replicator",
-      description = "Peers that the node keeps in sync with, also after a restart.")
+      description =
+          "Manages replicators. A replicator keeps the node in sync with a peer, also"
+              + " after a restart.")
   static final class ReplicatorGroup extends CommandGroup {
     @Command(
         name = "add",
         description = {
-          "Keeps in sync with a peer, in everything or in some collections.",
+          "Keeps all collections, or only some collections, in sync with a peer.",
           "Nothing else is exchanged with that peer."
         })
     void add(
@@ -243,13 +263,16 @@ final class ClientCommand extends CommandGroup {
                 names = "--collection",
                 paramLabel = "COLLECTION",
                 description =
-                    "Only this one; may be given several times, and more can be added later.")
+                    "Syncs only this collection. Can be repeated, and more collections can be added"
+                        + " later.")
             @Nullable List<String> collections,
-        @Option(names = "--pull-only", description = "Takes the peer's documents, and sends none.")
+        @Option(
+                names = "--pull-only",
+                description = "Receives the peer's documents and sends none.")
             boolean isPullOnly,
         @Option(
                 names = "--push-only",
-                description = "Sends documents, and takes none of the peer's.")
+                description = "Sends documents to the peer and receives none.")
             boolean isPushOnly) {
       List<String> named = collections == null ? List.of() : collections;
       call(
@@ -266,12 +289,14 @@ final class ClientCommand extends CommandGroup {
 
     @Command(
         name = "pause",
-        description = "Stops syncing with the peer until 'resume', also after a restart.")
+        description =
+            "Pauses syncing with the peer until 'resume' is run. The pause persists across"
+                + " restarts.")
     void pause(@Parameters(paramLabel = "MULTIADDR") String address) {
       call("p2p/replicator/pause", "address", address);
     }
 
-    @Command(name = "resume", description = "Syncs with the peer again.")
+    @Command(name = "resume", description = "Resumes syncing with the peer.")
     void resume(@Parameters(paramLabel = "MULTIADDR") String address) {
       call("p2p/replicator/resume", "address", address);
     }

@@ -11,20 +11,21 @@ import java.io.PrintStream;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** Judges DAG-CBOR. */
+/** Implements {@code pleach codec}, which validates DAG-CBOR. */
 @Command(
     name = "codec",
     description = "Checks DAG-CBOR, the format of blocks.",
     subcommands = CodecCommand.Check.class)
 final class CodecCommand {
-  /** Reads hexadecimal lines and says of each whether it is canonical DAG-CBOR. */
+  /** Reads hexadecimal lines and reports for each line whether it is canonical DAG-CBOR. */
   @Command(
       name = "check",
       description =
-          "Reads blocks from standard input, one in hexadecimal digits per line, and prints for"
-              + " each {\"ok\": true, \"cid\": ...} or {\"ok\": false, \"reason\": ...}.")
+          "Reads hexadecimal blocks from standard input, one block per line. For each"
+              + " block, prints {\"ok\": true, \"cid\": ...} or {\"ok\": false, \"reason\":"
+              + " ...}.")
   static final class Check implements Callable<Integer> {
-    /** Longest line that is read: 64 MiB of hexadecimal digits. */
+    /** The maximum length of a line: 64 MiB of hexadecimal digits. */
     private static final int LINE_CHARS_MAX = 64 << 20;
 
     @Override

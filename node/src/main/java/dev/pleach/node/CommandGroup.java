@@ -5,7 +5,7 @@ import dev.pleach.node.internal.text.Json;
 import java.util.Objects;
 import picocli.CommandLine;
 
-/** A command that has others below it, and does nothing without them. */
+/** Groups subcommands, and fails with a usage error if no subcommand is given. */
 abstract class CommandGroup extends NodeCommand implements Runnable {
   @Override
   public void run() {
@@ -16,7 +16,7 @@ abstract class CommandGroup extends NodeCommand implements Runnable {
             .formatted(group.qualifiedName(), String.join(", ", group.subcommands().keySet())));
   }
 
-  /** Calls the node, and prints each value of the answer as it comes. */
+  /** Sends a request to the node, and prints each value of the response as it arrives. */
   void call(String path, Object... namesAndValues) {
     call(path, Json.node(namesAndValues));
   }

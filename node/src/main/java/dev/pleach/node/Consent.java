@@ -4,17 +4,18 @@ import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Terminal;
 import picocli.CommandLine.Option;
 
-/** The option by which people agree beforehand to what cannot be undone. */
+/** Provides the {@code --yes} option, and asks the user to confirm an irreversible operation. */
 final class Consent {
   @Option(
       names = {"--yes", "-y"},
-      description = "Does not ask. Without a terminal nothing is done unless this is given.")
+      description = "Does not ask for confirmation. Required if there is no terminal.")
   private boolean isGiven;
 
   /**
-   * Says what is about to happen, and returns if people agree.
+   * Prints a description of the operation, and returns if the user confirms the operation.
    *
-   * @throws Failures.BadInputException if they do not, or nobody can be asked
+   * @throws Failures.BadInputException if the user declines, or if there is no terminal and {@code
+   *     --yes} is missing
    */
   void require(String what) {
     System.err.println(what);
@@ -22,9 +23,9 @@ final class Consent {
       return;
     }
     if (!Terminal.isThere()) {
-      throw new Failures.BadInputException("nothing was done: add --yes if that is what you want");
+      throw new Failures.BadInputException("nothing was done: add --yes to confirm");
     }
-    if (!Terminal.agrees("This cannot be undone. Go on?")) {
+    if (!Terminal.agrees("This cannot be undone. Continue?")) {
       throw new Failures.BadInputException("nothing was done");
     }
   }

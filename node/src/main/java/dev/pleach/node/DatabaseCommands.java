@@ -20,12 +20,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Databases, and who may do what in closed ones. */
-@Command(name = "database", description = "Databases.")
+/**
+ * Groups the {@code client database} commands, which manage databases and the members of private
+ * databases.
+ */
+@Command(name = "database", description = "Manages databases and their members.")
 final class DatabaseCommands extends CommandGroup {
   private static final String ROLES = "relay, read, write, admin or owner.";
-  private static final String ONLY = "Collections that a writer may write, or a reader read (all).";
-  private static final String MEMBER_HELP = "A name, an id, or the first letters of one.";
+  private static final String ONLY =
+      "Limits a writer to writing, or a reader to reading, these collections."
+          + " Default: all collections.";
+  private static final String MEMBER_HELP = "The name, the id or a prefix of the id of a member.";
 
   @Command(name = "create", description = "Creates a database and prints its address.")
   void create(
@@ -33,21 +38,25 @@ final class DatabaseCommands extends CommandGroup {
           @Nullable String databaseName,
       @Option(
               names = "--closed",
-              description = "Only invited members can read or write, each according to a role.")
+              description =
+                  "Creates a private database: only invited members can read or write, according"
+                      + " to their roles.")
           boolean isClosed,
       @Option(
               names = "--key-per-collection",
               description =
-                  "With --closed: readers can be limited to collections. Cannot be changed later.")
+                  "With --closed: allows limiting readers to some"
+                      + " collections. Cannot be changed later.")
           boolean hasKeyPerCollection,
       @Option(
               names = "--name",
               paramLabel = "NAME",
-              description = "With --closed: your own name as its owner.")
+              description = "With --closed: your name as the owner of the database.")
           @Nullable String name) {
     if (name != null && !isClosed) {
       throw new Failures.BadInputException(
-          "--name needs --closed, for it names the owner; a database is named by 'database create "
+          "--name sets the name of the owner and needs --closed; to name the database,"
+              + " use 'database create "
               + name
               + "'");
     }
@@ -72,7 +81,7 @@ final class DatabaseCommands extends CommandGroup {
     }
   }
 
-  @Command(name = "join", description = "Joins the database of an invite or an address.")
+  @Command(name = "join", description = "Joins a database by its invite or its address.")
   void join(
       @Parameters(paramLabel = "LINK", arity = "1..*", description = JoinCommand.LINK_HELP)
           List<String> link,
@@ -90,18 +99,22 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "keep",
       description = {
-        "Sets which collections come to this node by themselves; without a PATTERN prints it.",
-        "The others are known by name, and come when a command names them. What is here stays"
-            + " until 'collection drop'."
+        "Sets which collections this node syncs automatically. Without a PATTERN,"
+            + " prints the current patterns.",
+        "The node knows only the names of the other collections, and downloads such a"
+            + " collection when a command uses it. Collections that are already on the node"
+            + " stay until 'collection drop'."
       })
   void keep(
       @Parameters(
               paramLabel = "PATTERN",
               arity = "0..*",
               description =
-                  "A name in which * stands for any characters: 'house-5/*', or '*' for all.")
+                  "A collection name in which * matches any characters: 'house-5/*', or '*' for"
+                      + " all collections.")
           @Nullable List<String> patterns,
-      @Option(names = "--none", description = "No collection comes by itself.") boolean isNone) {
+      @Option(names = "--none", description = "Syncs no collection automatically.")
+          boolean isNone) {
     if (isNone && patterns != null) {
       throw new Failures.BadInputException("--none cannot be combined with a PATTERN");
     }
@@ -115,10 +128,10 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "share",
       description = {
-        "Prints an invite, for 'pleach join' on another device; on a terminal as a"
-            + " QR code too.",
-        "Anyone who has it can read and write. In a closed database it gives no"
-            + " rights: see 'invite'."
+        "Prints an invite for 'pleach join' on another device. On a terminal, also"
+            + " prints a QR code.",
+        "Anyone who has the invite can read and write. In a private database this"
+            + " invite grants no rights: use 'invite' instead."
       })
   void share() {
     client().stream("database/share", Json.node(), DatabaseCommands::showInvite);
@@ -127,20 +140,24 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "host",
       description = {
-        "Asks a node that was started with --host-for to keep this database, and keeps that"
-            + " node up to date from now on. Prints what the user has there.",
-        "That node can read an open database; of a closed one it becomes a relay."
+        "Asks a node that was started with --host-for to host this database, and keeps"
+            + " that node up to date from now on. Prints the user's usage on that node.",
+        "The hosting node can read a public database. In a private database, the"
+            + " hosting node becomes a relay."
       })
   void host(
-      @Parameters(paramLabel = "MULTIADDR", description = "The address of that node.")
+      @Parameters(paramLabel = "MULTIADDR", description = "The address of the hosting node.")
           String address,
-      @Parameters(paramLabel = "TOKEN", description = "From its operator.") String token) {
+      @Parameters(
+              paramLabel = "TOKEN",
+              description = "The token from the operator of the hosting node.")
+          String token) {
     call("database/host", Json.node("address", address, "hostToken", token));
   }
 
   @Command(
       name = "users",
-      description = "Lists the users whose databases this node hosts, with what they take.")
+      description = "Lists the users whose databases this node hosts, with their disk usage.")
   void users() {
     call("database/users");
   }
@@ -148,10 +165,13 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "invite",
       description =
-          "Invites somebody to a closed database: prints a link for 'pleach join',"
-              + " which one device can use; on a terminal as a QR code too.")
+          "Invites a person to a private database: prints a link for 'pleach join' that"
+              + " one device can use. On a terminal, also prints a QR code.")
   void invite(
-      @Option(names = "--role", paramLabel = "ROLE", description = "What they may do: " + ROLES)
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              description = "The role of the new member: " + ROLES)
           @Nullable String role,
       @Option(names = "--name", paramLabel = "NAME", description = "The name of the person.")
           @Nullable String name,
@@ -172,7 +192,8 @@ final class DatabaseCommands extends CommandGroup {
           boolean isOwnDevice) {
     if (isOwnDevice && (role != null || name != null || collections != null)) {
       throw new Failures.BadInputException(
-          "--own-device can be combined only with --expires: the device gets your own name and rights");
+          "--own-device can be combined only with --expires: the"
+              + " device gets your own name and rights");
     }
     ObjectNode arguments = only(Json.node("ownDevice", isOwnDevice), collections);
     if (role != null) {
@@ -210,12 +231,12 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "members",
       description = {
-        "Lists the members of a closed database, their devices, and open invites.",
-        "Prints text on a terminal, and JSON to a file or another program."
+        "Lists the members of a private database, their devices, and pending invites.",
+        "Prints text on a terminal, and JSON if the output goes to a file or another program."
       })
   void members(
-      @Option(names = "--text", description = "Prints text in any case.") boolean isText,
-      @Option(names = "--json", description = "Prints JSON in any case.") boolean isJson) {
+      @Option(names = "--text", description = "Always prints text.") boolean isText,
+      @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
     if (!isText && (isJson || !Terminal.isThere())) {
       call("database/members");
       return;
@@ -228,8 +249,9 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "grant",
       description = {
-        "Changes the role of a member of a closed database.",
-        "One that was removed becomes a member again, and all it has ever written counts."
+        "Changes the role of a member of a private database.",
+        "A removed member becomes a member again, and everything that the member has"
+            + " ever written takes effect."
       })
   void grant(
       @Parameters(paramLabel = "MEMBER", description = MEMBER_HELP) String member,
@@ -247,9 +269,9 @@ final class DatabaseCommands extends CommandGroup {
   @Command(
       name = "revoke",
       description = {
-        "Removes a member from a closed database, or revokes an invite.",
-        "What they wrote and others received until now stays, and they keep what"
-            + " they have read."
+        "Removes a member from a private database, or revokes an invite.",
+        "The member's writes that others have already received stay in effect. The"
+            + " member keeps the data that the member has already read."
       })
   void revoke(
       @Parameters(paramLabel = "MEMBER", arity = "0..1", description = MEMBER_HELP)
@@ -257,12 +279,12 @@ final class DatabaseCommands extends CommandGroup {
       @Option(
               names = "--device",
               paramLabel = "PEER",
-              description = "Removes only this device; its member stays.")
+              description = "Removes only this device. The member that owns the device stays.")
           @Nullable String device) {
     if ((member == null) == (device == null)) {
       throw new Failures.BadInputException(
-          "name a MEMBER to remove, or a single device by --device PEER; 'client database"
-              + " members' lists them");
+          "specify a MEMBER to remove, or a single device with --device PEER; 'client"
+              + " database members' lists members and devices");
     }
     call(
         "database/revoke",
@@ -270,7 +292,7 @@ final class DatabaseCommands extends CommandGroup {
         Objects.requireNonNullElse(member, device));
   }
 
-  @Command(name = "rename", description = "Gives a database a name on this node, or another one.")
+  @Command(name = "rename", description = "Sets or changes the name of a database on this node.")
   void rename(@Parameters(paramLabel = "NAME", description = JoinCommand.NAME_HELP) String name) {
     call("database/rename", "databaseName", name);
   }
@@ -279,7 +301,8 @@ final class DatabaseCommands extends CommandGroup {
       name = "leave",
       description = {
         "Stops syncing a database, and prints its address.",
-        "Its documents stay on the disk, and joining again shows them again."
+        "The documents stay on the disk, and are available again if the node rejoins"
+            + " the database."
       })
   void leave() {
     call("database/leave");

@@ -28,51 +28,55 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Shows the main job with three real processes on this machine. */
+/**
+ * Implements {@code pleach demo}, which demonstrates sync. The default demo runs three node
+ * processes on the local machine.
+ */
 @Command(
     name = "demo",
     description = {
-      "Lets three processes share a todo list: offline edits, kill -9, a late joiner.",
-      "They talk over loopback. Ends with one line 'stateRoot <peer> <root>' per"
-          + " node; the exit code is 0 only if the roots and the contents of all three"
-          + " are equal."
+      "Runs three processes that share a todo list, with offline edits, kill -9 and a"
+          + " node that joins late.",
+      "The nodes connect over loopback. The output ends with one line 'stateRoot"
+          + " <peer> <root>' per node. The exit code is 0 only if the roots and the"
+          + " contents of all three nodes are equal."
     })
 final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the nodes keep their data; by default a new temporary folder.")
+      description = "The folder for the data of the nodes. Default: a new temporary folder.")
   private @Nullable Path data;
 
   @Option(
       names = "--access",
       description =
-          "Shows instead a closed database: a relay that cannot read it, a writer, a"
-              + " reader, and a member who is removed. The exit code is 0 only if each step"
-              + " did what it says.")
+          "Runs the demo of a private database instead: a relay that cannot read the"
+              + " database, a writer, a reader, and a member who is removed. The exit code is 0"
+              + " only if every step has the described result.")
   private boolean access;
 
   @Option(
       names = "--offline",
       description =
-          "Shows instead two nodes that are never online at the same time, and a"
-              + " folder between them. The exit code is 0 only if both have the same"
-              + " documents in the end.")
+          "Runs the offline demo instead: two nodes that are never online at the same"
+              + " time sync through a shared folder. The exit code is 0 only if both nodes have"
+              + " the same documents at the end.")
   private boolean offline;
 
   @Option(
       names = "--web",
       description =
-          "Shows instead two nodes that share a todo list, each with a web page, until"
-              + " SIGTERM. Prints one line {\"name\", \"page\"} per node.")
+          "Runs the web demo instead, until SIGTERM: two nodes share a todo list, and"
+              + " each node serves a web page. Prints one line {\"name\", \"page\"} per node.")
   private boolean web;
 
   @Option(
       names = "--page",
       description =
-          "Shows instead a todo list whose web pages are peers themselves, and a node that keeps"
-              + " them company, until SIGTERM. Prints one line {\"page\"}. The list works on when"
-              + " the node has ended, and without a network.")
+          "Runs the browser demo instead, until SIGTERM: a todo list whose web pages are"
+              + " peers, and one node that syncs with the pages. Prints one line {\"page\"}."
+              + " The list keeps working after the node has stopped, and without a network.")
   private boolean page;
 
   @Option(
@@ -85,29 +89,30 @@ final class DemoCommand implements Callable<Integer> {
       names = "--signal",
       paramLabel = "URL",
       description =
-          "With --web --transport webrtc: signalling servers that ask for no token; by default one"
-              + " of its own, which other devices cannot reach.")
+          "With --web --transport webrtc: signalling servers that require no token."
+              + " Default: the demo starts its own server, which other devices cannot reach.")
   private List<String> signals = new ArrayList<>();
 
   @Option(
       names = "--join",
       paramLabel = "LINK",
-      description = "With --web: one node that joins the list of this invite.")
+      description = "With --web: runs one node that joins the list of this invite.")
   private @Nullable String join;
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
       description =
-          "With --web or --page: where pages are served and libp2p listens (127.0.0.1). Browsers"
-              + " let a page of another machine be a peer only if it comes by https.")
+          "With --web or --page: the address on which pages are served and libp2p"
+              + " listens. Default: 127.0.0.1. Browsers let a page from another machine be a"
+              + " peer only if the page is served over https.")
   private @Nullable String host;
 
   @Override
   public Integer call() throws InterruptedException {
     if (Stream.of(web, page, access, offline).filter(isAsked -> isAsked).count() > 1) {
       throw new Failures.BadInputException(
-          "--web, --page, --access and --offline are different demos: name one");
+          "--web, --page, --access and --offline are different demos: choose one");
     }
     if (web) {
       return pages();
@@ -141,7 +146,7 @@ final class DemoCommand implements Callable<Integer> {
   private int pages() throws InterruptedException {
     String kind = Objects.requireNonNullElse(transport, NodeParts.TRANSPORT);
     if (!List.of(NodeParts.TRANSPORT, NodeParts.WEBRTC).contains(kind)) {
-      throw new Failures.BadInputException("--transport is libp2p or webrtc, got " + kind);
+      throw new Failures.BadInputException("--transport must be libp2p or webrtc, got " + kind);
     }
     CountDownLatch ended = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
@@ -165,7 +170,7 @@ final class DemoCommand implements Callable<Integer> {
     } catch (ReplicaClosedException e) {
       if (ended.getCount() > 0) {
         throw e;
-      } // else told to end while it still waited for others
+      } // Otherwise the demo was stopped while it was still waiting for peers.
     } finally {
       closed.countDown();
     }
@@ -189,14 +194,16 @@ final class DemoCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Returns where the build leaves the files of the npm package, beside this program's. */
+  /**
+   * Returns the build output folder of the npm package, relative to the location of this program.
+   */
   private static Path npmPackage() {
     try {
       Path program =
           Path.of(DemoCommand.class.getProtectionDomain().getCodeSource().getLocation().toURI());
       return program.resolve("../../../browser/target/npm").normalize();
     } catch (URISyntaxException e) {
-      throw new IllegalStateException("a class path without a place", e);
+      throw new IllegalStateException("the location of the program is not a valid URI", e);
     }
   }
 
@@ -210,7 +217,7 @@ final class DemoCommand implements Callable<Integer> {
       Thread.currentThread().interrupt();
     }
     if (isBySignal) {
-      Runtime.getRuntime().halt(0); // it ended in good order, as it was told to
+      Runtime.getRuntime().halt(0); // exit code 0: the requested shutdown was orderly
     }
   }
 
@@ -224,12 +231,12 @@ final class DemoCommand implements Callable<Integer> {
       try (var entries = Files.list(wanted.get())) {
         if (entries.findAny().isPresent()) {
           throw new Failures.BadInputException(
-              "--data " + data + " is not empty; name a new folder");
+              "--data " + data + " is not empty; choose a new folder");
         }
       }
       return wanted.get();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make the demo's folder: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create the folder for the demo: " + e.getMessage(), e);
     }
   }
 }

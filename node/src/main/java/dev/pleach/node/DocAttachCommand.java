@@ -19,12 +19,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Puts a file of any length into a document, as an attachment. */
+/**
+ * Implements {@code client doc attach}, which stores a file of any size as an attachment of a
+ * document.
+ */
 @Command(
     name = "attach",
     description = {
       "Attaches a photo, a video or any other file to a document.",
-      "It may have any length; 'doc save' writes it as a file again, here and at peers."
+      "The file can have any size. 'doc save' writes the attachment back to a file,"
+          + " on this node or on a peer."
     })
 final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "COLLECTION")
@@ -42,17 +46,17 @@ final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--type",
       paramLabel = "TYPE",
-      description = "Media type, such as image/jpeg; by default that of the file's name.")
+      description = "The media type, such as image/jpeg. Default: derived from the file name.")
   private @Nullable String type;
 
-  @Option(names = "--upsert", description = "Creates the document if there is none.")
+  @Option(names = "--upsert", description = "Creates the document if it does not exist.")
   private boolean isUpsert;
 
   @Override
   public Integer call() throws IOException {
     JsonNode key = GivenJson.id(id);
     NodeClient node = client();
-    // Whatever is wrong shows before a long file is sent.
+    // Validates the arguments before a large file is uploaded.
     Update unused = Update.parse(Document.of("$set", Map.of(path, 1)));
     if (node.find(collection, key).isEmpty() && !isUpsert) {
       throw MissingDocument.of(node, collection, key);
@@ -70,7 +74,7 @@ final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
     }
     Path given = TextDecoder.readable(file);
     try (InputStream in = Files.newInputStream(given)) {
-      return put(node, in, Files.size(given), given.toString()); // 0 of what is no usual file
+      return put(node, in, Files.size(given), given.toString()); // the size is 0 for a special file
     }
   }
 

@@ -11,10 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Documents. */
+/** Groups the {@code client doc} commands, which read and write documents. */
 @Command(
     name = "doc",
-    description = "Documents.",
+    description = "Reads and writes documents.",
     subcommands = {
       ErasingCommand.Erase.class,
       ErasingCommand.ForgetHistory.class,
@@ -29,12 +29,15 @@ final class DocCommands extends CommandGroup {
   private static final String FILTER = "filter";
   private static final String PATH_HELP = "A field, such as a.b or list.0.";
   private static final String COLLATION_HELP =
-      "Sorts texts by the rules of a language, such as de or sv; else by code points.";
+      "Sorts strings by the rules of a language, such as de or sv. Default: sorts by"
+          + " code points.";
   private static final String SEARCH_HELP =
-      "Only documents with all these words, whatever their case and accents; wal* is any word that"
-          + " begins so, and -roof must not be there.";
+      "Finds only documents that contain all these words, ignoring case and accents."
+          + " wal* matches any word that starts with wal, and -roof excludes documents that"
+          + " contain roof.";
   private static final String UPSERT_HELP =
-      "If nothing matches, inserts a document with the fields of the filter and these.";
+      "If no document matches, inserts a document with the fields of the filter and"
+          + " the given fields.";
 
   @Command(name = "insert", description = "Inserts a document, or each of an array of documents.")
   void insert(
@@ -59,8 +62,8 @@ final class DocCommands extends CommandGroup {
               names = "--sort",
               paramLabel = "FIELDS",
               description =
-                  "Sorts by these fields, such as age or -age,name; - sorts in descending"
-                      + " order. Or as JSON: {\"age\": -1, \"name\": 1}.")
+                  "Sorts by these fields, such as age or -age,name. A leading - sorts in"
+                      + " descending order. JSON is also accepted: {\"age\": -1, \"name\": 1}.")
           @Nullable String sort,
       @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
           @Nullable String language,
@@ -69,24 +72,24 @@ final class DocCommands extends CommandGroup {
       @Option(
               names = "--skip",
               paramLabel = "COUNT",
-              description = "How many documents to leave out at the beginning.")
+              description = "The number of documents to skip.")
           @Nullable Long skip,
       @Option(
               names = "--limit",
               paramLabel = "COUNT",
-              description = "How many documents to print at most.")
+              description = "The maximum number of documents to print.")
           @Nullable Long limit,
       @Option(
               names = "--fields",
               paramLabel = "FIELDS",
               split = ",",
               description =
-                  "Prints only these fields and the _id, such as name,address.city; or all"
-                      + " fields but these: -name,-address.")
+                  "Prints only these fields and the _id, such as name,address.city. With a"
+                      + " leading -, prints all fields except these: -name,-address.")
           @Nullable List<String> fields,
       @Option(
               names = "--explain",
-              description = "Prints how the documents would be found, and by which index.")
+              description = "Prints the query plan, including the index that the query would use.")
           boolean isExplained) {
     ObjectNode arguments = collated(filtered(collection, filter), language);
     if (search != null) {
@@ -120,8 +123,8 @@ final class DocCommands extends CommandGroup {
   @Command(
       name = "aggregate",
       description = {
-        "Groups, sums and joins documents, by stages as MongoDB's: $match $group $lookup $unwind"
-            + " $sort $skip $limit $project $count.",
+        "Groups, sums and joins documents with MongoDB's pipeline stages: $match $group"
+            + " $lookup $unwind $sort $skip $limit $project $count.",
         "For example: '[{\"$group\": {\"_id\": \"$flat\", \"total\": {\"$sum\": \"$cost\"}}}]'"
       })
   void aggregate(
@@ -130,9 +133,7 @@ final class DocCommands extends CommandGroup {
           String stages,
       @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
           @Nullable String language,
-      @Option(
-              names = "--explain",
-              description = "Prints how the first stages would find their documents.")
+      @Option(names = "--explain", description = "Prints the query plan of the first stages.")
           boolean isExplained) {
     ObjectNode arguments =
         Json.node(COLLECTION, collection, "stages", GivenJson.read("the stages", stages));
@@ -169,7 +170,8 @@ final class DocCommands extends CommandGroup {
 
   @Command(
       name = "distinct",
-      description = "Prints the different values of a field; of lists, their elements.")
+      description =
+          "Prints the distinct values of a field. For an array, the values are its elements.")
   void distinct(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATH", description = PATH_HELP) String path,
@@ -186,13 +188,14 @@ final class DocCommands extends CommandGroup {
       name = "update",
       description = {
         "Updates the documents that match a filter.",
-        "Give filter and update, or one object {\"filter\": ..., \"update\": ...}."
+        "Pass the filter and the update as two arguments, or as one object {\"filter\":"
+            + " ..., \"update\": ...}."
       })
   void update(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "JSON", arity = "1..2", description = GivenJson.HELP)
           List<String> jsons,
-      @Option(names = "--many", description = "All documents that match, not only the first.")
+      @Option(names = "--many", description = "Updates all matching documents, not only the first.")
           boolean many,
       @Option(names = "--upsert", description = UPSERT_HELP) boolean isUpsert) {
     boolean isPair = jsons.size() == 2;
@@ -215,7 +218,7 @@ final class DocCommands extends CommandGroup {
 
   @Command(
       name = "replace",
-      description = "Replaces the first document that matches; its _id stays.")
+      description = "Replaces the first matching document and keeps its _id.")
   void replace(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "FILTER", description = GivenJson.FILTER_HELP) String filter,
@@ -228,18 +231,21 @@ final class DocCommands extends CommandGroup {
 
   @Command(
       name = "delete",
-      description = "Deletes the documents that match a filter; 'doc restore' brings one back.")
+      description =
+          "Deletes the documents that match a filter. 'doc restore' restores a deleted"
+              + " document.")
   void delete(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "FILTER", description = GivenJson.FILTER_HELP) String filter,
-      @Option(names = "--many", description = "All documents that match, not only the first.")
+      @Option(names = "--many", description = "Deletes all matching documents, not only the first.")
           boolean many) {
     ask("doc/delete", filtered(collection, filter).put("many", many));
   }
 
   @Command(
       name = "restore",
-      description = "Brings back a deleted document as it was before, from its history.")
+      description =
+          "Restores a deleted document from its history, in its last state before the deletion.")
   void restore(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id) {
@@ -254,7 +260,8 @@ final class DocCommands extends CommandGroup {
       name = "history",
       description = {
         "Prints the commits of a document, oldest first.",
-        "With PATH only those that have changed that field, each with its value."
+        "With PATH, prints only the commits that changed that field, each with the"
+            + " value of the field."
       })
   void history(
       @Parameters(paramLabel = "COLLECTION") String collection,
@@ -271,9 +278,12 @@ final class DocCommands extends CommandGroup {
       @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
       @Parameters(
               paramLabel = "FROM",
-              description = "A commit that 'doc history' names; several with commas.")
+              description = "A commit from 'doc history', or several commits separated by commas.")
           String from,
-      @Parameters(paramLabel = "TO", arity = "0..1", description = "Likewise; without it, now.")
+      @Parameters(
+              paramLabel = "TO",
+              arity = "0..1",
+              description = "One or more commits, as for FROM. Default: the current revision.")
           @Nullable String to) {
     ObjectNode arguments =
         named(collection, id).setAll(Json.node("from", List.of(from.split(",", -1))));
@@ -285,9 +295,11 @@ final class DocCommands extends CommandGroup {
   @Command(
       name = "conflicts",
       description = {
-        "Prints the conflicts of a collection or a document: fields to which different values were"
-            + " written concurrently, each with all values, first the one that is shown.",
-        "With PATH only the values of that field; without a conflict there is one."
+        "Prints the conflicts of a collection or a document. A conflict is a field to"
+            + " which different values were written concurrently. All values are printed, the"
+            + " winning value first.",
+        "With PATH, prints only the values of that field. A field without a conflict"
+            + " has one value."
       })
   void conflicts(
       @Parameters(paramLabel = "COLLECTION") String collection,
@@ -301,7 +313,7 @@ final class DocCommands extends CommandGroup {
 
   @Command(
       name = "spans",
-      description = "Prints a text in pieces with equal marks, such as bold and links.")
+      description = "Prints a text as spans that have the same marks, such as bold and links.")
   void spans(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
@@ -313,15 +325,15 @@ final class DocCommands extends CommandGroup {
   void at(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
-      @Parameters(
-              paramLabel = "CID",
-              arity = "1..*",
-              description = "Commits that 'doc history' names.")
+      @Parameters(paramLabel = "CID", arity = "1..*", description = "Commits from 'doc history'.")
           List<String> heads) {
     call("doc/at", named(collection, id).setAll(Json.node("heads", heads)));
   }
 
-  /** Calls and prints; where nothing was found, says so if the _id is there as the other type. */
+  /**
+   * Sends a request and prints the response. If nothing matches, prints a hint when a document has
+   * the same _id with another type.
+   */
   private void ask(String path, ObjectNode arguments) {
     boolean[] isFound = {false};
     client().stream(
@@ -339,7 +351,7 @@ final class DocCommands extends CommandGroup {
     }
   }
 
-  /** False of an answer that only says that nothing matched. */
+  /** Returns false if a response value only reports that nothing matched. */
   private static boolean isHit(JsonNode value) {
     return value.has("upsertedId")
         || List.of("matchedCount", "deletedCount", "count").stream()

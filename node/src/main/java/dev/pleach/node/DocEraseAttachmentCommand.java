@@ -12,13 +12,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Deletes the bytes of an attachment for good. */
+/**
+ * Implements {@code client doc erase-attachment}, which permanently deletes the content of an
+ * attachment.
+ */
 @Command(
     name = "erase-attachment",
     description = {
-      "Deletes the bytes of an attachment for good, on this node and in its storages.",
-      "The document stays as it is. Other devices keep their copies until a day after the"
-          + " field is removed."
+      "Permanently deletes the content of an attachment from this node and its remote"
+          + " storages.",
+      "The document is not changed. Other devices keep their copies until a day after"
+          + " the field is removed."
     })
 final class DocEraseAttachmentCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "COLLECTION")
@@ -42,7 +46,7 @@ final class DocEraseAttachmentCommand extends NodeCommand implements Callable<In
     Attachment attachment =
         document
             .attachment(path)
-            .orElseThrow(() -> new Failures.BadInputException(where + " is no attachment"));
+            .orElseThrow(() -> new Failures.BadInputException(where + " is not an attachment"));
     consent.require("This erases the %s at %s.".formatted(Sizes.text(attachment.length()), where));
     String call = Document.of("attachment", attachment).toJson();
     node.call("attachment/erase", (ObjectNode) Json.parse("an attachment", call));

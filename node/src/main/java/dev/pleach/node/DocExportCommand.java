@@ -21,13 +21,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the documents of a collection as a file that {@code doc import} takes. */
+/**
+ * Implements {@code client doc export}, which writes the documents of a collection to a file that
+ * {@code doc import} can read.
+ */
 @Command(
     name = "export",
     description = {
       "Writes the documents of a collection as JSON lines, a JSON array or CSV,"
-          + " depending on the name of the file; 'doc import' reads them back unchanged.",
-      "Whole histories are written by 'pleach export'."
+          + " depending on the file name. 'doc import' reads the documents back unchanged.",
+      "To export documents with their complete history, use 'pleach export'."
     })
 final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
@@ -37,7 +40,9 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
       index = "1",
       paramLabel = "FILE",
       arity = "0..1",
-      description = "The file to write, which appears once it is complete (standard output).")
+      description =
+          "The file to write. The file appears only when it is complete. Default:"
+              + " standard output.")
   private @Nullable String file;
 
   @Option(names = "--filter", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
@@ -46,32 +51,36 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      description = "jsonl, json or csv, if the name does not show it.")
+      description = "jsonl, json or csv. Default: derived from the file name.")
   private @Nullable DocumentForm form;
 
   @Option(names = "--separator", paramLabel = "SIGN", description = DocImportCommand.SEPARATOR_HELP)
   private @Nullable String separator;
 
-  @Option(names = "--decimal", paramLabel = "SIGN", description = "CSV: the decimal sign, . or ,")
+  @Option(
+      names = "--decimal",
+      paramLabel = "SIGN",
+      description = "CSV: the decimal separator, . or ,")
   private String decimal = ".";
 
   @Option(
       names = "--bom",
-      description = "Begins with a byte-order mark, so that Excel reads UTF-8.")
+      description =
+          "Starts the file with a byte-order mark, so that Excel reads the file as UTF-8.")
   private boolean hasMark;
 
   @Option(
       names = "--inline-attachments",
       description =
-          "Writes the bytes of attachments too, as MongoDB's tools read them; otherwise documents"
-              + " only name them.")
+          "Also writes the content of attachments, in the form that MongoDB's tools read."
+              + " By default, documents contain only references to attachments.")
   private boolean isInline;
 
   @Option(
       names = "--uncounted",
       description =
-          "Writes only documents with changes of this device that nobody else accepts, because it may"
-              + " no longer write.")
+          "Writes only the documents with local changes that other devices reject because"
+              + " this device has lost write access.")
   private boolean isUncounted;
 
   @Override
@@ -106,12 +115,13 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
     }
     if (result.attachmentsNamed() > 0) {
       System.err.println(
-          "pleach: the bytes of "
+          "pleach: the content of "
               + result.attachmentsNamed()
-              + " attachments are not written: "
+              + " attachments was not written: "
               + (isInline
-                  ? "each has more than 16777216 bytes, and 'doc save' writes it as a file"
-                  : "--inline-attachments writes them too"));
+                  ? "each is larger than 16777216 bytes; use 'doc save' to write such an attachment"
+                      + " to a file"
+                  : "use --inline-attachments to include the content"));
     }
     return result.documents();
   }

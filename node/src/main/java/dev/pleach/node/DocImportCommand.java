@@ -21,21 +21,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Takes the documents of a file into a collection. */
+/**
+ * Implements {@code client doc import}, which inserts the documents of a file into a collection.
+ */
 @Command(
     name = "import",
     description = {
       "Inserts the documents of a file: JSON lines, a JSON array or CSV.",
-      "If the file as a whole is wrong or doubtful, nothing is stored. If a"
-          + " document cannot be stored, its line is named and the others are imported:"
-          + " exit code 4. Documents that exist with the same fields stay, so a file can"
-          + " be imported again."
+      "If the file itself is invalid or ambiguous, nothing is stored. If a single"
+          + " document cannot be stored, the command reports its line, imports the other"
+          + " documents and exits with code 4. Existing documents with identical fields"
+          + " stay unchanged, so a file can be imported again."
     })
 final class DocImportCommand extends NodeCommand implements Callable<Integer> {
-  /** The exit code when some documents were refused and the others are in. */
+  /** The exit code if some documents were rejected and the others were imported. */
   private static final int PARTLY = 4;
 
-  static final String SEPARATOR_HELP = "CSV: the sign between cells, ',', ';', tab or another.";
+  static final String SEPARATOR_HELP =
+      "CSV: the separator between cells: ',', ';', tab or another character.";
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
   private String collection = "";
@@ -43,10 +46,13 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "FILE", description = "The file, or - for standard input.")
   private String file = "";
 
-  @Option(names = "--replace", description = "Replaces documents that exist with other fields.")
+  @Option(names = "--replace", description = "Replaces an existing document whose fields differ.")
   private boolean isReplacing;
 
-  @Option(names = "--skip", description = "Keeps them as they are, instead of refusing the line.")
+  @Option(
+      names = "--skip",
+      description =
+          "Keeps an existing document whose fields differ, instead of rejecting the line.")
   private boolean isSkipping;
 
   @Option(
@@ -59,13 +65,14 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       names = "--encoding",
       paramLabel = "NAME",
       description =
-          "Encoding of a file without byte-order mark, if not UTF-8, such as windows-1252.")
+          "The encoding of a file without a byte-order mark, such as windows-1252."
+              + " Default: UTF-8.")
   private @Nullable String encoding;
 
   @Option(
       names = "--format",
       paramLabel = "FORM",
-      description = "jsonl, json or csv, if neither name nor content show it.")
+      description = "jsonl, json or csv. Default: detected from the file name or the content.")
   private @Nullable DocumentForm form;
 
   @Option(names = "--separator", paramLabel = "SIGN", description = SEPARATOR_HELP)
@@ -74,38 +81,40 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = "--decimal",
       paramLabel = "SIGN",
-      description = "CSV: the decimal sign, . or , (found out from the numbers).")
+      description = "CSV: the decimal separator, . or , (default: detected from the numbers).")
   private @Nullable String decimal;
 
   @Option(
       names = "--header",
       paramLabel = "LINE",
-      description = "CSV: the line that names the columns (the first below titles).")
+      description =
+          "CSV: the number of the line with the column names. Default: the first line"
+              + " below any titles.")
   private @Nullable Long header;
 
   @Option(
       names = "--columns",
       paramLabel = "NAME",
       split = ",",
-      description = "CSV: names for the columns, if the file has none.")
+      description = "CSV: the column names, if the file has no header line.")
   private @Nullable List<String> columns;
 
   @Option(
       names = "--text",
       paramLabel = "COLUMN[,COLUMN...]",
-      description = "CSV: columns that are text even if they look like numbers.")
+      description = "CSV: columns that are imported as strings even if they look like numbers.")
   private @Nullable Set<String> texts;
 
   @Option(
       names = "--date",
       paramLabel = "COLUMN=FORM",
-      description = "CSV: a column of dates and how they are written, such as due=dd.MM.yyyy.")
+      description = "CSV: a date column and its format, such as due=dd.MM.yyyy.")
   private @Nullable Map<String, String> dates;
 
   @Override
   public Integer call() throws IOException {
     if (isReplacing && isSkipping) {
-      throw new Failures.BadInputException("--replace and --skip exclude each other: give one");
+      throw new Failures.BadInputException("--replace and --skip cannot be combined: choose one");
     }
     NodeTarget target = new NodeTarget(client(), collection);
     ImportOptions options = options().listener(target).build();
@@ -150,14 +159,14 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
     String sign = given.equals("tab") || given.equals("\\t") ? "\t" : given;
     if (sign.length() != 1) {
       throw new Failures.BadInputException(
-          "--separator takes one sign, such as ; or tab, got '" + given + "'");
+          "--separator takes one character, such as ; or tab, got '" + given + "'");
     }
     return sign.charAt(0);
   }
 
   static char decimal(String given) {
     if (given.length() != 1) {
-      throw new Failures.BadInputException("--decimal takes . or , and got '" + given + "'");
+      throw new Failures.BadInputException("--decimal must be '.' or ',', got '" + given + "'");
     }
     return given.charAt(0);
   }

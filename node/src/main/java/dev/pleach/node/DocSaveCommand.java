@@ -21,13 +21,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes what a field holds as a file. */
+/**
+ * Implements {@code client doc save}, which writes the attachment, string or bytes in a field to a
+ * file.
+ */
 @Command(
     name = "save",
     description = {
-      "Writes a photo or another attachment of a document as a file.",
-      "Also a text or bytes in the document itself. What the node does not have"
-          + " yet, it downloads from connected peers."
+      "Writes a photo or another attachment of a document to a file.",
+      "Also writes a string or bytes that are stored in the document itself. The node"
+          + " downloads missing content from connected peers."
     })
 final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
   private static final int PART_BYTES = 1 << 16;
@@ -44,7 +47,9 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "The file to write, which appears once it is complete (standard output).")
+      description =
+          "The file to write. The file appears only when it is complete. Default:"
+              + " standard output.")
   private @Nullable String output;
 
   @Option(names = "--force", description = "Replaces an existing file.")
@@ -58,7 +63,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
       requireFree(file.get());
     } else if (output == null && Terminal.isThere()) {
       throw new Failures.BadInputException(
-          "-o FILE is needed, or the file would be printed on the terminal");
+          "-o FILE is needed, because the file would otherwise be printed on the terminal");
     }
     JsonNode key = GivenJson.id(id);
     NodeClient node = client();
@@ -75,10 +80,12 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
 
   private void requireFree(Path file) {
     if (Files.isDirectory(file)) {
-      throw new Failures.BadInputException("'" + file + "' is a folder: name the file in it");
+      throw new Failures.BadInputException(
+          "'" + file + "' is a folder: specify a file in the folder");
     }
     if (Files.isRegularFile(file) && !isForced) {
-      throw new Failures.BadInputException("'" + file + "' exists already: --force replaces it");
+      throw new Failures.BadInputException(
+          "'" + file + "' already exists: use --force to replace the file");
     }
   }
 
@@ -92,12 +99,12 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     return "the document " + GivenJson.id(id) + " in '" + collection + "' " + why;
   }
 
-  /** Writes it, and returns the exit code. */
+  /** Writes the value to the stream, and returns the exit code. */
   private int write(NodeClient node, Value value, OutputStream out) throws IOException {
     Optional<Attachment> attachment = Attachment.of(value);
     if (attachment.isPresent()) {
       ByteProgress progress = new ByteProgress(attachment.get().length());
-      progress.add(0); // the node may have to bring it here first
+      progress.add(0); // the node may have to download the attachment first
       try (InputStream in = node.connected().getAttachment(value)) {
         copy(in, progress, out);
       } finally {
@@ -109,7 +116,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
       out.write(text.value().getBytes(StandardCharsets.UTF_8));
     } else {
       throw new Failures.BadInputException(
-          nothing("has neither an attachment nor text or bytes at '" + path + "'"));
+          nothing("has neither an attachment nor a string or bytes at '" + path + "'"));
     }
     out.flush();
     return 0;
@@ -121,7 +128,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     for (int read = in.read(part); read >= 0; read = in.read(part)) {
       out.write(part, 0, read);
       if (out == System.out && System.out.checkError()) {
-        throw new Failures.FailedException("standard output does not accept any more");
+        throw new Failures.FailedException("cannot write to standard output");
       }
       progress.add(read);
     }

@@ -4,21 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.text.Failures;
 import java.util.function.Predicate;
 
-/** Says what dropping a collection takes, and asks if that may be the only copy. */
+/**
+ * Describes what dropping a collection deletes, and asks for confirmation if this node may have the
+ * only copy.
+ */
 final class DropWarning {
   private DropWarning() {}
 
   /**
-   * Returns if the collection may be dropped.
+   * Returns normally if the collection may be dropped.
    *
-   * @param status what the node says of it
-   * @param person says whether the answer to a question is yes
-   * @throws Failures.FailedException if the answer is not yes
+   * @param status the status of the collection, as reported by the node
+   * @param person asks the user a question, and returns true if the answer is yes
+   * @throws Failures.FailedException if the user does not confirm
    */
   static void confirm(JsonNode status, Predicate<String> person) {
     if (isAtRisk(status)) {
       String question =
-          "This deletes %s of '%s' from this node. No peer or storage is known to have all of it:%nchanges that only this node has are lost for ever. Drop it?"
+          ("This deletes %s of '%s' from this node. No peer or storage is known to have a"
+                  + " complete copy:%nchanges that only this node has are lost permanently. Drop"
+                  + " the collection?")
               .formatted(documents(status), status.path("name").asText());
       if (!person.test(question)) {
         throw new Failures.FailedException("nothing was dropped");
@@ -26,14 +31,14 @@ final class DropWarning {
     }
   }
 
-  /** Returns the words for what has gone. */
+  /** Returns a message that describes what was deleted. */
   static String told(JsonNode dropped) {
     String gone = "deleted " + documents(dropped) + " from this node";
     if (isAtRisk(dropped)) {
-      return gone + "; no peer or storage was known to have all of it";
+      return gone + "; no peer or storage was known to have a complete copy";
     }
     JsonNode copies = dropped.path("copies");
-    return copies.isEmpty() ? gone : gone + "; " + copies.path(0).asText() + " has all of it";
+    return copies.isEmpty() ? gone : gone + "; " + copies.path(0).asText() + " has a complete copy";
   }
 
   private static boolean isAtRisk(JsonNode status) {

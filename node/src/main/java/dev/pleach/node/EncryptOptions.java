@@ -8,14 +8,17 @@ import java.nio.file.Path;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Option;
 
-/** The same for commands that write: they can also encrypt a data directory that is not yet. */
+/**
+ * Adds {@code --encrypt} to the password options, so that commands that write can encrypt an
+ * unencrypted data directory.
+ */
 final class EncryptOptions extends PasswordOptions {
   @Option(
       names = "--encrypt",
       description =
-          "Encrypts the data directory with a password. Existing data takes twice its"
-              + " space until that is done. Needed once: later starts ask for the password by"
-              + " themselves.")
+          "Encrypts the data directory with a password. Existing data needs twice its"
+              + " disk space until the encryption is complete. The option is needed only once:"
+              + " later starts ask for the password automatically.")
   private boolean encrypt;
 
   @Override
@@ -33,7 +36,9 @@ final class EncryptOptions extends PasswordOptions {
       DataDirectory encrypted = directory.withPassword(password);
       Log.say(
           Level.WARN,
-          "'" + directory.path() + "' is encrypted from now on: without the password it is lost");
+          "'"
+              + directory.path()
+              + "' is encrypted from now on: the data cannot be recovered without the password");
       return encrypted;
     }
     if (Secrets.isInEnvironment("PLEACH_PASSWORD")) {
@@ -41,7 +46,7 @@ final class EncryptOptions extends PasswordOptions {
           Level.WARN,
           "PLEACH_PASSWORD is set, but '"
               + directory.path()
-              + "' is not encrypted: --encrypt does it");
+              + "' is not encrypted: use --encrypt to encrypt the directory");
     }
     return super.open(data);
   }

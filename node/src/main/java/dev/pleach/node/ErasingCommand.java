@@ -12,14 +12,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command that says which documents it would take something of for good, and asks first. */
+/**
+ * Provides the common steps of the commands that erase document data permanently: lists the
+ * affected documents and asks for confirmation.
+ */
 abstract class ErasingCommand extends NodeCommand implements Runnable {
   @Mixin private Consent consent = new Consent();
 
   /**
-   * Asks the node what would go, people whether it may, and has it done.
+   * Runs a dry run on the node, asks the user for confirmation, and then erases the data.
    *
-   * @param warning says it, by the node's answer and the words for the documents
+   * @param warning builds the confirmation message from the result of the dry run and a description
+   *     of the documents
    */
   final void erase(
       String path, ObjectNode arguments, BiFunction<JsonNode, String, String> warning) {
@@ -31,7 +35,8 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     long deleted = found.path("deleted").asLong();
     if (deleted > 0 && !arguments.has("deleted")) {
       System.err.println(
-          "pleach: deleted documents keep their history, and %d matched: 'doc erase --deleted' takes them"
+          ("pleach: deleted documents keep their history, and %d matched: use 'doc erase"
+                  + " --deleted' to erase them")
               .formatted(deleted));
     }
     if (count > 0) {
@@ -62,11 +67,12 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     }
   }
 
-  /** Erases documents. */
+  /** Implements {@code client doc erase}, which erases documents with their history. */
   @Command(
       name = "erase",
       description = {
-        "Erases documents for good, with their history, on all devices, relays and storages.",
+        "Permanently erases documents and their history on all devices, relays and"
+            + " remote storages.",
         "Deleted documents that matched before they were deleted are erased too."
       })
   static final class Erase extends ErasingCommand {
@@ -76,7 +82,10 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     @Parameters(index = "1", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
     private String filter = "";
 
-    @Option(names = "--deleted", description = "Only deleted documents; with '{}' all of them.")
+    @Option(
+        names = "--deleted",
+        description =
+            "Erases only deleted documents. With the filter '{}', erases all deleted documents.")
     private boolean isDeletedOnly;
 
     @Override
@@ -91,7 +100,8 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
               "deleted",
               isDeletedOnly),
           (found, documents) ->
-              "This erases %s%s with all history, on all devices, and edits that these have not sent."
+              ("This erases %s%s on all devices, including the history and edits that other"
+                      + " devices have not sent yet.")
                   .formatted(
                       documents,
                       found.path("deleted").asLong() > 0
@@ -100,12 +110,14 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     }
   }
 
-  /** Erases what documents were before. */
+  /** Implements {@code client doc forget-history}, which purges the history of documents. */
   @Command(
       name = "forget-history",
       description = {
-        "Erases the former values of documents for good, on all devices, relays and storages.",
-        "The documents stay as they are, and edits that other devices have not sent are kept."
+        "Permanently erases the earlier values of documents on all devices, relays and"
+            + " remote storages.",
+        "The current contents of the documents do not change. Edits that other devices"
+            + " have not sent yet are kept."
       })
   static final class ForgetHistory extends ErasingCommand {
     @Parameters(index = "0", paramLabel = "COLLECTION")
@@ -120,16 +132,18 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
           "doc/forget-history",
           Json.node("collection", collection, "filter", GivenJson.filter(filter)),
           (found, documents) ->
-              "This erases the history of %s on all devices: former values, and those that lost a conflict."
+              ("This erases the history of %s on all devices: earlier values, and values that"
+                      + " lost a conflict.")
                   .formatted(documents));
     }
   }
 
-  /** Erases a collection. */
+  /** Implements {@code client collection erase}, which erases a collection. */
   @Command(
       name = "erase",
       description =
-          "Erases a collection and its name for good, on all devices, relays and storages.")
+          "Permanently erases a collection and its name on all devices, relays and remote"
+              + " storages.")
   static final class EraseCollection extends NodeCommand implements Runnable {
     @Parameters(paramLabel = "COLLECTION")
     private String collection = "";
@@ -143,13 +157,16 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
           "collection/erase", Json.node("collection", collection, "dryRun", true), found::add);
       JsonNode count = found.get(0).path("count");
       consent.require(
-          "This erases the collection '%s' on all devices, with all that they have written. %s"
+          ("This erases the collection '%s' on all devices, including everything that"
+                  + " those devices have written to it. %s")
               .formatted(
                   collection,
                   switch (found.get(0).path("state").asText()) {
                     case "here" -> "Documents on this node: " + count + ".";
-                    case "unlisted" -> "None of this name is listed; it may have been dropped.";
-                    default -> "It is not whole on this node, so its size is not known.";
+                    case "unlisted" ->
+                        "No collection of this name is listed; the"
+                            + " collection may have been dropped.";
+                    default -> "The collection is incomplete on this node, so its size is unknown.";
                   }));
       client().call("collection/erase", Json.node("collection", collection));
     }

@@ -19,16 +19,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Writes the documents of a data directory as a CAR archive. */
+/**
+ * Implements {@code pleach export}, which writes the documents of a data directory as a CAR
+ * archive.
+ */
 @Command(
     name = "export",
     description = {
-      "Writes all documents with their whole history and signatures as a CAR"
+      "Writes all documents with their complete history and signatures as a CAR"
           + " archive (version 1).",
-      "Also works while a node runs. Includes the attachments that the node has."
-          + " Anyone who has the archive can read"
-          + " and write in its databases, since it contains their addresses, and do in"
-          + " closed ones what this device may."
+      "Also works while a node is running. Includes the attachments that the node"
+          + " has. The archive contains the addresses of its databases, so anyone who has"
+          + " the archive can read and write those databases. In private databases, the"
+          + " archive grants the rights of this device."
     })
 final class ExportCommand implements Callable<Integer> {
   @Option(
@@ -43,18 +46,20 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--database",
       paramLabel = "NAME",
-      description = "Only the database of this name or address (all).")
+      description = "Exports only the database with this name or address. Default: all databases.")
   private @Nullable String address;
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "The archive to write, which appears once it is complete (standard output).")
+      description =
+          "The archive to write. The file appears only when it is complete. Default:"
+              + " standard output.")
   private @Nullable Path output;
 
   @Option(
       names = "--without-attachments",
-      description = "Leaves out photos and other attachments, which may be most of it.")
+      description = "Omits photos and other attachments, which can be most of the archive.")
   private boolean isWithoutAttachments;
 
   @Override

@@ -19,13 +19,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The JSON that people hand to {@code pleach client doc}: as it is, {@code -} for standard input,
- * {@code @FILE} for a file, and for documents that are meant by their {@code _id} that alone.
+ * Parses the JSON arguments of {@code pleach client doc}. An argument is literal JSON, {@code -}
+ * for standard input, or {@code @FILE} for a file. A filter can also be the plain {@code _id} of
+ * one document.
  */
 final class GivenJson {
-  static final String HELP = "JSON; or @FILE, or - to read it from standard input.";
-  static final String ID_HELP = "The document's _id: a plain word, a number, or JSON.";
-  static final String FILTER_HELP = "A filter as JSON, @FILE or -; or the _id of one document.";
+  static final String HELP = "JSON, @FILE to read a file, or - to read standard input.";
+  static final String ID_HELP = "The document's _id: a plain string, a number, or JSON.";
+  static final String FILTER_HELP =
+      "A filter as JSON, @FILE or -. Alternatively, the _id of one document.";
 
   private static final String FROM_FILE = "@";
   private static final Pattern OBJECT_ID = Pattern.compile("\\p{XDigit}{24}");
@@ -36,14 +38,15 @@ final class GivenJson {
   private GivenJson() {}
 
   /**
-   * Keeps picocli from putting the words of a file in where {@code doc} takes {@code @FILE} itself.
+   * Escapes the {@code @FILE} arguments of {@code doc}, so that picocli does not expand them as
+   * argument files.
    */
   static String[] withOwnFiles(String[] arguments) {
     String[] kept = arguments.clone();
     int doc = Arrays.asList(arguments).indexOf("doc");
     for (int i = doc + 1; doc >= 0 && i < kept.length; i++) {
       if (kept[i].startsWith(FROM_FILE) && !kept[i].startsWith("@@")) {
-        kept[i] = FROM_FILE + kept[i]; // picocli takes one off again
+        kept[i] = FROM_FILE + kept[i]; // picocli removes one @
       }
     }
     return kept;
@@ -63,7 +66,7 @@ final class GivenJson {
     try {
       if (Files.size(file) > AdminServer.BODY_BYTES_MAX) {
         throw new Failures.BadInputException(
-            "'%s' has more than %s bytes: 'client doc import' takes files of any size"
+            "'%s' is larger than %s bytes: use 'client doc import' for files of any size"
                 .formatted(name, AdminServer.BODY_BYTES_MAX));
       }
       return TextDecoder.decode("'" + name + "'", Files.readAllBytes(file));
@@ -72,7 +75,10 @@ final class GivenJson {
     }
   }
 
-  /** Returns an {@code _id}: what is neither a number nor begins as JSON does is a plain word. */
+  /**
+   * Parses an {@code _id}. An argument that is not an integer and does not start like JSON is a
+   * plain string.
+   */
   static JsonNode id(String given) {
     if (given.isEmpty()) {
       throw new Failures.BadInputException("the _id is empty");
@@ -88,12 +94,12 @@ final class GivenJson {
       return WHOLE.matcher(text).matches()
           ? Optional.of(LongNode.valueOf(Long.parseLong(text)))
           : Optional.empty();
-    } catch (NumberFormatException e) { // beyond 64 bits
+    } catch (NumberFormatException e) { // the number exceeds 64 bits
       return Optional.empty();
     }
   }
 
-  /** Returns a filter, which may be given as the {@code _id} of the one document that is meant. */
+  /** Parses a filter. The argument can also be the {@code _id} of one document. */
   static JsonNode filter(String given) {
     boolean isJson =
         given.isBlank()
@@ -109,14 +115,14 @@ final class GivenJson {
     return filter;
   }
 
-  /** Returns the {@code _id} that a filter asks for, if it asks for one. */
+  /** Returns the {@code _id} that a filter selects, or empty if the filter has no {@code _id}. */
   static Optional<JsonNode> idIn(JsonNode filter) {
     return Optional.ofNullable(filter.get(Document.ID));
   }
 
   /**
-   * Returns the ids that one is easily mistaken for: a number and the text of its digits, and what
-   * the digits of an ObjectId or a UUID say.
+   * Returns the ids of other types that the user may have meant. A number is easily confused with
+   * the string of its digits, and a string with the ObjectId or UUID that has the same digits.
    */
   static List<JsonNode> twins(JsonNode id) {
     if (id.isIntegralNumber()) {

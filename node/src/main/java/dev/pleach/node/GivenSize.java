@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Takes the bytes of an option that is a size: one word, or two as in {@code --room 2 GB}. */
+/**
+ * Parses the value of a size option into bytes. The value is one argument, or two arguments as in
+ * {@code --room 2 GB}.
+ */
 final class GivenSize implements IParameterConsumer {
   @Override
   public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {

@@ -11,29 +11,33 @@ import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Ends the process when its memory is full, with one line that says how to give it more. Whoever
- * met the {@link OutOfMemoryError} may have swallowed it: such a process answers nobody and does
- * not end.
+ * Halts the process when the heap is exhausted, and prints one line that explains how to increase
+ * the heap. The code that gets an {@link OutOfMemoryError} may swallow the error. Without this
+ * class, such a process would neither respond nor exit.
  *
- * <p>The JVM promises to clear all soft references before it throws that error. So one that nobody
- * needs tells of it, whatever thread it hits. (ZGC clears them already when threads must wait for
- * memory.) HotSpot also clears one after a long time without a collection, a second for each free
- * MiB, if two collections follow each other before it is used again. That is no want of memory.
+ * <p>The JVM guarantees to clear all soft references before it throws that error. An otherwise
+ * unused soft reference therefore detects the error in any thread. (ZGC already clears soft
+ * references when threads must wait for memory.) HotSpot also clears a soft reference after a long
+ * time without a garbage collection, one second per free MiB, if two collections occur before the
+ * reference is used again. That case does not indicate a lack of memory.
  */
 final class HeapWatch {
   private static final long MIB = 1 << 20;
 
   private static final long USED_EACH_MILLIS = 1_000;
 
-  /** Uses without a collection between them, after which the reference may go for its age. */
+  /**
+   * The number of reference uses without a garbage collection after which the reference may be
+   * cleared because of its age.
+   */
   private static final long QUIET_USES = 5;
 
-  /** Made beforehand, when there is memory. */
+  /** The message is built in advance, while memory is available. */
   private static final String LAST_WORDS = lastWords(Runtime.getRuntime().maxMemory() / MIB);
 
   private static final byte[] LAST_LINE = bytes("pleach: " + LAST_WORDS + "\n");
 
-  /** Without the time, which could not be written without memory. */
+  /** The JSON log event has no timestamp, because formatting a timestamp needs memory. */
   private static final byte[] LAST_EVENT =
       bytes("{\"level\":\"ERROR\",\"logger\":\"pleach\",\"message\":\"" + LAST_WORDS + "\"}\n");
 
@@ -43,8 +47,8 @@ final class HeapWatch {
 
   private static String lastWords(long heapMib) {
     String more = "-Xmx" + 2 * heapMib + "m";
-    return ("out of memory: %s MiB are not enough. Start it again with more:"
-            + " PLEACH_OPTS=%s pleach ..., or java %s -jar ...; what was acknowledged is safe")
+    return ("out of memory: %s MiB are not enough. Restart with a larger heap:"
+            + " PLEACH_OPTS=%s pleach ..., or java %s -jar ...; acknowledged writes are safe")
         .formatted(heapMib, more, more);
   }
 
@@ -52,9 +56,9 @@ final class HeapWatch {
     return line.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Begins to watch, for as long as the process lives. */
+  /** Starts monitoring the heap for the lifetime of the process. */
   static void start() {
-    boolean unused = Log.isJson(); // loads its classes while there is memory
+    boolean unused = Log.isJson(); // loads the log classes while memory is available
     Thread.setDefaultUncaughtExceptionHandler(HeapWatch::uncaught);
     Thread thread = new Thread(HeapWatch::watch, "pleach-heap-watch");
     thread.setDaemon(true);
@@ -76,12 +80,15 @@ final class HeapWatch {
         quiet = awaitClearing();
       } while (!isWant(quiet, runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory()));
     } catch (InterruptedException | OutOfMemoryError e) {
-      // Nobody interrupts this thread; so it is the same.
+      // No code interrupts this thread, so both exceptions are treated as out of memory.
     }
     end();
   }
 
-  /** Returns how often a soft reference was used since the last collection, when it is cleared. */
+  /**
+   * Waits until a soft reference is cleared, and returns how often the reference was used since the
+   * last garbage collection.
+   */
   private static long awaitClearing() throws InterruptedException {
     ReferenceQueue<Object> cleared = new ReferenceQueue<>();
     SoftReference<Object> canary = new SoftReference<>(new Object(), cleared);
@@ -98,17 +105,17 @@ final class HeapWatch {
     return quiet;
   }
 
-  /** Returns true if a soft reference was cleared for want of memory. */
+  /** Returns true if the soft reference was cleared because memory ran out. */
   static boolean isWant(long quietUses, long usedBytes, long maxBytes) {
     return quietUses < QUIET_USES || usedBytes > maxBytes / 4 * 3;
   }
 
-  /** Ends the process without a chance to tidy up, for which there may be no memory. */
+  /** Halts the process without running shutdown hooks, because there may be no memory for them. */
   static synchronized void end() {
     try {
       MESSAGES.write(Log.isJson() ? LAST_EVENT : LAST_LINE);
     } catch (IOException e) {
-      // Nobody listens any more.
+      // Standard error is closed, so the message cannot be delivered.
     }
     Runtime.getRuntime().halt(Failures.OUT_OF_MEMORY);
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code start} by which a node takes in the databases of its users. */
+/** Defines the options of {@code start} that make a node host the databases of its users. */
 final class HostOptions {
   private static final long ROOM_BYTES = 1_000_000_000;
   private static final int DATABASES = 100;
@@ -20,9 +20,9 @@ final class HostOptions {
       paramLabel = "SECRET",
       defaultValue = "${env:PLEACH_HOST_FOR}",
       description =
-          "Takes in the databases of devices that show this secret, or a token that 'pleach"
-              + " host-token' has made of it. May be given several times. Other users of the"
-              + " machine do not see it if it is set as PLEACH_HOST_FOR.")
+          "Hosts the databases of devices that present this secret, or a token that"
+              + " 'pleach host-token' derived from the secret. Can be repeated. Set"
+              + " PLEACH_HOST_FOR instead to hide the secret from other users of the machine.")
   private @Nullable List<String> secrets;
 
   @Option(
@@ -30,16 +30,18 @@ final class HostOptions {
       paramLabel = "SIZE",
       parameterConsumer = GivenSize.class,
       description =
-          "With --host-for: what the databases of each user may take (1GB). Further edits stay on the devices.")
+          "With --host-for: the storage quota for the databases of each user. Edits"
+              + " beyond the quota stay on the user's devices. Default: 1GB.")
   private @Nullable Long roomBytes;
 
   @Option(
       names = "--host-databases",
       paramLabel = "COUNT",
-      description = "With --host-for: how many databases each user may have (" + DATABASES + ").")
+      description =
+          "With --host-for: the maximum number of databases per user (default: " + DATABASES + ").")
   private @Nullable Integer databases;
 
-  /** Returns the terms, if the node is to host; refuses options that make no sense. */
+  /** Validates the options and returns the hosting terms, or empty if hosting is not enabled. */
   Optional<HostTerms> terms() {
     if (secrets == null || secrets.isEmpty()) {
       if (roomBytes != null || databases != null) {

@@ -6,15 +6,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes the token of one user of a node that hosts. */
+/** Implements {@code pleach host-token}, which creates the token for one user of a hosting node. */
 @Command(
     name = "host-token",
     description = {
-      "Prints the token with which a user's devices have a node host their databases.",
-      "It needs no node: the token follows from the name and the node's secret."
+      "Prints the token with which a user's devices ask a node to host their databases.",
+      "No running node is needed: the token is derived from the user name and the"
+          + " node's secret."
     })
 final class HostTokenCommand implements Runnable {
-  @Parameters(paramLabel = "USER", description = "Any name; the node counts its limits by it.")
+  @Parameters(
+      paramLabel = "USER",
+      description = "Any user name. The node applies its limits per user name.")
   private String user = "";
 
   @Option(
@@ -22,7 +25,7 @@ final class HostTokenCommand implements Runnable {
       paramLabel = "SECRET",
       required = true,
       defaultValue = "${env:PLEACH_HOST_FOR}",
-      description = "The secret that the node is started with; or set PLEACH_HOST_FOR.")
+      description = "The secret that the node is started with. Default: PLEACH_HOST_FOR.")
   private String secret = "";
 
   @Override

@@ -13,13 +13,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code start} for the HTTP interface. */
+/** Defines the options of {@code start} for the HTTP API, and starts the HTTP server. */
 final class HttpOptions {
   @Option(
       names = "--http",
       paramLabel = "HOST:PORT",
       converter = HostPort.Converter.class,
-      description = "Where 'pleach client' can reach the node; by default nowhere.")
+      description = "The address of the HTTP API, which 'pleach client' uses. Default: disabled.")
   private @Nullable HostPort http;
 
   @Option(
@@ -27,8 +27,9 @@ final class HttpOptions {
       paramLabel = "TOKEN",
       defaultValue = "${env:PLEACH_HTTP_TOKEN}",
       description =
-          "Token that clients must send; needed if --http is not loopback. Other users of the"
-              + " machine do not see it if it is set as PLEACH_HTTP_TOKEN.")
+          "The token that clients must send. Required if --http is not a loopback"
+              + " address. Set PLEACH_HTTP_TOKEN instead to hide the token from other users of"
+              + " the machine.")
   private @Nullable String httpToken;
 
   @Option(
@@ -36,18 +37,18 @@ final class HttpOptions {
       paramLabel = "URL",
       converter = NodeUrl.Converter.class,
       description =
-          "Where a proxy publishes --http, such as https://node.example.org/admin; needs"
-              + " --http-token. May be given several times.")
+          "The URL at which a proxy publishes --http, such as"
+              + " https://node.example.org/admin. Requires --http-token. Can be repeated.")
   private List<NodeUrl> urls = new ArrayList<>();
 
-  /** Refuses options that contradict each other, before anything is opened. */
+  /** Rejects inconsistent options before any resource is opened. */
   void check() {
     if (!urls.isEmpty()) {
       if (http == null) {
         throw new Failures.BadInputException(
             "--http-url "
                 + urls.get(0)
-                + " needs an --http to which it leads, such as 127.0.0.1:8001");
+                + " needs an --http address for the proxy to forward to, such as 127.0.0.1:8001");
       }
       Gate unused = gate();
     }
@@ -57,23 +58,29 @@ final class HttpOptions {
     return new Gate(Optional.ofNullable(httpToken), urls);
   }
 
-  /** Begins to answer for a node, if that is wanted; the result ends it. */
+  /**
+   * Starts the HTTP server for a node if {@code --http} is set, and returns a handle that stops the
+   * server.
+   */
   AutoCloseable open(NodeRuntime node) {
     if (http == null) {
       return () -> {};
     }
     AdminServer server = AdminServer.start(http, node, gate());
-    http = server.address(); // where a node that is opened anew is to be found too
+    http = server.address(); // a restarted node must use the same port
     return () -> {
       if (node.storeTrouble().isPresent()) {
-        server.close(Duration.ZERO); // calls that wait for the store would wait in vain
+        server.close(Duration.ZERO); // requests that wait for the store cannot complete
       } else {
         server.close();
       }
     };
   }
 
-  /** Returns where the node answers, with the port filled in once it does. */
+  /**
+   * Returns the address of the HTTP server. The address has the actual port after the server has
+   * started.
+   */
   Optional<HostPort> address() {
     return Optional.ofNullable(http);
   }

@@ -21,14 +21,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Takes the documents of a CAR archive into a data directory. */
+/**
+ * Implements {@code pleach import}, which imports the documents of a CAR archive into a data
+ * directory.
+ */
 @Command(
     name = "import",
     description = {
       "Imports an archive that 'pleach export' wrote, and joins its databases.",
-      "Checks every hash, signature and rule. May be repeated, and continues after"
-          + " an interruption. The data directory is created if needed, and no node may"
-          + " use it meanwhile."
+      "Verifies every hash, signature and rule. The import can be repeated, and"
+          + " resumes after an interruption. The data directory is created if needed. No"
+          + " node may use the directory during the import."
     })
 final class ImportCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -46,7 +49,7 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = {"-i", "--input"},
       paramLabel = "FILE",
-      description = "The archive (standard input).")
+      description = "The archive to read. Default: standard input.")
   private @Nullable Path input;
 
   @Override
@@ -67,7 +70,7 @@ final class ImportCommand implements Callable<Integer> {
     return new BufferedInputStream(in, BUFFER_BYTES);
   }
 
-  /** Looks at the header before a data directory is made for nothing. */
+  /** Validates the archive header, so that no data directory is created for invalid input. */
   private static void requireArchive(InputStream in) throws IOException {
     in.mark(HEADER_LOOK_BYTES);
     refuse(CarReader.open(in).refusal());

@@ -8,15 +8,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Indexes. */
+/** Groups the {@code client index} commands, which manage the indexes of a collection. */
 @Command(
     name = "index",
-    description = "Indexes of a collection on this node, which make queries faster.")
+    description = "Manages the indexes of a collection on this node. Indexes make queries faster.")
 final class IndexCommands extends CommandGroup {
   private static final String PATHS_HELP =
-      "Fields, such as city,age; the second orders documents that are equal in the first.";
+      "The indexed fields, such as city,age. The second field orders documents whose"
+          + " first field is equal.";
   private static final String TEXT_HELP =
-      "The index of the words in these fields, which 'doc find --search' then looks at.";
+      "Selects the text index of the words in these fields, which 'doc find --search' uses.";
 
   private static ObjectNode named(String collection, List<String> paths, boolean isText) {
     return Json.node("collection", collection, "paths", paths, "text", isText);
@@ -25,7 +26,8 @@ final class IndexCommands extends CommandGroup {
   @Command(
       name = "create",
       description =
-          "Creates an index and waits until it is ready; the node continues if you interrupt this.")
+          "Creates an index and waits until the index is ready. If you interrupt the"
+              + " command, the node continues to build the index.")
   void create(
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,

@@ -12,29 +12,37 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Joins a database by its invite and runs as {@link StartCommand} does. */
+/**
+ * Implements {@code pleach join}, which joins a database by an invite and then runs a node like
+ * {@link StartCommand}.
+ */
 @Command(
     name = "join",
     description = {
       "Joins a database by its invite and runs a node as 'pleach start' does.",
-      "'pleach client database share' prints the invite. The first line is that of"
-          + " 'start'. The node stays a member: 'pleach start' continues with its data"
-          + " directory."
+      "'pleach client database share' prints the invite. The first line of output is"
+          + " the same as for 'start'. The node stays a member, so 'pleach start' can later"
+          + " use the same data directory."
     })
 final class JoinCommand extends StartCommand {
   static final String LINK_HELP =
-      "The invite; in several parts if a mail has broken it. Or - to read it from standard input,"
-          + " which other users of the machine do not see.";
+      "The invite. Pass several parts if an email has split the invite. Pass - to"
+          + " read the invite from standard input, which other users of the machine cannot"
+          + " see.";
 
   static final String KEEP_HELP =
-      "Keeps only collections of this name, in which * stands for any characters: 'house-5/*'. May"
-          + " be given several times, and is remembered; 'client database keep' changes it. Others"
-          + " come when they are asked for.";
+      "Automatically syncs only collections that match this pattern, in which *"
+          + " matches any characters: 'house-5/*'. Can be repeated. The patterns are"
+          + " stored, and 'client database keep' changes them. Other collections are"
+          + " downloaded on demand.";
 
   static final String NAME_HELP =
-      "What this node calls the database; --database takes it in place of the address.";
+      "The name of the database on this node. --database accepts the name instead of"
+          + " the address.";
 
-  /** Far more than any link has, with whatever a mail puts around it. */
+  /**
+   * The input limit is far larger than any link, including text that an email adds around the link.
+   */
   private static final int LINK_BYTES_MAX = 1 << 20;
 
   @Parameters(paramLabel = "LINK", arity = "1..*", description = LINK_HELP)
@@ -61,7 +69,10 @@ final class JoinCommand extends StartCommand {
     return run(Optional.of(Invite.parse(text(link))));
   }
 
-  /** The text of an invite that was given in parts, or by a {@code -} on standard input. */
+  /**
+   * Returns the invite link: the concatenated parts, or standard input if the only part is {@code
+   * -}.
+   */
   static String text(List<String> link) {
     return link.equals(List.of("-"))
         ? TextDecoder.standardInput(LINK_BYTES_MAX)
@@ -69,8 +80,8 @@ final class JoinCommand extends StartCommand {
   }
 
   /**
-   * Lets an option that takes several values take one at a time, so that the link may stand behind
-   * it.
+   * Limits the multi-value options of {@code join} to one value per occurrence, so that the link
+   * can follow an option.
    */
   static CommandLine withOneValueForEachOption(CommandLine all) {
     all.getSubcommands().values().stream()

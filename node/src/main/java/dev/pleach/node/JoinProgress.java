@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** Says on standard error how this device gets on with joining a closed database. */
+/** Reports on standard error the progress of this device in joining a private database. */
 final class JoinProgress {
   private final Members members;
   private final boolean isInvited;
@@ -22,7 +22,9 @@ final class JoinProgress {
     this.isInvited = isInvited;
   }
 
-  /** Says what there is to say, now and whenever something changes, until the node ends. */
+  /**
+   * Reports the current membership state, and then every change of the state until the node stops.
+   */
   static void follow(Database database, Invite invite) {
     JoinProgress progress = new JoinProgress(database.members(), invite.secret().isPresent());
     Watch unused = progress.members.watch(progress::tell);
@@ -35,7 +37,7 @@ final class JoinProgress {
     String news =
         all.stream()
             .filter(Member::isSelf)
-            .filter(self -> trouble.isEmpty()) // its own log knows the join first
+            .filter(self -> trouble.isEmpty()) // the local log has the join first
             .findFirst()
             .map(JoinProgress::words)
             .orElseGet(() -> isJoining ? said : MemberWords.waiting(!all.isEmpty(), trouble));
@@ -48,6 +50,6 @@ final class JoinProgress {
   private static String words(Member self) {
     return self.role()
         .map(role -> "this device is a member and may " + MemberWords.rights(role))
-        .orElse("this device's member was removed from the database");
+        .orElse("the member that owns this device was removed from the database");
   }
 }

@@ -9,10 +9,10 @@ import org.slf4j.event.Level;
 import picocli.CommandLine.Option;
 
 /**
- * The options of {@code start} for the log. They take effect before the command line is parsed, so
- * that what is wrong with the rest is told in the chosen format.
+ * Defines the logging options of {@code start}. The options take effect before the command line is
+ * parsed, so that errors in the other arguments are reported in the chosen format.
  */
-@SuppressWarnings("UnusedVariable") // the fields are there for the help, and to refuse bad values
+@SuppressWarnings("UnusedVariable") // the fields exist only for the help text and for validation
 final class LogOptions {
   private static final String FORMAT = "--log-format";
   private static final String LEVEL = "--log-level";
@@ -21,17 +21,19 @@ final class LogOptions {
       names = FORMAT,
       paramLabel = "FORMAT",
       description =
-          "lines or json: all on standard error is then one event a line, with time and level."
-              + " Without it the log is lines, among them plain messages that begin with 'pleach:'.")
+          "lines or json. With this option, every line on standard error is one event"
+              + " with a time and a level. Default: lines, mixed with plain messages that start"
+              + " with 'pleach:'.")
   private Log.@Nullable Format format;
 
   @Option(
       names = LEVEL,
       paramLabel = "LEVEL",
-      description = "The least that is logged: error, warn, info (default), debug or trace.")
+      description =
+          "The minimum level that is logged: error, warn, info (default), debug or trace.")
   private @Nullable Level level;
 
-  /** Sets up the log as these arguments say. */
+  /** Configures the log from the logging options in the arguments. */
   static void apply(List<String> arguments) {
     find(arguments, FORMAT, Log.Format.values()).ifPresent(Log::choose);
     find(arguments, LEVEL, Level.values()).ifPresent(Log::choose);

@@ -15,22 +15,26 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code pleach} command. All text is UTF-8, whatever the locale. JSON on standard output,
- * messages on standard error; exit code 0 for success, 2 for bad usage or input with one clear
- * line, 3 where memory is full, 4 where a part was refused, 1 for anything else.
+ * Runs the {@code pleach} command.
+ *
+ * <p>All text is UTF-8, regardless of the locale. JSON goes to standard output, and messages go to
+ * standard error. The exit code is 0 for success, 2 for invalid usage or input (with a one-line
+ * message), 3 if the process runs out of memory, 4 if a part of the input was rejected, and 1 for
+ * any other failure.
  */
 @Command(
     name = "pleach",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "Documents on many devices, without a server: a Merkle-DAG of signed updates.",
+    description =
+        "Syncs documents between devices without a server, as a Merkle-DAG of signed updates.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:success",
-      "1:anything else went wrong",
-      "2:bad usage or input",
-      "3:out of memory; PLEACH_OPTS=-Xmx2g gives 2 GiB",
-      "4:some documents of a file were refused, the others are in"
+      "1:any other failure",
+      "2:invalid usage or input",
+      "3:out of memory; PLEACH_OPTS=-Xmx2g sets a heap of 2 GiB",
+      "4:some documents of a file were rejected, and the others were imported"
     })
 public final class Main implements Runnable {
   @Spec private CommandSpec spec;
@@ -43,7 +47,7 @@ public final class Main implements Runnable {
     this(CommandSpec.create());
   }
 
-  /** Runs a command and ends the process with its exit code. */
+  /** Runs a command and exits the process with the exit code of the command. */
   public static void main(String[] args) {
     System.setOut(new PrintStream(System.out, false, StandardCharsets.UTF_8));
     System.setErr(new PrintStream(System.err, false, StandardCharsets.UTF_8));
@@ -63,7 +67,7 @@ public final class Main implements Runnable {
     }
   }
 
-  /** Returns all that is needed to run these arguments. */
+  /** Builds the picocli command line with the subcommands that these arguments need. */
   static CommandLine commandLine(String... arguments) {
     Subcommands subcommands = new Subcommands(arguments);
     CommandLine all =
@@ -94,7 +98,10 @@ public final class Main implements Runnable {
         .setExecutionExceptionHandler(Failures::failed);
   }
 
-  /** Gives the commands below one the options {@code --help} and {@code --version} too. */
+  /**
+   * Adds the options {@code --help} and {@code --version} to all subcommands of a command,
+   * recursively.
+   */
   private static void addHelp(CommandLine command) {
     OptionSpec help =
         OptionSpec.builder("-h", "--help")
@@ -118,7 +125,7 @@ public final class Main implements Runnable {
     try {
       return Long.valueOf(text);
     } catch (NumberFormatException e) {
-      throw new CommandLine.TypeConversionException("'" + text + "' is not a whole number");
+      throw new CommandLine.TypeConversionException("'" + text + "' is not an integer");
     }
   }
 

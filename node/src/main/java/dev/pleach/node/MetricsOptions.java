@@ -10,21 +10,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option of {@code start} for health and metrics, and what it runs. */
+/**
+ * Defines the {@code --metrics} option of {@code start}, and runs the server for health checks and
+ * metrics.
+ */
 final class MetricsOptions {
   @Option(
       names = "--metrics",
       paramLabel = "HOST:PORT",
       converter = HostPort.Converter.class,
       description =
-          "Where GET /health and GET /metrics (Prometheus) are answered, to everybody who reaches"
-              + " it; by default nowhere.")
+          "The address that serves GET /health and GET /metrics (Prometheus), without"
+              + " authentication. Default: disabled.")
   private @Nullable HostPort metrics;
 
   private Optional<Monitor> monitor = Optional.empty();
   private Optional<MetricsServer> server = Optional.empty();
 
-  /** Begins to answer, if that is wanted: that the node is starting. */
+  /**
+   * Starts the server if {@code --metrics} is set. The server initially reports that the node is
+   * starting.
+   */
   void open(Counters counters) {
     if (metrics != null) {
       Monitor made = new Monitor(counters, Ticker.system());

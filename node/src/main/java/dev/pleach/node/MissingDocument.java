@@ -5,32 +5,38 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 
-/** What is said of a document that is not there: which other one may have been meant. */
+/** Reports a missing document, with a hint about another document that the user may have meant. */
 final class MissingDocument {
   private MissingDocument() {}
 
-  /** Returns the failure of a call that needs the document. */
+  /**
+   * Prints any hint, and returns the exception for a command that requires the missing document.
+   */
   static Failures.BadInputException of(NodeClient node, String collection, JsonNode id) {
     noteTwin(node, collection, id);
     return new Failures.BadInputException(
         "there is no document " + id + " in '" + collection + "'");
   }
 
-  /** Says so if the _id is there as the other type: 7 and "7" are two. */
+  /**
+   * Prints a hint if a document has the same _id with another type. For example, 7 and "7" are
+   * different ids.
+   */
   static void noteTwin(NodeClient node, String collection, JsonNode id) {
     for (JsonNode twin : GivenJson.twins(id)) {
       ObjectNode byTwin = Json.node("collection", collection, "filter", Json.node("_id", twin));
       try {
         node.stream("doc/find", byTwin, found -> sayTwin(id, twin));
       } catch (Failures.BadInputException e) {
-        return; // the node is older, and knows no such _id
+        return; // a node of an earlier release does not support this type of _id
       }
     }
   }
 
   private static void sayTwin(JsonNode id, JsonNode twin) {
     System.err.println(
-        "pleach: nothing has the _id %s, but there is a document %s, which is named by %s"
+        ("pleach: no document has the _id %s, but there is a document %s; to select that"
+                + " document, pass %s")
             .formatted(id, twin, twin.isNumber() ? twin : "'" + twin + "'"));
   }
 }

@@ -16,12 +16,18 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The node that the options of {@code pleach client} name. */
+/**
+ * Defines the options of {@code pleach client}, and sends requests to the node that the options
+ * specify.
+ */
 final class NodeClient {
   static final String SUBSCRIBE = "p2p/pubsub/subscribe";
   static final String WATCH = "watch";
 
-  /** Calls that last until interrupted; the node sends an empty object while nothing happens. */
+  /**
+   * The requests that run until they are interrupted. The node sends an empty object as a heartbeat
+   * while there are no events.
+   */
   private static final Set<String> STREAMS = Set.of(SUBSCRIBE, WATCH);
 
   @Option(
@@ -30,8 +36,9 @@ final class NodeClient {
       paramLabel = "HOST:PORT",
       converter = NodeUrl.OrHostPort.class,
       description =
-          "Required: address of the node, which its first line names as 'http'; or its URL behind"
-              + " a proxy, such as https://node.example.org/admin.")
+          "Required. The address of the node, which the node prints as 'http' in its"
+              + " first line. Behind a proxy, the URL of the node, such as"
+              + " https://node.example.org/admin.")
   private @Nullable NodeUrl http;
 
   @Option(
@@ -39,7 +46,7 @@ final class NodeClient {
       scope = ScopeType.INHERIT,
       paramLabel = "TOKEN",
       defaultValue = "${env:PLEACH_HTTP_TOKEN}",
-      description = "The node's --http-token, if it has one; or set PLEACH_HTTP_TOKEN.")
+      description = "The node's --http-token, if the node has a token. Default: PLEACH_HTTP_TOKEN.")
   private @Nullable String token;
 
   @Option(
@@ -53,18 +60,21 @@ final class NodeClient {
       names = "--wait",
       scope = ScopeType.INHERIT,
       paramLabel = "SECONDS",
-      description = "How long to wait for a collection that this node has to fetch first (10).")
+      description =
+          "How long to wait for a collection that the node must download first. Default: 10.")
   private @Nullable Integer wait;
 
   @Option(
       names = "--partial",
       scope = ScopeType.INHERIT,
-      description = "Does not wait for such a collection, and works with what is here of it.")
+      description =
+          "Does not wait for a collection to be downloaded, and uses the documents that"
+              + " the node already has.")
   private boolean isPartial;
 
   private @Nullable AdminClient connected;
 
-  /** Calls the node, and prints each value of the answer as it comes. */
+  /** Sends a request to the node, and prints each value of the response as it arrives. */
   void call(String path, ObjectNode arguments) {
     stream(
         path,
@@ -77,7 +87,10 @@ final class NodeClient {
         });
   }
 
-  /** Calls the node, and hands over each value of the answer as it comes. */
+  /**
+   * Sends a request to the node, and passes each value of the response to the consumer as it
+   * arrives.
+   */
   void stream(String path, ObjectNode arguments, Consumer<JsonNode> consumer) {
     if (database != null) {
       arguments.put("database", database);
@@ -91,7 +104,7 @@ final class NodeClient {
     connected().stream(path, arguments, consumer);
   }
 
-  /** Returns the document with an {@code _id}, if there is one. */
+  /** Returns the document with the given {@code _id}, or empty if the document does not exist. */
   Optional<Document> find(String collection, JsonNode id) {
     List<Document> found = new ArrayList<>();
     stream(
@@ -101,7 +114,10 @@ final class NodeClient {
     return found.stream().findFirst();
   }
 
-  /** One for all calls: each has a thread and buffers of its own, and long files take many. */
+  /**
+   * Returns the HTTP client that all requests share. Each client has its own thread and buffers,
+   * and a large file needs many requests.
+   */
   AdminClient connected() {
     if (http == null) {
       throw new Failures.BadInputException("--http HOST:PORT is needed");

@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command below {@code pleach client}, or that itself. */
+/** Gives {@code pleach client} and its subcommands access to the node. */
 abstract class NodeCommand {
   @Spec @Nullable CommandSpec spec;
 
-  /** Returns the node that the options of {@code pleach client} name. */
+  /** Returns the client for the node that the options of {@code pleach client} specify. */
   NodeClient client() {
     for (CommandSpec at = spec; at != null; at = at.parent()) {
       CommandSpec client = at.mixins().get("client");
@@ -16,6 +16,6 @@ abstract class NodeCommand {
         return (NodeClient) client.userObject();
       }
     }
-    throw new IllegalStateException("picocli has not set the command up");
+    throw new IllegalStateException("picocli has not initialized the command");
   }
 }

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A collection of a running node as the target of an import; says how that goes. */
+/**
+ * Imports documents into a collection of a running node, and reports the progress on standard
+ * error.
+ */
 final class NodeTarget implements ImportTarget, ImportListener {
   private static final List<String> COUNTS =
       List.of("inserted", "unchanged", "replaced", "skipped");
@@ -103,14 +106,15 @@ final class NodeTarget implements ImportTarget, ImportListener {
     }
   }
 
-  /** Says what is in, after a failure. */
+  /** Reports what was imported before a failure. */
   void stopped() {
     if (hasBegun) {
-      System.err.println("pleach: stopped; what was imported before stays: " + total);
+      System.err.println(
+          "pleach: the import stopped; documents that were already imported are kept: " + total);
     }
   }
 
-  /** Says what the user should know, and returns the answer of the command. */
+  /** Prints notes about the completed import, and returns the JSON result of the command. */
   ObjectNode ended(ImportResult result) {
     if (isWatched) {
       System.err.println();
@@ -118,14 +122,15 @@ final class NodeTarget implements ImportTarget, ImportListener {
     if (result.withoutId() > 0) {
       note(
           result.withoutId()
-              + " documents had no _id and got one: the same file would add them again; --id FIELD"
-              + " takes it from a field");
+              + " documents had no _id and got a generated _id, so importing the file again"
+              + " would duplicate them; use --id FIELD to take the _id from a field");
     }
     if (result.attached() > 0) {
       note(
           result.attached()
-              + " texts and bytes are too long for documents and became attachments: 'doc save'"
-              + " writes them as files, 'doc export --inline-attachments' as they were");
+              + " strings or byte arrays were too long for a document and became attachments:"
+              + " 'doc save' writes them to files, and 'doc export --inline-attachments'"
+              + " exports them in their original form");
     }
     return total.put("refused", result.refused().size()).put("attached", result.attached());
   }

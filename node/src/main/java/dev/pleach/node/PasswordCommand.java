@@ -12,7 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Gives an encrypted data directory another password. */
+/**
+ * Implements {@code pleach password}, which changes the password of an encrypted data directory.
+ */
 @Command(
     name = "password",
     description = {
@@ -23,7 +25,7 @@ final class PasswordCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The data directory; by default that of 'pleach start'.")
+      description = "The data directory. Default: the same directory as for 'pleach start'.")
   private @Nullable Path data;
 
   @Mixin private PasswordOptions former = new PasswordOptions();
@@ -31,7 +33,7 @@ final class PasswordCommand implements Callable<Integer> {
   @Option(
       names = "--new-password-file",
       paramLabel = "FILE",
-      description = "File with the new password; without it the terminal asks.")
+      description = "The file with the new password. Default: prompts on the terminal.")
   private @Nullable Path next;
 
   @Override
@@ -47,7 +49,8 @@ final class PasswordCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new Failures.BadInputException(
-                        "give the new password by --new-password-file FILE, or run this at a"
+                        "pass the new password with --new-password-file"
+                            + " FILE, or run the command on a"
                             + " terminal"));
     keys.changePassword(password);
     System.err.println("pleach: '" + directory.path() + "' has the new password");

@@ -9,20 +9,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the password of an encrypted data directory comes from. */
+/**
+ * Reads the password of an encrypted data directory from a file, the environment or the terminal.
+ */
 class PasswordOptions {
   static final String SOURCES =
-      "give it by --password-file FILE or PLEACH_PASSWORD, or run this at a terminal";
+      "pass the password with --password-file FILE or PLEACH_PASSWORD, or run the"
+          + " command on a terminal";
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
       description =
-          "File with the password of an encrypted data directory, or a key: any file of"
-              + " 32 bytes or more. Default: PLEACH_PASSWORD, or the terminal asks.")
+          "The file with the password of an encrypted data directory, or a key file (any"
+              + " file of at least 32 bytes). Default: PLEACH_PASSWORD, or a prompt on the"
+              + " terminal.")
   private @Nullable Path passwordFile;
 
-  /** Returns a data directory, opened by its password if it is encrypted. */
+  /** Returns the data directory, unlocked with its password if the directory is encrypted. */
   DataDirectory open(Path data) {
     DataDirectory directory = DataDirectory.of(data);
     if (directory.isEncrypted()) {
@@ -42,7 +46,7 @@ class PasswordOptions {
         "'" + directory.path() + "' is not encrypted: 'pleach start --encrypt' encrypts it");
   }
 
-  /** Returns the password of a directory that has one. */
+  /** Returns the password of an encrypted directory, and prompts for the password if necessary. */
   private byte[] password(DataDirectory directory) {
     return given()
         .or(() -> Secrets.ask("Password of '" + directory.path() + "': "))
@@ -52,7 +56,7 @@ class PasswordOptions {
                     "'" + directory.path() + "' is encrypted and needs its password: " + SOURCES));
   }
 
-  /** Returns what needs nobody to be asked. */
+  /** Returns the password from the password file or the environment, without prompting. */
   final Optional<byte[]> given() {
     return passwordFile != null
         ? Optional.of(Secrets.read(passwordFile))

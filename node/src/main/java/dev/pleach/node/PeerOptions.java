@@ -20,16 +20,16 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options of {@code start} that say how the node meets its peers. */
+/** Defines the options of {@code start} that control how the node finds and connects to peers. */
 final class PeerOptions {
   @Option(
       names = "--listen",
       paramLabel = "MULTIADDR",
       arity = "1..*",
       description =
-          "Where peers can connect, such as /ip4/0.0.0.0/tcp/4001; port 0 takes a free"
-              + " one. Add /ws for WebSocket. To be reached through a relay, give its address"
-              + " and add /p2p-circuit.")
+          "The addresses on which peers can connect, such as /ip4/0.0.0.0/tcp/4001. Port"
+              + " 0 selects a free port. Append /ws for WebSocket. To be reachable through a"
+              + " relay, pass the address of the relay followed by /p2p-circuit.")
   private List<String> listen = new ArrayList<>();
 
   @Option(
@@ -37,18 +37,18 @@ final class PeerOptions {
       paramLabel = "ADDRESS",
       converter = Announcement.class,
       description =
-          "Where peers reach this node through a proxy, a router or the port of a container, such"
-              + " as wss://node.example.org, tcp://203.0.113.7:4001 or a multiaddr. Invites name it"
-              + " instead of --listen. May be given several times.")
+          "The address at which peers reach this node through a proxy, a router or a"
+              + " container port, such as wss://node.example.org, tcp://203.0.113.7:4001 or a"
+              + " multiaddr. Invites contain this address instead of --listen. Can be repeated.")
   private List<PeerAddress> announced = new ArrayList<>();
 
   @Option(
       names = "--origin",
       paramLabel = "ORIGIN",
       description =
-          "Web origins whose pages may connect to a --listen with /ws or /wss, such as"
-              + " https://example.org; by default all. May be given several times. Other programs"
-              + " than browsers may always connect.")
+          "A web origin whose pages may connect to a --listen address with /ws or /wss,"
+              + " such as https://example.org. Can be repeated. Default: all origins. Programs"
+              + " other than browsers may always connect.")
   private List<WebOrigin> origins = new ArrayList<>();
 
   @Option(
@@ -56,57 +56,61 @@ final class PeerOptions {
       paramLabel = "MULTIADDR",
       arity = "1..*",
       description =
-          "Peers to stay connected to while running; an address that ends with"
-              + " /p2p/<peer id> is used for that peer only.")
+          "Peers to stay connected to while the node runs. An address that ends with"
+              + " /p2p/<peer id> is used only for that peer.")
   private List<String> peers = new ArrayList<>();
 
   @Option(
       names = "--relay",
       description =
           "Makes this node a relay for peers that cannot be reached directly, such as"
-              + " those behind routers. They add /p2p-circuit to its address, and --listen"
-              + " there.")
+              + " peers behind routers. Such peers pass the address of this node, followed by"
+              + " /p2p-circuit, to --listen.")
   private boolean relay;
 
-  @Option(names = "--no-p2p", description = "Connects to no peers: a local database.")
+  @Option(
+      names = "--no-p2p",
+      description = "Disables all peer connections, so that the node is a local database.")
   private boolean noP2p;
 
   @Option(
       names = "--no-pubsub",
       description =
-          "Carries no messages under topics, and does not look for peers of its"
-              + " databases: connects only to those that --peer and 'client p2p' name.")
+          "Disables pubsub messages and the discovery of peers for the node's databases."
+              + " The node connects only to the peers that --peer and 'client p2p' specify.")
   private boolean noPubsub;
 
   @Option(
       names = "--transport",
       paramLabel = "NAME[,KEY=VALUE...]",
       description =
-          "How peers are reached ("
+          "The transport for peer connections (default: "
               + NodeParts.TRANSPORT
-              + "); may be given several times."
-              + " Other adapters on the class path are found by the name of their"
-              + " TransportProvider.")
+              + "). Can be repeated. Other adapters on the class path are selected by the name"
+              + " of their TransportProvider.")
   private List<String> transports = new ArrayList<>();
 
   @Option(
       names = "--topic",
       paramLabel = "TOPIC",
       description =
-          "Syncs with everybody who names the same topic; may be given several times."
-              + " Anyone who knows it can find you: choose one that nobody can guess.")
+          "Syncs with all peers that use the same topic. Can be repeated. Anyone who"
+              + " knows the topic can find this node, so choose a topic that nobody can guess.")
   private List<String> topics = new ArrayList<>();
 
   @Option(
       names = "--signal",
       paramLabel = "URL",
       description =
-          "A signalling server, ws://... or wss://..., where peers of a topic find"
-              + " each other for WebRTC; may be given several times, and any one of them is"
-              + " enough. See 'pleach signal'.")
+          "A signalling server, ws://... or wss://..., on which the peers of a topic find"
+              + " each other for WebRTC. Can be repeated; one reachable server is enough. See"
+              + " 'pleach signal'.")
   private List<String> signals = new ArrayList<>();
 
-  /** Reads an address to announce, so that a settings file can name the line of a bad one. */
+  /**
+   * Validates an {@code --announce} address during parsing, so that an error in a settings file can
+   * be reported with its line number.
+   */
   static final class Announcement implements ITypeConverter<PeerAddress> {
     @Override
     public PeerAddress convert(String text) {
@@ -118,29 +122,32 @@ final class PeerOptions {
     }
   }
 
-  /** Refuses options that contradict each other, and says which are of no use. */
+  /** Rejects inconsistent options, and warns about options that have no effect. */
   void check() {
     boolean isForPeers =
         Stream.of(listen, peers, transports, topics, signals).anyMatch(list -> !list.isEmpty());
     if (noP2p && (isForPeers || relay)) {
       throw new Failures.BadInputException(
-          "--no-p2p cannot be combined with --listen, --peer, --relay, --transport, --topic or --signal");
+          "--no-p2p cannot be combined with --listen, --peer, --relay,"
+              + " --transport, --topic or --signal");
     }
     if (!announced.isEmpty() && listen.isEmpty()) {
       throw new Failures.BadInputException(
           "--announce "
               + announced.get(0)
-              + " needs a --listen to which it leads, such as /ip4/127.0.0.1/tcp/4002/ws behind a"
-              + " proxy or /ip4/0.0.0.0/tcp/4001 in a container");
+              + " needs a --listen address that receives the connections, such as"
+              + " /ip4/127.0.0.1/tcp/4002/ws behind a proxy or /ip4/0.0.0.0/tcp/4001 in a"
+              + " container");
     }
     if (relay && listen.isEmpty()) {
-      throw new Failures.BadInputException("--relay needs a --listen where others can reach it");
+      throw new Failures.BadInputException(
+          "--relay needs a --listen address that other peers can reach");
     }
     if (!signals.isEmpty() && topics.isEmpty() && peers.isEmpty()) {
       Log.say(Level.WARN, "--signal finds no peers without a --topic");
     }
     if (!origins.isEmpty() && listen.stream().noneMatch(PeerOptions::isWebSocket)) {
-      Log.say(Level.WARN, "--origin lets in no pages without a --listen with /ws or /wss");
+      Log.say(Level.WARN, "--origin has no effect without a --listen address with /ws or /wss");
     }
     for (PeerAddress address : announced) {
       if (listen.stream().noneMatch(own -> isWebSocket(own) == isWebSocket(address.text()))) {
@@ -148,13 +155,16 @@ final class PeerOptions {
             Level.WARN,
             "--announce "
                 + address
-                + " leads nowhere without a --listen "
+                + " is unreachable without a --listen address "
                 + (isWebSocket(address.text()) ? "with /ws" : "for plain TCP"));
       }
     }
   }
 
-  /** Over WebRTC peers are met by a topic, not by an address. */
+  /**
+   * Adds the signalling servers and the topic of an invite. WebRTC discovers peers by topic, not by
+   * address.
+   */
   void meetAsInvited(Invite invite) {
     signals = Stream.concat(signals.stream(), invite.signals().stream()).toList();
     topics =
@@ -218,7 +228,8 @@ final class PeerOptions {
   }
 
   /**
-   * Through a proxy all peers come from one IP address, which a relay must not hold against them.
+   * Adds the announced addresses to the libp2p settings. Behind a proxy, all peers have the same IP
+   * address, so the relay's limit per IP address is lifted unless the user has set the limit.
    */
   private NodeParts.Choice announcing(NodeParts.Choice libp2p) {
     List<String> texts = announced.stream().map(PeerAddress::text).toList();

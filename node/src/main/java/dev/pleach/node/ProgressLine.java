@@ -2,7 +2,10 @@ package dev.pleach.node;
 
 import dev.pleach.replica.TransferProgress;
 
-/** Says on standard error how far a transfer has come: every percent at most, and the end. */
+/**
+ * Prints the progress of an export or import on standard error, at most once per percent and at the
+ * end.
+ */
 final class ProgressLine implements TransferProgress {
   private final String verb;
   private long said = -1;

@@ -13,13 +13,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Replays a recorded editing history. */
+/**
+ * Implements {@code pleach replay}, which replays a recorded editing trace and measures the cost.
+ */
 @Command(
     name = "replay",
     description = {
-      "Replays an editing trace (JSON, gzipped or not, sequential or concurrent) and"
-          + " prints what it cost.",
-      "The exit code is 0 only if the text that comes out is the one the trace names."
+      "Replays an editing trace (JSON, optionally gzipped, sequential or concurrent)"
+          + " and prints the measured cost.",
+      "The exit code is 0 only if the resulting text equals the final text of the trace."
     })
 final class ReplayCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TRACE.json.gz", description = "The trace.")
@@ -29,10 +31,13 @@ final class ReplayCommand implements Callable<Integer> {
       names = "--mode",
       paramLabel = "MODE",
       description = {
-        "blocks: signed blocks into a durable store, a sequential trace only (its default).",
-        "ops: one unsigned block per transaction, in memory, made and merged one by one.",
-        "stream: blocks made beforehand, then merged one by one, in memory.",
-        "merge: blocks made beforehand, then merged in one call, in memory (default if concurrent)."
+        "blocks: writes signed blocks to a durable store. Only for a sequential trace,"
+            + " and the default for such a trace.",
+        "ops: creates and merges one unsigned block per transaction, one at a time, in"
+            + " memory.",
+        "stream: creates the blocks in advance, then merges them one at a time, in memory.",
+        "merge: creates the blocks in advance, then merges them in one call, in memory."
+            + " The default for a concurrent trace."
       })
   private ReplayRun.@Nullable Mode mode;
 
@@ -40,19 +45,21 @@ final class ReplayCommand implements Callable<Integer> {
       names = "--runs",
       defaultValue = "1",
       paramLabel = "N",
-      description = "How often; times are medians.")
+      description = "The number of runs. The printed times are medians.")
   private int runs;
 
   @Option(
       names = "--ops-per-block",
       defaultValue = "64",
       paramLabel = "N",
-      description = "Ops that share a block in mode blocks and with --live (default 64).")
+      description = "The number of ops per block, in mode blocks and with --live. Default: 64.")
   private int opsPerBlock;
 
   @Option(
       names = "--live",
-      description = "Commits here and lets a node in a second process receive it over libp2p.")
+      description =
+          "Commits in this process while a node in a second process receives the blocks"
+              + " over libp2p.")
   private boolean live;
 
   @Override

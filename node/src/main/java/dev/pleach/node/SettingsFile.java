@@ -26,9 +26,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The settings of a node: options of {@code start} as lines of {@code key = value}. They become
- * arguments, so both are read by the same rules. Java's properties are no help here: they drop the
- * backslashes of Windows paths, repeated keys and the numbers of lines.
+ * Reads the settings file of a node, which contains options of {@code start} as {@code key = value}
+ * lines.
+ *
+ * <p>The settings are converted to command-line arguments, so the same rules apply to both. {@code
+ * java.util.Properties} is not used, because it drops the backslashes of Windows paths, repeated
+ * keys and line numbers.
  */
 final class SettingsFile {
   private static final String NAME = "pleach.properties";
@@ -50,9 +53,11 @@ final class SettingsFile {
   }
 
   /**
-   * Returns the arguments of a command, with the settings that they do not overrule.
+   * Returns the arguments of a command, extended by the settings that the arguments do not
+   * override.
    *
-   * @throws Failures.BadInputException naming file, line and remedy
+   * @throws Failures.BadInputException if the settings are invalid; the message contains the file,
+   *     the line and a remedy
    */
   static String[] addTo(String[] arguments, Function<String[], CommandLine> parser) {
     if (arguments.length == 0 || !Set.of("start", "join").contains(arguments[0])) {
@@ -64,7 +69,7 @@ final class SettingsFile {
     try {
       given = parser.apply(arguments).parseArgs(arguments).subcommand();
     } catch (ParameterException e) {
-      return arguments; // running them says what is wrong
+      return arguments; // running the command reports the error
     }
     if (given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
       return arguments;
@@ -88,10 +93,11 @@ final class SettingsFile {
   private List<String> read() {
     List<String> all = text().lines().map(String::strip).toList();
     Predicate<String> isOfTheLog = line -> line.matches("(--)?log-.*");
-    take(all, isOfTheLog); // first, so that a bad line is told in the chosen format
+    take(all, isOfTheLog); // first, so that errors use the chosen log format
     LogOptions.apply(arguments);
     take(all, isOfTheLog.negate());
-    // Addresses and stores are refused by whoever opens them, who knows no lines.
+    // Logs the line numbers, because the code that later rejects an address or a store does not
+    // know them.
     String taken =
         lines.entrySet().stream()
             .filter(key -> !given.hasMatchedOption("--" + key.getKey()))
@@ -109,12 +115,16 @@ final class SettingsFile {
       byte[] bytes = in.readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
         throw new Failures.BadInputException(
-            "'" + file + "' has more than " + BYTES_MAX + " bytes: is it the file of settings?");
+            "'"
+                + file
+                + "' has more than "
+                + BYTES_MAX
+                + " bytes: check that this is the settings file");
       }
       return TextDecoder.decode("'" + file + "'", bytes);
     } catch (IOException e) {
       throw new Failures.BadInputException(
-          "no settings can be read from '" + file + "': see to its name and permissions");
+          "cannot read the settings file '" + file + "': check its name and permissions");
     }
   }
 
@@ -130,16 +140,18 @@ final class SettingsFile {
     String[] parts = text.split("=", 2);
     String key = parts[0].strip().replaceFirst("^--", "");
     if (key.matches(".*[\\s:].*")) {
-      throw refused(line, "a setting is written as key = value, such as http = 127.0.0.1:8001");
+      throw refused(
+          line, "a setting must have the form key = value, such as http = 127.0.0.1:8001");
     }
     OptionSpec option = option(line, key);
     Integer before = lines.putIfAbsent(key, line);
     if (before != null && !option.isMultiValue()) {
-      throw refused(line, "'" + key + "' is set in line " + before + " already: keep one of them");
+      throw refused(
+          line, "'" + key + "' is already set in line " + before + ": remove one of the two lines");
     }
     String value = parts.length == 1 ? "" : parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
     if (option.typeInfo().isBoolean() && !value.matches("(?i)true|false")) {
-      throw refused(line, "'" + key + "' is a switch: write " + key + " = true, or false");
+      throw refused(line, "'" + key + "' is a flag: write " + key + " = true, or false");
     }
     if (value.isEmpty()) {
       throw refused(line, "write " + key + " = " + option.paramLabel() + ", or delete the line");
@@ -170,10 +182,13 @@ final class SettingsFile {
             .sorted()
             .toList();
     if (!keys.contains(key)) {
-      throw refused(line, "there is no setting '" + key + "', only: " + String.join(", ", keys));
+      throw refused(
+          line,
+          "there is no setting '" + key + "'; the valid settings are: " + String.join(", ", keys));
     }
     if (isInData && key.equals("data")) {
-      throw refused(line, "'data' is for a file that --config names: delete the line");
+      throw refused(
+          line, "'data' is allowed only in a file that is passed with --config: delete the line");
     }
     return spec().findOption("--" + key);
   }

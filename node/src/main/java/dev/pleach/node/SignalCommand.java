@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs a signalling server. */
+/** Implements {@code pleach signal}, which runs a WebRTC signalling server. */
 @Command(
     name = "signal",
     subcommands = SignalCommand.TokenCommand.class,
     description = {
-      "Runs a signalling server, where peers find each other for WebRTC, until SIGTERM.",
-      "It carries their offers and sees none of their data. First line: {\"url\"},"
-          + " with --metrics {\"url\", \"metrics\"}."
+      "Runs a signalling server, on which peers find each other for WebRTC, until SIGTERM.",
+      "The server forwards the offers of the peers and sees none of their data. The"
+          + " first line of output is {\"url\"}, or {\"url\", \"metrics\"} with --metrics."
     })
 final class SignalCommand implements Callable<Integer> {
   private static final int KEY_FILE_BYTES_MAX = 1_024;
@@ -41,34 +41,38 @@ final class SignalCommand implements Callable<Integer> {
       defaultValue = "127.0.0.1:0",
       converter = HostPort.Converter.class,
       description =
-          "Where it listens (${DEFAULT-VALUE}); other addresses than loopback need --key.")
+          "The address to listen on. Default: ${DEFAULT-VALUE}. An address other than"
+              + " loopback requires --key.")
   private HostPort listen = new HostPort("127.0.0.1", 0);
 
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "A file of 16 to 1024 random bytes; clients need a token made with it.")
+      description =
+          "A file of 16 to 1024 random bytes. Clients need a token that was created with"
+              + " this key.")
   private @Nullable Path key;
 
   @Option(
       names = "--tls",
       arity = "2",
       paramLabel = "FILE",
-      description = "Certificate and private key (PKCS#8), PEM, for wss://.")
+      description = "The certificate and the private key (PKCS#8) for wss://, as PEM files.")
   private List<Path> tls = new ArrayList<>();
 
   @Option(
       names = "--ice",
       paramLabel = "URL[,USER,PASSWORD]",
-      description = "STUN or TURN servers that clients are told of; may be given several times.")
+      description = "A STUN or TURN server that is advertised to clients. Can be repeated.")
   private List<String> ice = new ArrayList<>();
 
   @Option(
       names = "--origin",
       paramLabel = "ORIGIN",
       description =
-          "Web origins whose pages may connect, such as https://example.org, or * for all. By default"
-              + " all with --key, else those of pages that this machine serves.")
+          "A web origin whose pages may connect, such as https://example.org, or * for"
+              + " all origins. Default: all origins with --key, otherwise only pages that are"
+              + " served from localhost.")
   private List<WebOrigin> origins = new ArrayList<>();
 
   @Option(
@@ -76,9 +80,9 @@ final class SignalCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       converter = HostPort.Converter.class,
       description =
-          "Where its counters are served, as Prometheus text at"
-              + " http://HOST:PORT/metrics, to anyone who can reach that address; by default"
-              + " nowhere, and never at the address for clients.")
+          "The address that serves Prometheus metrics at http://HOST:PORT/metrics,"
+              + " without authentication. Default: disabled. Metrics are never served on the"
+              + " address for clients.")
   private @Nullable HostPort metrics;
 
   @Option(
@@ -103,13 +107,13 @@ final class SignalCommand implements Callable<Integer> {
                   } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                   }
-                  Runtime.getRuntime().halt(0); // it ended in good order, as it was told to
+                  Runtime.getRuntime().halt(0); // exit code 0: the shutdown was orderly
                 },
                 "pleach-shutdown"));
     Json.print(firstLine(server));
     try (server) {
       ended.await();
-      System.err.println("pleach: ending");
+      System.err.println("pleach: stopping");
     } finally {
       closed.countDown();
     }
@@ -161,10 +165,11 @@ final class SignalCommand implements Callable<Integer> {
     }
   }
 
-  /** Makes tokens. */
+  /** Implements {@code pleach signal token}, which creates a join token. */
   @Command(
       name = "token",
-      description = "Creates a token for the room of a topic, and prints it as JSON.")
+      description =
+          "Creates a token for the signalling room of a topic, and prints the token as JSON.")
   static final class TokenCommand implements Callable<Integer> {
     private static final int HOURS_MAX = 87_600;
     private static final int USES_MAX = 9_999;
@@ -179,24 +184,29 @@ final class SignalCommand implements Callable<Integer> {
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",
-        description = "The topic whose room it is for.")
+        description = "The topic whose signalling room the token is for.")
     private @Nullable String topic;
 
-    @Option(names = "--room", paramLabel = "ROOM", description = "The room, instead of its topic.")
+    @Option(
+        names = "--room",
+        paramLabel = "ROOM",
+        description = "The name of the signalling room, instead of a topic.")
     private @Nullable String room;
 
     @Option(
         names = "--hours",
         paramLabel = "N",
         defaultValue = "24",
-        description = "How long it is valid, 1 to 87600 (${DEFAULT-VALUE}).")
+        description = "How many hours the token is valid, 1 to 87600. Default: ${DEFAULT-VALUE}.")
     private long hours;
 
     @Option(
         names = "--uses",
         paramLabel = "N",
         defaultValue = "1",
-        description = "How many may use it at one time, 1 to 9999 (${DEFAULT-VALUE}).")
+        description =
+            "How many clients may use the token at the same time, 1 to 9999. Default:"
+                + " ${DEFAULT-VALUE}.")
     private int uses;
 
     @Override
@@ -205,9 +215,12 @@ final class SignalCommand implements Callable<Integer> {
           Optional.ofNullable(room).or(() -> Optional.ofNullable(topic).map(TokenKey::roomOfTopic));
       String in =
           chosen.orElseThrow(() -> new Failures.BadInputException("--topic or --room is needed"));
-      require(TokenKey.isRoom(in), "--room '" + in + "' is not 6 to 99 of A-Z a-z 0-9 _ -");
-      require(hours >= 1 && hours <= HOURS_MAX, "--hours is 1 to " + HOURS_MAX + ", got " + hours);
-      require(uses >= 1 && uses <= USES_MAX, "--uses is 1 to " + USES_MAX + ", got " + uses);
+      require(
+          TokenKey.isRoom(in),
+          "--room '" + in + "' must have 6 to 99 characters of A-Z a-z 0-9 _ -");
+      require(
+          hours >= 1 && hours <= HOURS_MAX, "--hours must be 1 to " + HOURS_MAX + ", got " + hours);
+      require(uses >= 1 && uses <= USES_MAX, "--uses must be 1 to " + USES_MAX + ", got " + uses);
       byte[] id = new byte[ID_BYTES];
       SystemPorts.entropy().fill(id);
       long expiry = Instant.now().getEpochSecond() + hours * 3_600;

@@ -17,19 +17,24 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs whole peers in virtual time, from one seed. */
+/**
+ * Implements {@code pleach simulate}, which runs complete peers deterministically in virtual time.
+ */
 @Command(
     name = "simulate",
     description = {
-      "Runs whole peers (engine, store, network, clock) in one thread and virtual time.",
-      "The same options and seed give the same result, byte for byte. Prints one JSON object per run,",
-      "and of a document or collection a table of medians, maxima and bars on stderr;",
-      "the exit code is 0 only if all runs converged."
+      "Simulates complete peers (engine, store, network, clock) in one thread and in"
+          + " virtual time.",
+      "The same options and seed give the same result, byte for byte. Prints one JSON"
+          + " object per run.",
+      "The cases document and collection also print a table of medians, maxima and"
+          + " target values on standard error.",
+      "The exit code is 0 only if all runs converged."
     })
 final class SimulateCommand implements Callable<Integer> {
   private static final long RTT_MILLIS_MAX = 600_000;
 
-  /** What is simulated. */
+  /** The scenario to simulate. */
   enum Case {
     DOCUMENT,
     COLLECTION,
@@ -43,86 +48,115 @@ final class SimulateCommand implements Callable<Integer> {
       description = {
         "document: two peers differ in one document.",
         "collection: two peers differ in some of many documents.",
-        "network: peers write into documents, offline, then meet."
+        "network: peers write to documents while offline, and then connect."
       })
   private @Nullable Case which;
 
   @Option(
       names = "--blocks",
       defaultValue = "1000",
-      description = "document: shared blocks (1000).")
+      description = "document: the number of shared blocks. Default: 1000.")
   private int blocks;
 
   @Option(
       names = "--diff",
       defaultValue = "10",
-      description = "document: blocks by which the peers differ, in all (10).")
+      description = "document: the total number of blocks by which the peers differ. Default: 10.")
   private int diff;
 
-  @Option(names = "--authors", defaultValue = "1", description = "document: authors in all (1).")
+  @Option(
+      names = "--authors",
+      defaultValue = "1",
+      description = "document: the total number of authors. Default: 1.")
   private int authors;
 
   @Option(
       names = "--changed-authors",
-      description = "document: authors that wrote in the difference (all).")
+      description = "document: the number of authors of the differing blocks. Default: all.")
   private @Nullable Integer changedAuthors;
 
-  @Option(names = "--behind", defaultValue = "one", description = "document: one or both (one).")
+  @Option(
+      names = "--behind",
+      defaultValue = "one",
+      description =
+          "document: whether one peer or both peers are behind: one or both. Default: one.")
   private DocumentCase.Behind behind = DocumentCase.Behind.ONE;
 
   @Option(
       names = "--equivocators",
       defaultValue = "0",
-      description = "document: authors that fork inside the difference (0).")
+      description =
+          "document: the number of authors that fork in the differing blocks. Default: 0.")
   private int equivocators;
 
   @Option(
       names = "--documents",
       defaultValue = "100",
-      description = "collection, network: documents in all (100).")
+      description = "collection, network: the total number of documents. Default: 100.")
   private int documents;
 
-  @Option(names = "--changed", defaultValue = "10", description = "collection: that differ (10).")
+  @Option(
+      names = "--changed",
+      defaultValue = "10",
+      description = "collection: the number of documents that differ. Default: 10.")
   private int changed;
 
-  @Option(names = "--peers", defaultValue = "2", description = "network: peers (2).")
+  @Option(
+      names = "--peers",
+      defaultValue = "2",
+      description = "network: the number of peers. Default: 2.")
   private int peers;
 
-  @Option(names = "--writes", defaultValue = "100", description = "network: writes in all (100).")
+  @Option(
+      names = "--writes",
+      defaultValue = "100",
+      description = "network: the total number of writes. Default: 100.")
   private int writes;
 
   @Option(
       names = "--hostile",
       defaultValue = "0",
-      description = "network: further peers that lie, stall, flood or forget (0).")
+      description =
+          "network: the number of additional peers that lie, stall, flood or forget data."
+              + " Default: 0.")
   private int hostile;
 
-  @Option(names = "--seed", defaultValue = "1", description = "Seed of all chance (1).")
+  @Option(
+      names = "--seed",
+      defaultValue = "1",
+      description = "The seed of all randomness. Default: 1.")
   private long seed;
 
-  @Option(names = "--runs", defaultValue = "1", description = "Runs, each with the next seed (1).")
+  @Option(
+      names = "--runs",
+      defaultValue = "1",
+      description = "The number of runs. Each run uses the next seed. Default: 1.")
   private int runs;
 
   @Option(
       names = "--rtt",
       defaultValue = "100",
       paramLabel = "MS",
-      description = "Round trip (100).")
+      description = "The round-trip time in milliseconds. Default: 100.")
   private long rttMillis;
 
-  @Option(names = "--loss", defaultValue = "0", paramLabel = "P", description = "Of a frame (0).")
+  @Option(
+      names = "--loss",
+      defaultValue = "0",
+      paramLabel = "P",
+      description = "The probability that a frame is lost. Default: 0.")
   private double loss;
 
   @Option(
       names = "--duplicate",
       defaultValue = "0",
       paramLabel = "P",
-      description = "Probability that a frame arrives twice (0).")
+      description = "The probability that a frame arrives twice. Default: 0.")
   private double duplicate;
 
   @Option(
       names = "--warm",
-      description = "Measures the second meeting of the peers instead of their first.")
+      description = "Measures the second sync of the peers instead of the first.")
   private boolean warm;
 
   @Option(
@@ -136,7 +170,8 @@ final class SimulateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Faults that are made on purpose are no news. It must be said before the engine's first line.
+    // Suppresses the log lines about injected faults. The level must be set before the engine first
+    // logs.
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
     if (runs < 1) {
       throw new Failures.BadInputException("--runs is " + runs + ", must be at least 1");

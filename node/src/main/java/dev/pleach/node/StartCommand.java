@@ -30,7 +30,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs a node until it is told to end. */
+/**
+ * Implements {@code pleach start}, which runs a node until the process receives a termination
+ * signal.
+ */
 @Command(
     name = "start",
     description = {
@@ -38,7 +41,7 @@ import picocli.CommandLine.Option;
       "The first line of standard output is {\"peerId\", \"listen\": [...]," + " \"http\"}."
     })
 class StartCommand implements Callable<Integer> {
-  /** From the signal to the end, whatever is away. */
+  /** The maximum time from the signal to the exit, even if servers or peers are unreachable. */
   private static final long CLOSING_SECONDS_MAX = 8;
 
   private static final long PUBLISHING_SECONDS_MAX = 70;
@@ -47,17 +50,18 @@ class StartCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "The data directory: keys, blocks, everything. Created if needed; by"
-              + " default 'pleach' where programs of this user keep their data.")
+          "The data directory, which contains the keys, the blocks and all other data."
+              + " Created if needed. Default: 'pleach' in the user's application data folder.")
   private @Nullable Path data;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description =
-          "Settings, a line each: an option without its dashes, =, and the value. Options that are"
-              + " given here overrule them. By default pleach.properties in the data directory.")
-  @SuppressWarnings("UnusedVariable") // SettingsFile has read it
+          "The settings file. Each line has an option name without dashes, =, and the"
+              + " value. Options on the command line override the file. Default:"
+              + " pleach.properties in the data directory.")
+  @SuppressWarnings("UnusedVariable") // SettingsFile reads the option
   private @Nullable Path config;
 
   @Mixin private EncryptOptions encryption = new EncryptOptions();
@@ -68,7 +72,7 @@ class StartCommand implements Callable<Integer> {
   @Mixin private MetricsOptions metrics = new MetricsOptions();
 
   @Mixin
-  @SuppressWarnings("UnusedVariable") // SettingsFile has applied them
+  @SuppressWarnings("UnusedVariable") // SettingsFile applies the options
   private LogOptions log = new LogOptions();
 
   private final Counters counters = new Counters();
@@ -81,12 +85,12 @@ class StartCommand implements Callable<Integer> {
     return run(Optional.empty());
   }
 
-  /** Runs the node, and first takes up an invite if there is one. */
+  /** Runs the node. If there is an invite, the node first joins the database of the invite. */
   final int run(Optional<Invite> invite) throws InterruptedException {
     invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::meetAsInvited);
     network.check();
     http.check();
-    var unused = hosting.terms(); // refuses before anything is opened
+    var unused = hosting.terms(); // validates the options before any resource is opened
     DataDirectory directory = encryption.open(folder());
     List<Topic> gatherings = network.topics();
     CompletableFuture<Ending> asked = new CompletableFuture<>();
@@ -110,17 +114,17 @@ class StartCommand implements Callable<Integer> {
   }
 
   /**
-   * Why a node ends.
+   * The reason why a node stops.
    *
-   * @param failure what it cannot go on after
-   * @param restart why it is to be opened anew, if it is
+   * @param failure the error that the node cannot recover from, if any
+   * @param restart the reason for restarting the node, or empty if the node is not restarted
    */
   private record Ending(Optional<Throwable> failure, Optional<String> restart) {
     static final Ending ASKED = new Ending(Optional.empty(), Optional.empty());
     static final Ending FOR_ROOM =
-        toRestart("the disk has room again, so the node restarts and accepts changes");
+        toRestart("the disk has free space again, so the node restarts and accepts changes");
     static final Ending FOR_TURN =
-        toRestart("the node has given up its store, so it restarts and waits for its turn");
+        toRestart("the node has released its store, so the node restarts and waits as a standby");
 
     static Ending toRestart(String why) {
       return new Ending(Optional.empty(), Optional.of(why));
@@ -131,7 +135,7 @@ class StartCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs a node until it is told to end, or has to. */
+  /** Runs a node until a stop is requested, the node fails, or the node must restart. */
   private Ending serve(
       DataDirectory directory,
       List<Topic> gatherings,
@@ -168,7 +172,7 @@ class StartCommand implements Callable<Integer> {
         why = ending.get();
         metrics.leave(!why.isToRestart());
         if (!why.isToRestart()) {
-          Log.say(Level.INFO, "ending");
+          Log.say(Level.INFO, "stopping");
         }
       } catch (InterruptedException | RuntimeException e) {
         throw e;
@@ -177,13 +181,16 @@ class StartCommand implements Callable<Integer> {
       }
       if (why.failure().isPresent()) {
         throw new Failures.FailedException(
-            "the node ends after an error, start it again: " + why.failure().get());
+            "the node stopped after an error and must be restarted: " + why.failure().get());
       }
       return why;
     }
   }
 
-  /** Returns false if closing takes too long. To publish in IPFS may take a minute. */
+  /**
+   * Waits until the node is closed, and returns false on timeout. The timeout is longer with IPFS,
+   * because publishing can take a minute.
+   */
   private boolean isClosedInTime(CountDownLatch closed) {
     boolean publishes =
         keeping.storages().stream().anyMatch(address -> address.startsWith("ipfs:"));
@@ -197,19 +204,20 @@ class StartCommand implements Callable<Integer> {
   }
 
   /**
-   * Runs when the JVM is told to end. A node that a signal ended in good order has done what it was
-   * asked for: without the halt the JVM would report 128 plus the signal's number.
+   * Stops the node when the JVM shuts down. After an orderly stop by a signal, halts the JVM with
+   * exit code 0. Without the halt, the JVM would exit with 128 plus the signal number.
    */
   private void endOnSignal(
       CompletableFuture<Ending> asked, CountDownLatch closed, AtomicBoolean isSound) {
     boolean isBySignal = closed.getCount() > 0;
     asked.complete(Ending.ASKED);
-    if (isBySignal && isOpening) { // nothing is to be closed yet, and a standby may wait for ever
+    if (isBySignal && isOpening) { // nothing is open yet, and a standby may wait forever
       Runtime.getRuntime().halt(0);
     }
     if (!isClosedInTime(closed)) {
       Log.say(
-          Level.WARN, "the node does not stop in time and is ended; what was acknowledged is safe");
+          Level.WARN,
+          "the node did not stop in time and is terminated; acknowledged writes are safe");
     }
     if (isBySignal && isSound.get()) {
       Runtime.getRuntime().halt(0);
@@ -228,12 +236,12 @@ class StartCommand implements Callable<Integer> {
     return Optional.ofNullable(data).orElseGet(DataDirectory::usual);
   }
 
-  /** Returns the patterns of the collections to keep of the database that is joined. */
+  /** Returns the patterns of the collections to sync from the joined database. */
   Optional<List<String>> kept() {
     return Optional.empty();
   }
 
-  /** Returns what the database that is joined is to be called. */
+  /** Returns the local name for the joined database. */
   Optional<String> databaseName() {
     return Optional.empty();
   }
@@ -244,17 +252,17 @@ class StartCommand implements Callable<Integer> {
     Log.say(
         Level.INFO,
         (database.isClosed() ? "looking" : "joined, and looking")
-            + " for the others; the data is in '"
+            + " for peers; the data is in '"
             + folder()
-            + "', and 'pleach start' continues with it");
+            + "', and 'pleach start' can resume from that directory");
     if (invite.peers().isEmpty()
         && invite.signals().isEmpty()
         && network.peers().isEmpty()
         && keeping.storages().isEmpty()) {
       Log.say(
           Level.WARN,
-          "the invite names no peer: name a peer with --peer, a storage with --via,"
-              + " or let somebody dial this node");
+          "the invite contains no peer address: specify a peer with --peer or a remote"
+              + " storage with --via, or let a peer dial this node");
     }
     if (database.isClosed()) {
       JoinProgress.follow(database, invite);
@@ -278,7 +286,8 @@ class StartCommand implements Callable<Integer> {
     hasGreeted = true;
     List<String> addresses =
         node.replica().listenAddresses().stream().map(PeerAddress::text).toList();
-    // Not a constant: SLF4J chooses its provider at the first logger, and options come before that.
+    // The logger is not a constant, because SLF4J selects its provider when the first logger is
+    // created, and the logging options must be applied before that.
     LoggerFactory.getLogger(StartCommand.class)
         .info(
             "the node is up: version {}, peer {}, data in '{}'{}{}{}",

@@ -8,28 +8,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code start} that say what the node keeps, and where. */
+/** Defines the options of {@code start} that control what the node stores, and where. */
 final class StoreOptions {
   @Option(
       names = "--store",
       paramLabel = "NAME[,KEY=VALUE...]",
       defaultValue = NodeParts.STORE,
       description =
-          "Where documents are kept ("
+          "The store for documents (default: "
               + NodeParts.STORE
-              + "); 'memory' keeps them only"
-              + " while the node runs. Other adapters on the class path are found by the name"
-              + " of their StoreProvider.")
+              + "). 'memory' keeps documents only while the node runs. Other adapters on the"
+              + " class path are selected by the name of their StoreProvider.")
   private String store = NodeParts.STORE;
 
   @Option(
       names = "--via",
       paramLabel = "STORAGE",
       description =
-          "Syncs through a storage with others who use it too, even if they are never"
-              + " online at the same time: folder:DIR, a folder that a tool such as Dropbox"
-              + " or Syncthing syncs between devices, or on a USB stick; s3://BUCKET/PREFIX."
-              + " May be given several times.")
+          "Syncs through a remote storage with other devices that use the same storage,"
+              + " even if the devices are never online at the same time. The storage is"
+              + " s3://BUCKET/PREFIX or folder:DIR. The folder can be on a USB stick, or be"
+              + " synced by a tool such as Dropbox or Syncthing. Can be repeated.")
   private List<String> storages = new ArrayList<>();
 
   @Option(
@@ -37,8 +36,8 @@ final class StoreOptions {
       paramLabel = "WHICH",
       defaultValue = "ALL",
       description =
-          "Which photos and other attachments the node downloads from peers: all (default), or"
-              + " asked, only those that somebody opens.")
+          "Which photos and other attachments the node downloads from peers: all"
+              + " (default), or asked, which downloads an attachment only when it is opened.")
   private AttachmentsKept attachments = AttachmentsKept.ALL;
 
   @Option(
@@ -46,23 +45,24 @@ final class StoreOptions {
       paramLabel = "SIZE",
       parameterConsumer = GivenSize.class,
       description =
-          "What the store is to take at most, such as 2GB or 500 MiB. Above it attachments go"
-              + " that were downloaded, the least recently read first; documents and attachments"
-              + " that were stored here always stay.")
+          "The size limit of the store, such as 2GB or 500 MiB. Above the limit,"
+              + " downloaded attachments are evicted, least recently read first. Documents and"
+              + " locally added attachments are never evicted.")
   private @Nullable Long roomBytes;
 
   @Option(
       names = "--collections-max",
       paramLabel = "COUNT",
       description =
-          "How many collections of a database may be on this node (4096); further ones are left out.")
+          "The maximum number of collections per database on this node. Further"
+              + " collections are not synced. Default: 4096.")
   private @Nullable Integer collectionsMax;
 
-  /** Which attachments of others a node keeps. */
+  /** The policy for downloading attachments from peers. */
   enum AttachmentsKept {
-    /** Those of all documents. */
+    /** Downloads the attachments of all documents. */
     ALL,
-    /** Those that somebody has read here. */
+    /** Downloads only the attachments that are read on this node. */
     ASKED
   }
 

@@ -7,11 +7,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Gives a command its subcommands: whole those that the arguments name, of the others the name
- * alone. To look through the options of all of them takes longer than most commands run.
+ * Registers subcommands lazily. A subcommand that appears in the arguments is registered
+ * completely, and the other subcommands only by name. Introspecting the options of all subcommands
+ * takes longer than most commands run.
  */
 final class Subcommands {
-  /** Whoever asks for help is shown the others too. */
+  /** The help output needs all subcommands. */
   private static final Set<String> FOR_HELP = Set.of("help", "--help", "-h");
 
   private final List<String> arguments;
@@ -23,12 +24,18 @@ final class Subcommands {
         this.arguments.stream().anyMatch(one -> FOR_HELP.contains(one) || isFile(one));
   }
 
-  /** Picocli puts in the words of such a file, which may name any command. */
+  /**
+   * Returns true for an argument file. Picocli expands such a file, and the file can contain any
+   * command.
+   */
   private static boolean isFile(String argument) {
     return argument.startsWith("@") && !argument.startsWith("@@");
   }
 
-  /** Adds classes with a {@link Command}, and returns the command. */
+  /**
+   * Adds classes that are annotated with {@link Command} as subcommands, and returns the parent
+   * command.
+   */
   CommandLine addTo(CommandLine command, Class<?>... subcommands) {
     for (Class<?> subcommand : subcommands) {
       String name = subcommand.getAnnotation(Command.class).name();

@@ -9,11 +9,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Checks a data directory. */
+/** Implements {@code pleach verify}, which checks the integrity of a data directory. */
 @Command(
     name = "verify",
     description =
-        "Checks every hash, signature and invariant of a data directory that no node uses.")
+        "Checks every hash, signature and invariant of a data directory. No node may be"
+            + " using the directory.")
 final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--data",

@@ -1,9 +1,11 @@
 /**
- * The {@code pleach} command, the composition root: {@code Main} and a class for each subcommand.
+ * Contains the {@code pleach} command, which is the composition root: {@code Main} and one class
+ * for each subcommand.
  *
- * <p>What they use lies below {@code internal}: {@code runtime} puts a node together, {@code http}
- * is its HTTP face, {@code process} starts nodes in processes of their own, {@code replay} and
- * {@code demo} belong to the commands of these names, {@code text} is what people type and read.
+ * <p>The supporting code is in the {@code internal} packages. {@code runtime} assembles a node,
+ * {@code http} is the node's HTTP API, and {@code process} starts nodes in separate processes.
+ * {@code replay} and {@code demo} implement the commands of the same names, and {@code text} parses
+ * user input and formats output.
  */
 @NullMarked
 package dev.pleach.node;

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code pleach demo --access}, the demo of a private database. */
 class AccessDemoTest {
   @Test
   @Tag("long")

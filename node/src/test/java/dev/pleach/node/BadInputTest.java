@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
- * Whatever is wrong on the command line: one clear line that names the value, and the right code.
+ * Tests that invalid command-line input produces a one-line error with the invalid value, and the
+ * correct exit code.
  */
 @Tag("integration")
 class BadInputTest {
@@ -63,7 +64,7 @@ class BadInputTest {
         "--announce wss://node.example | needs a --listen",
         "--http-url node.example | such as https://",
         "--http-url https://node.example | needs an --http",
-        "--http-url https://node.example --http 127.0.0.1:0 | give --http-token",
+        "--http-url https://node.example --http 127.0.0.1:0 | set --http-token",
         "--metrics 9464 | HOST:PORT",
         "--log-format xml | JSON",
         "--log-level loud | DEBUG"

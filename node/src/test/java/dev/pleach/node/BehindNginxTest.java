@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The settings and the configuration of nginx in OPERATING.md, with ports and files of our own. */
+/**
+ * Tests a node behind nginx with the settings and the nginx configuration from OPERATING.md. Only
+ * the ports and the files are replaced.
+ */
 @Tag("long")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BehindNginxTest {
@@ -69,7 +72,10 @@ class BehindNginxTest {
     return node;
   }
 
-  /** Besides the page's server there is one as somebody in a hurry would write it. */
+  /**
+   * Starts nginx with the documented server block, and with a second server block that has only a
+   * minimal {@code proxy_pass}.
+   */
   private void startNginx(NodeProcess node) throws Exception {
     SelfSigned certificate = SelfSigned.make(folder);
     String server =
@@ -165,7 +171,7 @@ class BehindNginxTest {
     client("database", "create");
     client("collection", "create", "todos");
     client("doc", "insert", "todos", "{\"_id\": \"hedge\"}");
-    byte[] photo = new byte[3 << 20]; // more than nginx takes unless it is told to
+    byte[] photo = new byte[3 << 20]; // larger than the default body limit of nginx
     new Random(1).nextBytes(photo);
     client(
         "doc",

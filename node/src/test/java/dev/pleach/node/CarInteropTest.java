@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An archive of ours, read by js-car and js-dag-cbor. */
+/** Tests that js-car and js-dag-cbor can read an exported archive. */
 @Tag("interop")
 class CarInteropTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A headless Chromium for one test, which is skipped where there is none. */
+/** Runs a headless Chromium for one test. The test is skipped if Chromium is not installed. */
 final class Chromium implements AutoCloseable {
   private final Process process;
   private final int port;
@@ -30,7 +30,7 @@ final class Chromium implements AutoCloseable {
     assumeTrue(program.isPresent(), "Chromium skipped: it is not installed (Debian: chromium)");
     Path profile = folder.resolve("chromium");
     Path port = profile.resolve("DevToolsActivePort");
-    Files.deleteIfExists(port); // of one that was killed
+    Files.deleteIfExists(port); // left over from a killed browser
     Process process =
         new ProcessBuilder(
                 program.get(),
@@ -53,21 +53,24 @@ final class Chromium implements AutoCloseable {
     return Tab.open(port, page);
   }
 
-  /** Opens the empty page of a site in a new tab, and waits until it is there. */
+  /** Opens the empty page of a site in a new tab, and waits until the page has loaded. */
   Tab open(Site site) throws Exception {
     Tab tab = open(site.origin());
     tab.awaitSeen("location.origin + document.readyState", site.origin() + "complete");
     return tab;
   }
 
-  /** Returns the processor time that its processes have used, of those that are still there. */
+  /** Returns the processor time that the browser's live processes have used. */
   long cpuMillis() {
     return processes()
         .mapToLong(one -> one.info().totalCpuDuration().orElse(Duration.ZERO).toMillis())
         .sum();
   }
 
-  /** Sends a signal to all its processes: {@code STOP} and {@code CONT} are a sleep to it. */
+  /**
+   * Sends a signal to all processes of the browser. {@code STOP} and {@code CONT} simulate a system
+   * sleep.
+   */
   void signal(String name) throws IOException, InterruptedException {
     String ids = processes().map(one -> " " + one.pid()).collect(Collectors.joining());
     new ProcessBuilder("sh", "-c", "kill -" + name + ids).start().waitFor();
@@ -77,7 +80,7 @@ final class Chromium implements AutoCloseable {
     return Stream.concat(Stream.of(process.toHandle()), process.descendants());
   }
 
-  /** Ends it in the middle of whatever it does, as a phone that needs memory does with a page. */
+  /** Kills the browser abruptly, as a phone kills a page when the phone needs memory. */
   void kill() throws InterruptedException {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);

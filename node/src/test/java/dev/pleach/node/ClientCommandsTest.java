@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows of two nodes and a shell, with each command of {@code pleach client}. */
+/** Tests the commands of {@code pleach client} with two nodes, as described in the README. */
 @Tag("integration")
 class ClientCommandsTest {
-  /** A peer id of a key that nobody here has. */
+  /** A peer id whose key belongs to no node in the tests. */
   static final String NOBODY = "12D3KooWE2SvmZkfBCzcx58pAwcUxDQs5MGoiWHgKDQ5VQ5UKzpR";
 
   @TempDir private static Path folder;
@@ -193,7 +193,7 @@ class ClientCommandsTest {
                 bob.client().stream(
                     "p2p/pubsub/subscribe", Json.node("topic", "typing"), heard::add));
     ear.setDaemon(true);
-    ear.setUncaughtExceptionHandler((thread, e) -> {}); // the answer ends with the node
+    ear.setUncaughtExceptionHandler((thread, e) -> {}); // the stream fails when the node stops
     ear.start();
     assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo(Json.node("subscribed", "typing"));
     ObjectNode text = Json.node("from", alice.peerId(), "text", "water the hedge");
@@ -202,7 +202,7 @@ class ClientCommandsTest {
     awaitMessage(heard, bytes, "typing", "/w==", "--base64");
   }
 
-  /** Publishes again and again, since a message may get lost. */
+  /** Publishes repeatedly until the message arrives, because a message can be lost. */
   private static void awaitMessage(
       BlockingQueue<JsonNode> heard, JsonNode expected, String... publish)
       throws InterruptedException {
@@ -218,7 +218,7 @@ class ClientCommandsTest {
         return;
       }
     }
-    throw new AssertionError("not heard: " + expected);
+    throw new AssertionError("not received: " + expected);
   }
 
   @Test
@@ -269,7 +269,7 @@ class ClientCommandsTest {
 
   @Test
   void peerThatIsNotThere_isAFailureAndNotBadInput() throws IOException {
-    try (Socket held = new Socket()) { // a port of this test, where nobody listens
+    try (Socket held = new Socket()) { // reserves a port on which nothing listens
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String nobody = "/ip4/127.0.0.1/tcp/" + held.getLocalPort() + "/p2p/" + NOBODY;
       Run run = run(alice, "p2p", "connect", nobody);

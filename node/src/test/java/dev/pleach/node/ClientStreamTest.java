@@ -11,12 +11,15 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the client prints of answers that go on until somebody ends them. */
+/** Tests the output of the client for streaming responses. */
 @Tag("integration")
 class ClientStreamTest {
   private static final String CHANGE = "{\"change\":\"added\"}\n";
 
-  /** Watches at a node that says {@code answer}, and breaks off if more bytes were promised. */
+  /**
+   * Runs {@code watch} against a stub node that sends {@code response}. The connection breaks early
+   * if the declared length exceeds the length of the response.
+   */
   private static Run watch(String answer, int bytesPromised) throws IOException {
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -48,7 +51,7 @@ class ClientStreamTest {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.output()).isEqualTo(CHANGE);
     assertThat(run.ownLines()).hasSize(1);
-    assertThat(run.ownLines().get(0)).contains("has ended");
+    assertThat(run.ownLines().get(0)).contains("has stopped");
   }
 
   @Test
@@ -60,13 +63,13 @@ class ClientStreamTest {
                 try {
                   node.accept().close();
                 } catch (IOException e) {
-                  // The client never came, which shows below.
+                  // The client never connected, which the assertions below detect.
                 }
               });
       ending.start();
       Run run = Run.of("client", "--http", "127.0.0.1:" + node.getLocalPort(), "watch", "todos");
       assertThat(run.exitCode()).isEqualTo(1);
-      assertThat(run.ownLines()).singleElement().asString().contains("has ended");
+      assertThat(run.ownLines()).singleElement().asString().contains("has stopped");
     }
   }
 }

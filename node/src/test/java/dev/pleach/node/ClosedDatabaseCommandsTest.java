@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code pleach client database} does with a closed database, and {@code pleach join}. */
+/** Tests {@code pleach client database} and {@code pleach join} with a private database. */
 @Tag("integration")
 class ClosedDatabaseCommandsTest {
   @TempDir private static Path folder;
@@ -107,7 +107,7 @@ class ClosedDatabaseCommandsTest {
   @Test
   void share_saysThatItsLinkGivesNoRight() {
     assertThat(run(alice, "database", "share").ownLines().get(0))
-        .contains("this link gives no right", "database invite");
+        .contains("this link grants no rights", "database invite");
   }
 
   private static String text(Path log) {
@@ -126,7 +126,7 @@ class ClosedDatabaseCommandsTest {
       await("carol reads")
           .until(() -> run(carol, "doc", "find", "todos").output().contains("hedge"));
       String told = "this device is a member and may read";
-      await("she is told").until(() -> text(log).contains(told));
+      await("carol's node reports her role").until(() -> text(log).contains(told));
       assertThat(refusal(carol, "doc", "insert", "todos", "{\"_id\": \"x\"}")).contains("'read'");
       assertThat(refusal(carol, "database", "invite", "--role", "read")).isNotEmpty();
       one(alice, "database", "grant", "Carol", "--role", "WRITE", "--collections", "todos");
@@ -180,7 +180,8 @@ class ClosedDatabaseCommandsTest {
       one(alice, "database", "revoke", "Dora");
       one(dora, "p2p", "replicator", "resume", duty);
       String status = "1 document of 'todos' with changes of this device that nobody else accepts";
-      await("it is told").until(() -> run(dora, "status", "--text").output().contains(status));
+      await("the status reports the revoked write")
+          .until(() -> run(dora, "status", "--text").output().contains(status));
       Path file = folder.resolve("apart.jsonl");
       one(dora, "doc", "export", "todos", file.toString(), "--uncounted");
       assertThat(file).hasContent("{\"_id\":\"apart\"}");
@@ -202,12 +203,14 @@ class ClosedDatabaseCommandsTest {
     try (NodeProcess phone =
         NodeProcess.start(folder.resolve("phone"), folder.resolve("phone.log"), listen)) {
       one(phone, "database", "join", invite("--own-device", "--expires", "never"));
-      await("it is the owner's").until(() -> role(phone).equals("owner"));
+      await("the device has the owner role").until(() -> role(phone).equals("owner"));
       assertThat(member("Alice").path("devices")).hasSize(2);
     }
   }
 
-  /** Returns nothing as long as no other member has taken the device in. */
+  /**
+   * Returns the role of a node, or an empty string until another member has accepted the device.
+   */
   private static String role(NodeProcess node) {
     JsonNode database = one(node, "database", "list");
     return database.hasNonNull("waiting") ? "" : database.path("role").asText();
@@ -243,8 +246,8 @@ class ClosedDatabaseCommandsTest {
     try (NodeProcess node =
         NodeProcess.start(
             folder.resolve("open"), folder.resolve("open.log"), List.of("--no-p2p"))) {
-      assertThat(one(node, "database", "create").size()).as("its address alone").isEqualTo(1);
-      assertThat(refusal(node, "database", "members")).contains("open", "--closed");
+      assertThat(one(node, "database", "create").size()).as("only the address").isEqualTo(1);
+      assertThat(refusal(node, "database", "members")).contains("public", "--closed");
       assertThat(refusal(node, "database", "invite", "--role", "read")).contains("--closed");
     }
   }

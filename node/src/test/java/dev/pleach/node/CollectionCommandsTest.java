@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keeping a part of a database and dropping collections, from the shell. */
+/** Tests the commands that sync a subset of a database's collections and that drop collections. */
 @Tag("integration")
 class CollectionCommandsTest {
   @TempDir private Path folder;
@@ -56,7 +56,7 @@ class CollectionCommandsTest {
               folder.resolve("phone.log"),
               link,
               List.of("--collection", "h5/*"))) {
-        await("the names come").until(() -> states(phone).size() == 3);
+        await("the collection names arrive").until(() -> states(phone).size() == 3);
         assertThat(states(phone)).containsExactly("h5/a here", "h6/a elsewhere", "jobs elsewhere");
         assertThat(run(phone, "doc", "find", "jobs", "--wait", "60").values()).hasSize(1);
         await("the server is known to have it")
@@ -99,6 +99,9 @@ class CollectionCommandsTest {
     for (JsonNode status : List.of(alone, copied, Json.node("documents", 0))) {
       DropWarning.confirm(status, asked::add);
     }
-    assertThat(asked).singleElement().asString().contains("3 documents of 'jobs'", "lost for ever");
+    assertThat(asked)
+        .singleElement()
+        .asString()
+        .contains("3 documents of 'jobs'", "lost permanently");
   }
 }

@@ -22,14 +22,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two real nodes, one of whose disks has rotted in the middle of a block. */
+/** Tests two node processes, one of which has a corrupt byte in the middle of a stored block. */
 @Tag("integration")
 class DamagedBlockTest {
   private static final int DOCUMENTS = 80;
   private static final String THINGS = "things";
   private static final int TEXT_CHARS = 12_000;
 
-  /** A table's blocks hold 4 KiB: what lies so near before a text may rot with it. */
+  /**
+   * A RocksDB table block has 4 KiB, so data within this distance before a string can be corrupted
+   * with the string.
+   */
   private static final int NEAR_BYTES = 5_000;
 
   @TempDir private Path folder;
@@ -48,7 +51,7 @@ class DamagedBlockTest {
     return Files.readAllLines(folder.resolve(name + "-" + starts + ".log"));
   }
 
-  /** Letters that no compression shortens much, so that they are found again in a file. */
+  /** Returns random characters that compress poorly, so that the string can be found in a file. */
   private String letters(int count) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < count; i++) {
@@ -75,7 +78,10 @@ class DamagedBlockTest {
                 Json.node("$inc", Json.node("n", 1))));
   }
 
-  /** What lay beside the damage may have rotted too; it is said of each that somebody changes. */
+  /**
+   * Increments the first intact document. Documents next to the corrupt byte may be corrupt too,
+   * and an update of such a document reports the corruption.
+   */
   private static void incrementOneThatIsWhole(NodeProcess node) {
     for (int i = 1; ; i++) {
       try {
@@ -125,8 +131,9 @@ class DamagedBlockTest {
   }
 
   /**
-   * Returns the number of a text that does not lie beside the collection's entry in the catalogue,
-   * since that would rot too and the collection be unknown until a peer brings it back.
+   * Returns the index of a string that is not stored next to the collection's catalogue entry.
+   * Otherwise the entry would be corrupted too, and the collection would be unknown until a peer
+   * repairs the entry.
    */
   private int victim(Path store) throws IOException {
     try (Stream<Path> files = Files.walk(store)) {
@@ -157,7 +164,7 @@ class DamagedBlockTest {
         }
       }
     }
-    assertThat(found).as("tables that hold the block, and what it shows").isBetween(1, 2);
+    assertThat(found).as("tables that contain the block or its materialized state").isBetween(1, 2);
   }
 
   private static int indexOf(byte[] all, byte[] wanted) {
@@ -188,7 +195,7 @@ class DamagedBlockTest {
       for (int i = 0; i < DOCUMENTS; i++) {
         insert(alice, "d" + i, letters(200));
       }
-      // The last ones: in the tables of rows other documents lie beside them, and nothing else.
+      // Inserted last, so that only other documents are next to them in the tables.
       insert(alice, "z0", texts.get(0));
       insert(alice, "z1", texts.get(1));
       bob.client().call("database/join", Json.node("address", address));
@@ -219,7 +226,7 @@ class DamagedBlockTest {
       assertThat(status(alice).path("damaged")).as("after another start").isEmpty();
       assertThat(ids(alice)).hasSize(DOCUMENTS + 3);
     }
-    assertSound("bob"); // and alice's disk is still bad where the old bytes lie
+    assertSound("bob"); // alice's files still contain the old corrupt bytes
   }
 
   private static void assertMarked(JsonNode status) {

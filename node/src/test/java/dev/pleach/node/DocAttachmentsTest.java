@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Photos and other long files in documents, as people type it and as programs ask for it. */
+/** Tests attachments through the command line and the HTTP API. */
 @Tag("integration")
 class DocAttachmentsTest {
   @TempDir private static Path folder;
@@ -107,7 +107,7 @@ class DocAttachmentsTest {
     JsonNode before = run(alice, "status").values().get(0).path("room");
     assertThat(run(alice, "status", "--text").output()).contains("store: ", "attachments: ");
     assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "n", "--yes").messages())
-        .contains("is no attachment");
+        .contains("is not an attachment");
     assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "photo").messages())
         .contains("2 MB", "--yes");
     run(alice, "doc", "erase-attachment", "todos", "gone", "photo", "--yes");
@@ -129,7 +129,7 @@ class DocAttachmentsTest {
       String photo = file("large.jpg", 600_000).toString();
       run(small, "doc", "attach", "todos", "one", "photo", photo, "--upsert");
       assertThat(run(small, "status", "--text").output())
-          .contains("limit: 500 KB", "cannot be kept");
+          .contains("limit: 500 KB", "the limit is exceeded");
     }
   }
 
@@ -199,7 +199,7 @@ class DocAttachmentsTest {
     assertThat(document("rose").has("photo")).isFalse();
   }
 
-  /** Attaches a photo on Alice's node, and returns it. */
+  /** Attaches a photo to a new document on Alice's node, and returns the photo file. */
   private static Path tree(String id) throws IOException {
     insert(id);
     Path photo = file(id + ".jpg", 2_000_000);
@@ -326,7 +326,7 @@ class DocAttachmentsTest {
     return run.values().get(0);
   }
 
-  /** As {@code mongoexport} writes photos and long texts. */
+  /** The input has the format that {@code mongoexport} writes for photos and long strings. */
   @Test
   void whatIsTooLongForADocument_isImportedAsAnAttachment_andExportedAsItWas() throws IOException {
     String photo = Base64.getEncoder().encodeToString(Files.readAllBytes(file("p", 400_000)));
@@ -344,7 +344,7 @@ class DocAttachmentsTest {
     assertThat(first.path("attached").asInt()).isEqualTo(2);
     assertThat(document("long").path("short").asText()).isEqualTo("x");
     JsonNode again = imported(0, file);
-    assertThat(again.path("unchanged").asInt()).as("it is the same").isEqualTo(1);
+    assertThat(again.path("unchanged").asInt()).as("the document is unchanged").isEqualTo(1);
     assertThat(again.path("attached").asInt()).isZero();
     Run named = run(alice, "doc", "export", "todos", "--filter", "long");
     assertThat(named.values().get(0)).isEqualTo(document("long"));

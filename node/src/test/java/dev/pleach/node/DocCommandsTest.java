@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code pleach client doc} as people type it. */
+/** Tests the {@code pleach client doc} commands against a running node. */
 @Tag("integration")
 class DocCommandsTest {
   @TempDir private static Path folder;
@@ -167,7 +167,7 @@ class DocCommandsTest {
                     Json.node("collection", plants, "existing", true),
                     value -> {
                       seen.add(value.path("after").path("_id").asText());
-                      if (seen.size() == 4) { // with what it says first
+                      if (seen.size() == 4) { // including the initial "watching" line
                         values("insert", "{\"_id\": \"rose\"}");
                       } else if (seen.size() == 5) {
                         throw new EnoughSeen();
@@ -200,13 +200,14 @@ class DocCommandsTest {
     assertThat(ids(values("find", "--sort", "{\"n\": 1, \"_id\": -1}", "--limit", "1")))
         .containsExactly("lawn");
     assertThat(values("find", "hedge", "--fields=-at,-n")).hasToString("[{\"_id\":\"hedge\"}]");
-    assertThat(doc("find", "hedge", "--fields=-at,n").messages()).contains("all are left out");
+    assertThat(doc("find", "hedge", "--fields=-at,n").messages())
+        .contains("cannot mix included and excluded fields");
     JsonNode part = values("find", "hedge", "--fields", "at.x").get(0);
     assertThat(part.path("at").toString()).isEqualTo("{\"x\":1}");
     assertThat(part.has("n")).isFalse();
     Run bad = doc("find", "--limit", "many");
     assertThat(bad.exitCode()).isEqualTo(2);
-    assertThat(bad.ownLines().get(0)).contains("--limit", "'many' is not a whole number");
+    assertThat(bad.ownLines().get(0)).contains("--limit", "'many' is not an integer");
   }
 
   @Test
@@ -239,7 +240,7 @@ class DocCommandsTest {
     assertThat(values("restore", "hedge").get(0).path("restored")).isEqualTo(before);
     assertThat(values("find", "hedge")).containsExactly(before);
     assertThat(doc("restore", "hedge").ownLines().get(0)).contains("not deleted");
-    assertThat(doc("restore", "nobody").ownLines().get(0)).contains("knows of no document");
+    assertThat(doc("restore", "nobody").ownLines().get(0)).contains("has no document");
     values("delete", "hedge");
     assertThat(values("restore", "hedge")).hasSize(1);
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A data directory under a password, by the commands that open one. */
+/** Tests the commands that open a password-encrypted data directory. */
 @Tag("integration")
 class EncryptedDirectoryTest {
   private static final String WORD = "geheimnis";
@@ -52,7 +52,10 @@ class EncryptedDirectoryTest {
     return start(all.toArray(String[]::new));
   }
 
-  /** Returns the raw address of a new database with documents that have the word everywhere. */
+  /**
+   * Creates a database with a document that contains the marker word in every kind of position.
+   * Returns the raw address of the database.
+   */
   private static byte[] plant(NodeProcess node) {
     JsonNode made = node.client().call("database/create", Json.node());
     node.client().call("collection/create", Json.node("collection", THINGS));
@@ -116,9 +119,9 @@ class EncryptedDirectoryTest {
     try (NodeProcess node = startEncrypted("--encrypt")) {
       address = plant(node);
       written = found(node);
-      assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // in the log
+      assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // write-ahead log
     }
-    assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // in tables
+    assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // table files
     Map<String, String> before = files();
     Path wrong = Files.writeString(folder.resolve("wrong"), "Hecke giessen");
     for (String command : List.of("start", "verify", "password")) {
@@ -152,7 +155,7 @@ class EncryptedDirectoryTest {
           Run.of("start", "--data", data.toString(), "--encrypt", "--password-file", "" + password);
       assertThat(refused.messages()).contains("is in use");
       assertThat(data.resolve("keys").resolve("store.key")).doesNotExist();
-      node.kill(); // what it acknowledged is in the log alone
+      node.kill(); // the acknowledged writes are only in the write-ahead log
     }
     assertThat(files()).anySatisfy((name, text) -> assertThat(text).contains(WORD));
     try (NodeProcess node = startEncrypted("--encrypt")) {
@@ -218,7 +221,10 @@ class EncryptedDirectoryTest {
     node.kill();
   }
 
-  /** However an editor saves it; and any other file of some length is a key. */
+  /**
+   * A password is the same however an editor saves the file. A binary file of sufficient length is
+   * a key.
+   */
   @Test
   void passwordFile_isWhatItLooksLike() throws IOException {
     byte[][] same = {

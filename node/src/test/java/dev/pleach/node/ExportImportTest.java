@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands export and import on real data directories. */
+/** Tests the commands {@code export} and {@code import} with real data directories. */
 @Tag("integration")
 class ExportImportTest {
   @TempDir private Path folder;
@@ -119,7 +119,7 @@ class ExportImportTest {
     assertThat(root(folder.resolve("two"))).isEqualTo(root(folder.resolve("one")));
   }
 
-  /** The device is gone with its keys, and two others are set up from its archive. */
+  /** The original device and its keys are lost, and other devices are set up from its archive. */
   @Test
   void closedDatabase_isReadAndWrittenWhereItsArchiveIsRestored_asOftenAsThatIs() {
     String closed =

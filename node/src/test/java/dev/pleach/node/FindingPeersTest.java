@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes over libp2p that were told the address of one of them. */
+/**
+ * Tests peer discovery between node processes over libp2p, where each node initially knows the
+ * address of one node.
+ */
 @Tag("integration")
 class FindingPeersTest {
   @TempDir private Path folder;
@@ -61,7 +64,7 @@ class FindingPeersTest {
     awaitPeers(start("bob"), 2);
   }
 
-  /** Nobody can dial them, and neither was told of the other. */
+  /** Neither node can be dialled directly, and neither node knows the address of the other. */
   @Test
   @Tag("long")
   void peersOfADatabase_atOneRelay_findEachOther() {

@@ -16,14 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A headless Firefox for one test, by WebDriver BiDi; the test is skipped where there is none. */
+/**
+ * Runs a headless Firefox for one test, controlled by WebDriver BiDi. The test is skipped if
+ * Firefox is not installed.
+ */
 final class Firefox implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/firefox-esr");
   private static final Pattern LISTENING = Pattern.compile("BiDi listening on (ws://\\S+)\\s");
 
   private final Process process;
 
-  /** Requests and answers have the same form as those of Chromium. */
+  /**
+   * The BiDi session. {@link Tab} is reused because BiDi requests and responses have the same
+   * format as those of Chromium.
+   */
   private final Tab session;
 
   Firefox(Path folder) throws Exception {
@@ -75,7 +81,7 @@ final class Firefox implements AutoCloseable {
     return page;
   }
 
-  /** A tab. */
+  /** One tab of the browser. */
   final class Page implements Scripts {
     private final String id;
 

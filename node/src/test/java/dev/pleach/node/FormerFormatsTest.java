@@ -29,11 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Data that earlier releases wrote opens whole. In the folders of format 1 two nodes share the
- * document "week". One of them went on from a backup, and format 1 then hid the document at both;
- * the archive is what one of them exported. In the folder of format 2 lies a document of 201
- * blocks, each in a record of its own. In those of formats 3 and 4 lies a packed text: 120,000
- * letters, pasted twice, and 100 edits.
+ * Tests that data from earlier releases opens completely.
+ *
+ * <p>In the folders of format 1, two nodes share the document "week". One node continued from a
+ * backup, and format 1 then hid the document on both nodes. The archive is the export of one of
+ * these nodes. The folder of format 2 contains a document of 201 blocks, each in its own record.
+ * The folders of formats 3 and 4 contain a packed text: 120,000 characters that were pasted twice,
+ * and 100 edits.
  */
 class FormerFormatsTest {
   @TempDir private Path folder;

@@ -7,7 +7,10 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Forwards connections to a port on loopback, and can forget them, as a router does. */
+/**
+ * Forwards TCP connections to a loopback port, and can drop the connections silently, as a router
+ * does.
+ */
 final class Forwarder implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final List<Socket> all = new CopyOnWriteArrayList<>();
@@ -61,7 +64,7 @@ final class Forwarder implements AutoCloseable {
     return server.getLocalPort();
   }
 
-  /** The connections of now carry nothing any more, and neither end is told. */
+  /** Stops forwarding on the existing connections without notifying either end. */
   void forget() {
     forgotten.addAll(all);
   }

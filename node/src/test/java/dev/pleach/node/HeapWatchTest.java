@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes whose memory is full: they end, and say why and what to do. */
+/** Tests that a process that runs out of memory exits, and prints the cause and a remedy. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class HeapWatchTest {
@@ -64,7 +64,10 @@ class HeapWatchTest {
     }
   }
 
-  /** Collections lie on the disk: twice as much as there is memory goes in. */
+  /**
+   * Inserts documents that need about twice the heap. The inserts succeed because collections are
+   * stored on disk.
+   */
   private static void fill(NodeProcess node, List<String> stored) {
     String text = "x".repeat(250_000);
     node.client().call("database/create", Json.node());
@@ -105,7 +108,7 @@ class HeapWatchTest {
     }
   }
 
-  /** Lets one thread of a pool have the error, whose result nobody reads, and waits for ever. */
+  /** Causes the error in a pool thread whose result is never read, and then waits forever. */
   static final class Swallower {
     private Swallower() {}
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code --host-for}, from the shell. */
+/** Tests hosting with {@code --host-for} from the command line. */
 @Tag("integration")
 class HostingTest {
   private static final String SECRET = "0123456789abcdef0123456789abcdef";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One link is all that the other side needs. */
+/** Tests joining a database with only an invite link. */
 @Tag("integration")
 class JoinCommandTest {
   @TempDir private static Path folder;
@@ -35,7 +35,7 @@ class JoinCommandTest {
     client(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
     Run run = client(alice, "database", "share");
     link = run.values().get(0).path("link").asText();
-    assertThat(run.output()).as("the link alone").isEqualTo("{\"link\":\"" + link + "\"}\n");
+    assertThat(run.output()).as("only the link").isEqualTo("{\"link\":\"" + link + "\"}\n");
     assertThat(run.ownLines()).hasSize(1);
     assertThat(run.ownLines().get(0)).contains("only this machine", "--listen");
   }
@@ -82,7 +82,9 @@ class JoinCommandTest {
       assertThat(joined.path("address").asText()).startsWith("pleach1");
       awaitHedge(carol);
       String second = client(carol, "database", "share").values().get(0).path("link").asText();
-      assertThat(second).as("she listens nowhere, and Alice does").isEqualTo(link);
+      assertThat(second)
+          .as("Carol has no listen address, so her invite has Alice's address")
+          .isEqualTo(link);
     }
   }
 

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real processes, real disks, real sockets: one node is written to, another replicates, and both
- * are killed (SIGKILL) again and again in the middle of it.
+ * Tests durability with real processes, disks and sockets. One node receives writes and another
+ * node replicates them, while both nodes are killed repeatedly with SIGKILL.
  *
- * <p>{@code -Dpleach.kills=50 -Dpleach.kill.documents=10000} for the whole of it, {@code
- * -Dpleach.seed=N} to repeat a run's choices.
+ * <p>Use {@code -Dpleach.kills=50 -Dpleach.kill.documents=10000} for the full test, and {@code
+ * -Dpleach.seed=N} to repeat the random choices of a run.
  */
 @Tag("integration")
 class KillTest {
@@ -103,7 +103,8 @@ class KillTest {
   }
 
   /**
-   * Kills after a random short while, from another thread, so that it falls anywhere into a write.
+   * Kills a node from another thread after a short random delay, so that the kill can occur at any
+   * point of a write.
    */
   private Thread killSoon(NodeProcess victim) {
     long nanos = TimeUnit.MICROSECONDS.toNanos(random.nextInt(60_000));
@@ -129,7 +130,8 @@ class KillTest {
   }
 
   /**
-   * Inserts until all is done or the node is gone; what was not acknowledged is sent again later.
+   * Inserts until all documents are written or the node dies. Unacknowledged documents are sent
+   * again later.
    */
   private int insertWhileAlive(NodeProcess node, int from, int until) {
     int next = from;
@@ -153,8 +155,8 @@ class KillTest {
       node.client().stream(
           "doc/insert", Json.node("collection", THINGS, "document", documents), value -> {});
     } catch (Failures.BadInputException e) {
-      // A batch that the killed node had made durable without telling: its ids are taken, as they
-      // should be.
+      // The killed node had stored the batch durably without acknowledging it, so the ids already
+      // exist, as expected.
       assertThat(open).as(e.getMessage()).containsAll(ids(from, to));
     }
     acknowledged.addAll(ids(from, to));

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The options that {@code ./pleach} gives, in a tree that seems built, to a Java that says them.
+ * Tests the JVM options that {@code ./pleach} passes. The tests use a source tree that appears to
+ * be built, and a stub {@code java} that prints its arguments.
  */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("integration")

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The program started by hand where there is no locale, as by cron: letters come through, or are
- * refused. The scripts write them in octal, so nothing here depends on the locale of the tests.
+ * Tests that non-ASCII characters are preserved or rejected when the program is started directly
+ * without a locale, as by cron. The scripts write the characters in octal, so the tests do not
+ * depend on their own locale.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("integration")
@@ -46,7 +47,7 @@ class LettersTest {
     node.close();
   }
 
-  /** What a shell script came to, in which {@code pleach} is the program. */
+  /** The result of a shell script in which {@code pleach} runs the program. */
   private record Told(int exitCode, String output) {}
 
   private static Told shell(String script) throws IOException, InterruptedException {
@@ -93,7 +94,7 @@ class LettersTest {
     assertThat(input.output()).contains("0xeb at line 2, column 10").hasLineCount(1);
   }
 
-  /** Then Linux knows the name of the file alone. */
+  /** With a Java argument file, the Linux command line contains only the name of the file. */
   @Test
   void argumentsThatJavaTakesFromAFile_areKeptOrRefused() throws IOException, InterruptedException {
     String script =
@@ -106,7 +107,10 @@ class LettersTest {
     assertThat(shell("export LC_ALL=C.UTF-8; " + script).output()).contains("'Zo\u00eb'");
   }
 
-  /** Java would make a folder named with question marks, beside the one that was meant. */
+  /**
+   * Java would otherwise create a folder with question marks in its name, next to the intended
+   * folder.
+   */
   @Test
   void folder_thatJavaCannotName_isRefused() throws IOException, InterruptedException {
     for (String script :
@@ -122,7 +126,10 @@ class LettersTest {
     }
   }
 
-  /** Named rightly from anywhere, or from within the folder as before, it is the same data. */
+  /**
+   * The data is found both by the correct path from any directory, and by the old relative path
+   * from inside the folder.
+   */
   @Tag("long")
   @Test
   void dataThatAnEarlierReleasePutBeside_isOpenedThere() throws IOException, InterruptedException {
@@ -137,12 +144,14 @@ class LettersTest {
       assertThat(told.exitCode()).as(told.output()).isZero();
       assertThat(told.output()).contains("the data is in '" + beside.toRealPath() + "/x'");
     }
-    shell("mkdir \"old/" + ZOE + "/x\""); // what is where it should be comes first
+    shell("mkdir \"old/" + ZOE + "/x\""); // data at the correct path takes precedence
     Told told = shell("export LC_ALL=C.UTF-8; pleach verify --data \"old/" + ZOE + "/x\"");
     assertThat(told.output()).contains("is not the data directory of a node").hasLineCount(1);
   }
 
-  /** The launcher runs whatever Java it is told to, here one that says which locale it got. */
+  /**
+   * The launcher runs the Java in {@code JAVA_HOME}, which here is a stub that prints its locale.
+   */
   @Test
   void launcher_withoutALocale_givesJavaOneOfUtf8() throws IOException, InterruptedException {
     String tree =

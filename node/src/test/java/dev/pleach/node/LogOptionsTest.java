@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log is set up once in a process, so each case takes one. */
+/**
+ * Tests the logging options of a node. Each test starts its own process, because the log is
+ * configured once per process.
+ */
 @Tag("long")
 class LogOptionsTest {
   @TempDir private Path folder;
@@ -30,7 +33,7 @@ class LogOptionsTest {
     assertThat(log(List.of(), ""))
         .satisfiesExactly(
             up -> assertThat(up).matches("\\d{4}-\\S+ INFO StartCommand - the node is up: .*"),
-            end -> assertThat(end).isEqualTo("pleach: ending"));
+            end -> assertThat(end).isEqualTo("pleach: stopping"));
   }
 
   @Test
@@ -50,7 +53,7 @@ class LogOptionsTest {
     assertThat(log(quiet, "--log-format=lines"))
         .singleElement()
         .asString()
-        .endsWith(" INFO pleach - ending");
+        .endsWith(" INFO pleach - stopping");
   }
 
   @Test

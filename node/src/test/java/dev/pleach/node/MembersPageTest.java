@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The example in docs/MEMBERS.md is the one below, word by word. */
+/** Tests the example in docs/MEMBERS.md, which quotes the code below verbatim. */
 @Tag("integration")
 class MembersPageTest {
   @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the commands that create, join, rename and select databases by name. */
 @Tag("integration")
 class NamedDatabasesTest {
   @TempDir private Path folder;

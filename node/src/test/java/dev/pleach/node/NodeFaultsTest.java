@@ -27,10 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real node whose machine fails it: told to end, disk full, files damaged, no place to write. */
+/**
+ * Tests a node process under system faults: termination signals, a full disk, corrupt files and an
+ * unwritable directory.
+ */
 @Tag("integration")
 class NodeFaultsTest {
-  /** Longest file that the node of the full disk may write. */
+  /** The maximum file size that simulates a full disk. */
   private static final int FILE_BYTES_MAX = 1 << 18;
 
   @TempDir private Path folder;
@@ -85,7 +88,7 @@ class NodeFaultsTest {
                   underWay.countDown();
                 }
               } catch (RuntimeException ended) {
-                // The node has gone, as it was asked to.
+                // The node has stopped, as requested.
               }
             });
     writer.start();
@@ -99,7 +102,8 @@ class NodeFaultsTest {
   }
 
   /**
-   * Whoever gets no answer repeats the call, which would count twice if it had been carried out.
+   * A client that gets no response repeats its request. If the node had executed the first request,
+   * the increment would be applied twice.
    */
   @Test
   @Tag("long")
@@ -124,7 +128,7 @@ class NodeFaultsTest {
               underWay.countDown();
             }
           } catch (RuntimeException ended) {
-            // It was not carried out.
+            // The request was not executed.
           }
         };
     List<Thread> clients = Stream.generate(() -> new Thread(counting)).limit(32).toList();
@@ -141,7 +145,7 @@ class NodeFaultsTest {
     }
   }
 
-  /** A limit on the length of files is a disk that is full, for which nobody needs to be root. */
+  /** A limit on the file size simulates a full disk and needs no root privileges. */
   @Test
   void fullDisk_isSaid_losesNothingAcknowledged_andHealsByRestart() throws Exception {
     List<String> acknowledged = new ArrayList<>();
@@ -161,7 +165,7 @@ class NodeFaultsTest {
       assertThatThrownBy(() -> insert(node, "afterwards", "small"))
           .as("what failed once is never acknowledged later")
           .isInstanceOf(Failures.FailedException.class);
-      assertThat(found(node)).as("it still answers").containsAll(acknowledged);
+      assertThat(found(node)).as("the node still serves reads").containsAll(acknowledged);
       assertThat(node.end()).isPresent();
     }
     assertThat(verify()).isZero();
@@ -213,7 +217,7 @@ class NodeFaultsTest {
   }
 
   private static void limitFiles(NodeProcess node) throws Exception {
-    limitFiles(node, FILE_BYTES_MAX + ":"); // the soft limit, which anybody may raise again
+    limitFiles(node, FILE_BYTES_MAX + ":"); // the soft limit, which any user may raise
   }
 
   private static void limitFiles(NodeProcess node, String bytes) throws Exception {

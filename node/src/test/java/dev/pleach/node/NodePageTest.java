@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page of a node in headless Chromium. */
+/** Tests the web page of a node in headless Chromium. */
 @Tag("interop")
 @Timeout(180)
 class NodePageTest {
@@ -48,7 +48,10 @@ class NodePageTest {
                 "update", Json.parse("an update", update)));
   }
 
-  /** Two write apart and join; the page follows without reloading, and runs nothing they wrote. */
+  /**
+   * Two nodes write concurrently and merge. The page updates without a reload, and executes no HTML
+   * from the documents.
+   */
   @Test
   void graph_showsWhoWroteWhatApart_asItHappens() throws Exception {
     try (NodeProcess alice = start("alice");
@@ -79,7 +82,7 @@ class NodePageTest {
       tab.awaitSeen("document.querySelectorAll('#commits button').length", "3");
       tab.awaitSeen("document.getElementById('branches').innerText.slice(0, 10)", "2 branches");
       update(alice, "{\"$set\": {\"c\": 3}}");
-      // An edit may carry its time, in the browser's own form, between the two.
+      // The time of an edit may appear between the two parts, in the browser's own format.
       tab.awaitSeen(
           "/^edit 3 · (.* · )?joins 2 branches$/.test("
               + "document.querySelector('#commits small').innerText.trim())",
@@ -118,11 +121,13 @@ class NodePageTest {
             + "', document.getElementById('enter').requestSubmit())");
   }
 
-  /** What the page is told would let nobody join: neither the address nor the topic. */
+  /**
+   * The status for the page contains neither the address nor the topic, which would allow joining.
+   */
   @Test
   void statusForThePage_holdsNoSecret() throws Exception {
     assumeTrue(WebRtcTransports.missing().isEmpty(), "WebRTC skipped: it is missing here");
-    try (Socket held = new Socket()) { // a port of this test, where nobody listens
+    try (Socket held = new Socket()) { // reserves a port on which nothing listens
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String signal = "ws://127.0.0.1:" + held.getLocalPort();
       try (NodeProcess node = start("alice", "--topic", "tell nobody", "--signal", signal)) {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@code pleach demo --offline}, in which two nodes sync through a shared folder. */
 class OfflineDemoTest {
   @TempDir Path folder;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that says from where web pages may come. */
+/** Tests that {@code --origin} restricts which web pages may connect to a node. */
 @Tag("integration")
 class OriginTest {
   @TempDir private Path folder;

@@ -12,14 +12,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only a real browser shows of the npm package: its files, sockets, locks and events. */
+/**
+ * Tests the behaviour of the npm package that needs a real browser: files, sockets, locks and
+ * events.
+ */
 @Tag("interop")
 @Timeout(300)
 class PackageInBrowsersTest {
   private static final String REOPEN =
       Site.OPEN + "\nwindow.todos = (await pleach.databases())[0].collection('todos')";
 
-  /** Inserts until that fails; {@code written} counts what was acknowledged. */
+  /**
+   * A script that inserts documents until an insert fails. {@code written} counts the acknowledged
+   * inserts.
+   */
   private static final String FILL =
       """
       for (window.written = 0; written < 1000; written++) {
@@ -61,7 +67,7 @@ class PackageInBrowsersTest {
       assertThat(first.run("return " + Site.TITLES)).isEqualTo("eggs,hedge");
       awaitAtNode(site, 2);
 
-      site.endNode(); // what is there from now on comes from the files
+      site.endNode(); // from now on, the data comes from the browser's files
       first.close();
       second.await(Site.TITLES, "eggs,hedge");
       second.run("await todos.insertOne({ title: 'milk' })");
@@ -105,7 +111,7 @@ class PackageInBrowsersTest {
     }
   }
 
-  /** More than goes to a file at once, and more than the log holds. */
+  /** The attachment is larger than one file write, and larger than the store's log. */
   @Test
   void largeAttachment_isTheSame_inTheNextWorker() throws Exception {
     try (Site site = new Site(folder);
@@ -128,7 +134,7 @@ class PackageInBrowsersTest {
     }
   }
 
-  /** They deflate better than a peer accepts. */
+  /** The values have a higher compression ratio than a peer accepts. */
   @Test
   void repetitiveValues_goBothWays() throws Exception {
     try (Site site = new Site(folder);
@@ -143,7 +149,10 @@ class PackageInBrowsersTest {
     }
   }
 
-  /** The reader begins before the node, its only way to the owner, has heard of the database. */
+  /**
+   * The reader starts before the node knows the database. The node is the reader's only route to
+   * the owner.
+   */
   @Test
   void closedDatabaseOfAPage_reachesAReader_onceTheNodeHasJoined() throws Exception {
     try (Site site = new Site(folder);

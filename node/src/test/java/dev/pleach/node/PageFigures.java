@@ -10,13 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prints the figures of web pages in docs/benchmarks.md. It runs only if it is named. */
+/**
+ * Measures the figures for web pages in docs/benchmarks.md. The class runs only if it is selected
+ * explicitly.
+ */
 @Timeout(900)
 class PageFigures {
   private static final int DOCUMENTS = 10_000;
   private static final int RUNS = Integer.getInteger("pleach.runs", 5);
 
-  /** Longer than a page takes for a sleep. */
+  /** Longer than the pause that a page interprets as a system sleep. */
   private static final int ASLEEP_MILLIS = 6_000;
 
   @TempDir private Path folder;
@@ -34,7 +37,7 @@ class PageFigures {
         "%s: %d ms, %d ms of processor time%n", what, millis, browser.cpuMillis() - cpu);
   }
 
-  /** A browser that has just started has work of its own. */
+  /** Waits until the browser has finished its own startup work. */
   private static void awaitIdle(Chromium browser) {
     long before;
     do {
@@ -47,7 +50,7 @@ class PageFigures {
     return Chromium.start(Files.createDirectory(folder.resolve("run" + run)));
   }
 
-  /** Some 270 bytes as JSON. */
+  /** Returns a document of about 270 bytes of JSON. */
   private static Document todo(int n) {
     return Document.of(
         "title", "todo " + n, "n", n, "done", n % 2 == 0, "notes", "%020d".formatted(n).repeat(10));
@@ -81,7 +84,10 @@ class PageFigures {
     }
   }
 
-  /** Each time in a new browser: one that dials again may find the node past the router. */
+  /**
+   * Each run uses a new browser, because a browser that redials could reach the node without
+   * passing the router.
+   */
   @Test
   void wakingUp() throws Exception {
     try (Site site = new Site(folder);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pages that are peers themselves, each in a Chromium of its own. */
+/** Tests web pages that are peers, each in its own Chromium. */
 @Tag("interop")
 @Timeout(300)
 class PagesAsPeersTest {
@@ -23,7 +23,10 @@ class PagesAsPeersTest {
   private static final String TITLES =
       "[...document.querySelectorAll('li input[type=text]')].map(x => x.value).sort().join()";
 
-  /** Another tab of the page, which speaks with the same peer. */
+  /**
+   * A script that inserts documents continuously through a second handle on the page's peer, as
+   * another tab would.
+   */
   private static final String WRITE =
       """
       import('./pleach/index.js').then(async ({ open }) => {
@@ -45,10 +48,11 @@ class PagesAsPeersTest {
             + "', document.getElementById('add').requestSubmit())");
   }
 
-  /** Returns how many documents the page has written, as it was told. */
+  /** Returns the number of inserts that were acknowledged to the page. */
   private static int written(Tab tab) throws Exception {
     String seen = tab.see("window.written");
-    assertThat(seen).matches("undefined|\\d+"); // else why it stopped
+    assertThat(seen)
+        .matches("undefined|\\d+"); // any other value is the error that stopped the script
     return seen.equals("undefined") ? 0 : Integer.parseInt(seen);
   }
 
@@ -81,7 +85,8 @@ class PagesAsPeersTest {
         other.kill();
       }
       try (Chromium again = Chromium.start(profile);
-          Tab bob = again.open(link)) { // there is nobody to serve it any more
+          Tab bob =
+              again.open(link)) { // the web server has stopped, so the page loads from its cache
         bob.awaitSeen(TITLES + ".includes('milk')", "true");
         String titles = bob.see(TITLES);
         for (int i = 0; i < last; i++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose PostgreSQL server is stopped, and started again. */
+/** Tests a node whose PostgreSQL server is stopped and restarted. */
 @Tag("integration")
 class PostgresAwayTest {
   @TempDir private Path folder;
@@ -45,7 +45,7 @@ class PostgresAwayTest {
           .setCleanDataDirectory(false)
           .start();
     } catch (IOException | RuntimeException e) {
-      return abort("no PostgreSQL server can be had on this machine: " + e);
+      return abort("PostgreSQL cannot be started on this machine: " + e);
     }
   }
 

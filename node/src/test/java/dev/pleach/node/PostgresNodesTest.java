@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes that keep their documents in one PostgreSQL database, and one that has a disk. */
+/**
+ * Tests sync between two nodes that store their documents in one PostgreSQL database and a node
+ * that uses RocksDB.
+ */
 @Tag("integration")
 class PostgresNodesTest {
   private static final List<String> NAMES = List.of("alice", "bob", "carol");
@@ -62,7 +65,7 @@ class PostgresNodesTest {
     try {
       return EmbeddedPostgres.builder().setServerConfig("fsync", "on").start();
     } catch (IOException | RuntimeException e) {
-      return abort("no PostgreSQL server can be had on this machine: " + e);
+      return abort("PostgreSQL cannot be started on this machine: " + e);
     }
   }
 

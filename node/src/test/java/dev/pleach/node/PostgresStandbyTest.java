@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shards on one PostgreSQL server, and nodes that take turns at them. */
+/** Tests failover between active and standby nodes for shards on one PostgreSQL server. */
 @Tag("long")
 class PostgresStandbyTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -65,14 +65,15 @@ class PostgresStandbyTest {
     try {
       server = EmbeddedPostgres.builder().setServerConfig("fsync", "on").start();
     } catch (IOException | RuntimeException e) {
-      abort("no PostgreSQL server can be had on this machine: " + e);
+      abort("PostgreSQL cannot be started on this machine: " + e);
     } finally {
       before = ProcessHandle.current().children().toList();
     }
   }
 
   /**
-   * A standby has printed no line yet, so it is known only as a process that the test has started.
+   * Kills all child processes of the test. A standby has not printed its first line yet, so the
+   * standby has no {@code NodeProcess} and can be found only as a child process.
    */
   @AfterEach
   void endAll() throws IOException {
@@ -142,7 +143,7 @@ class PostgresStandbyTest {
     return NodeRuntime.open(folder.resolve(name), parts, List.of());
   }
 
-  /** Writes on and on; notes what the node has confirmed. */
+  /** Writes continuously from a device, and records the writes that the node has confirmed. */
   private Future<?> write(NodeRuntime device, String link, List<String> confirmed) {
     Database database = device.join(Invite.parse(link));
     Collection things = database.awaitCollection(THINGS, PATIENCE);
@@ -157,7 +158,7 @@ class PostgresStandbyTest {
         });
   }
 
-  /** Writes until the node is gone, into a database that no device could bring back. */
+  /** Writes over HTTP until the node dies, into a database that no device could restore. */
   private Future<?> call(NodeProcess node, String database, List<String> acknowledged) {
     return threads.submit(
         () -> {
@@ -206,13 +207,13 @@ class PostgresStandbyTest {
 
       long killed = System.nanoTime();
       north.kill();
-      int ofAnnBefore = byAnn.size() + 1; // a confirmation may be on its way
+      int ofAnnBefore = byAnn.size() + 1; // a confirmation may be in transit
       int ofBenBefore = byBen.size();
       NodeProcess next = standby.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       say("killed: the standby serves", killed);
       await("the device is back").atMost(PATIENCE).until(() -> byAnn.size() > ofAnnBefore);
       say("killed: it confirms a device's write", killed);
-      await("all write on")
+      await("all devices continue to write")
           .atMost(PATIENCE)
           .until(() -> byAnn.size() > ofAnnBefore + WRITES && byBen.size() > ofBenBefore + WRITES);
       isOver.set(true);
@@ -245,7 +246,10 @@ class PostgresStandbyTest {
     System.out.printf("%s after %d ms%n", what, (System.nanoTime() - sinceNanos) / 1_000_000);
   }
 
-  /** To the server a frozen process is a machine that has vanished, and worse: it comes back. */
+  /**
+   * A frozen process looks to the server like a machine that has disappeared, but the process later
+   * resumes.
+   */
   @Test
   void nodeFreezes_losesItsShard_writesNothingWhenItWakes_andWaitsInTurn() throws Exception {
     NodeProcess node = start("node", "north", "--no-p2p");
@@ -272,7 +276,7 @@ class PostgresStandbyTest {
     await("the node waits again, though nothing was written")
         .atMost(PATIENCE)
         .until(() -> waitsOf("node") == 2);
-    assertThat(node.end()).as("told to stop while it waits").contains(0);
+    assertThat(node.end()).as("exit code after a stop while waiting").contains(0);
     other.close();
   }
 

@@ -13,11 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests {@code pleach replay} with traces whose edits are too large for one block. */
 @Tag("integration")
 class ReplayCommandTest {
   @TempDir private Path folder;
 
-  /** Two people go on with a book that one of them has pasted, and one takes most of it out. */
+  /**
+   * Two writers edit a book that one of them has pasted, and one writer deletes most of the book.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"merge", "ops", "stream"})
   void aTraceThatBeginsWithAPastedBook(String mode) throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code client p2p replicator} and {@code client status}, between two nodes. */
+/** Tests {@code client p2p replicator} and {@code client status} with two nodes. */
 @Tag("integration")
 class ReplicatorCommandsTest {
   @TempDir private static Path folder;
@@ -108,7 +108,7 @@ class ReplicatorCommandsTest {
     }
   }
 
-  /** What programs read is one line of JSON, as ever. */
+  /** Without a terminal, the status is one line of JSON, which programs depend on. */
   @Test
   void status_isJsonWhereNobodyReadsAlong() {
     List<JsonNode> status = run(alice, "status").values();

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real processes that meet in a room of {@code pleach signal}, itself a process, and replicate over
- * WebRTC.
+ * Tests node processes that discover each other in a room of a {@code pleach signal} process and
+ * replicate over WebRTC.
  */
 @Timeout(900)
 @Tag("integration")
@@ -47,7 +47,7 @@ class RoomTest {
   @TempDir private Path folder;
   private final List<AutoCloseable> parts = new ArrayList<>();
 
-  /** {@code pleach signal}. */
+  /** Runs {@code pleach signal} in a child process. */
   private final class Signalling implements AutoCloseable {
     private final Process process;
     private final JsonNode first;
@@ -176,7 +176,7 @@ class RoomTest {
     Path key = Files.write(folder.resolve("signal.key"), new byte[32]);
     Signalling signal = new Signalling("--key", key.toString());
     inRoom("alice", signal.url);
-    await("it is said")
+    await("the token error is logged")
         .atMost(PATIENCE)
         .until(() -> log("alice").matches("(?s).*of --topic no. 1: [^\\n]*token.*"));
     assertThat(log("alice")).doesNotContain(TOPIC);
@@ -202,8 +202,9 @@ class RoomTest {
   }
 
   /**
-   * They converge and come to rest; the server is killed, and they go on; one leaves, edits alone
-   * and returns when the server is back, and finds the others, who have come back by themselves.
+   * The nodes converge and become idle. The nodes keep syncing after the server is killed. One node
+   * leaves, edits offline, and returns after the server has restarted. That node then finds the
+   * other nodes, which have reconnected automatically.
    */
   @Tag("long")
   @Test
@@ -256,7 +257,8 @@ class RoomTest {
   }
 
   /**
-   * The least of some windows counts: what a loaded machine does is in none of them, or not in all.
+   * Asserts that a node is idle. Uses the minimum CPU usage of several time windows, because load
+   * on the machine does not affect all windows.
    */
   private static void assertRests(NodeProcess node) {
     double least = 1;
@@ -268,6 +270,6 @@ class RoomTest {
       least = Math.min(least, (node.cpuMillis() - cpu) / millis);
     }
     System.err.printf("a node in sync: %.2f %% of a core%n", 100 * least);
-    assertThat(least).as("part of a core, in sync").isLessThan(0.01);
+    assertThat(least).as("fraction of a core while in sync").isLessThan(0.01);
   }
 }

@@ -7,10 +7,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * What a command did when it was run inside this process: its exit code and what it said on
- * standard output and on standard error.
- */
+/** Runs a command in this process, and holds its exit code, standard output and standard error. */
 record Run(int exitCode, String output, String messages) {
   static Run of(String... args) {
     PrintStream outBefore = System.out;
@@ -29,12 +26,12 @@ record Run(int exitCode, String output, String messages) {
     }
   }
 
-  /** Returns the lines that the command itself said; its log is not counted. */
+  /** Returns the command's own messages on standard error, without the log lines. */
   List<String> ownLines() {
     return messages.lines().filter(line -> line.startsWith("pleach:")).toList();
   }
 
-  /** Returns the JSON values of standard output, a line each. */
+  /** Parses each line of standard output as a JSON value. */
   List<JsonNode> values() {
     return output.lines().map(line -> Json.parse("output", line)).toList();
   }

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every operator and type does the same in memory, in RocksDB, and at a node, as the shell asks it.
+ * Tests that every operator and value type behaves identically in memory, in RocksDB, and on a node
+ * that is queried from the command line.
  */
 @Tag("integration")
 class SameEverywhereTest {
@@ -91,7 +92,7 @@ class SameEverywhereTest {
 
   @TempDir private Path folder;
 
-  /** What can be done with a collection, each given and answered as JSON. */
+  /** Runs operations on a collection, with JSON arguments and JSON results. */
   private interface Caller {
     List<String> insert(String document);
 
@@ -108,7 +109,7 @@ class SameEverywhereTest {
     }
   }
 
-  /** The library. */
+  /** Calls the library directly. */
   private record Called(Collection collection) implements Caller {
     @Override
     public List<String> insert(String document) {
@@ -135,7 +136,7 @@ class SameEverywhereTest {
     }
   }
 
-  /** A node, written to as the shell does, and read from the shell. */
+  /** Writes to a node through the HTTP API, and reads through the command line. */
   private record Typed(NodeProcess node) implements Caller {
     private List<String> call(String path, String... namesAndJson) {
       ObjectNode arguments = Json.node("collection", "c");

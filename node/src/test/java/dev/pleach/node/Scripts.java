@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 
-/** A page in any browser, as far as it runs scripts. */
+/** Runs JavaScript in a page of any browser. */
 interface Scripts {
-  /** Returns the text that an expression promises. */
+  /** Evaluates an expression that yields a promise, and returns the resolved string. */
   String evaluate(String promise) throws Exception;
 
-  /** Runs statements, which may await; returns what they return, as text. */
+  /** Runs statements, which may use {@code await}, and returns their return value as a string. */
   default String run(String statements) throws Exception {
     String result =
         evaluate(
@@ -20,7 +20,7 @@ interface Scripts {
     return result.substring(1);
   }
 
-  /** Waits until an expression, which may await, gives this text. */
+  /** Waits until an expression, which may use {@code await}, evaluates to the expected string. */
   default void await(String expression, String expected) throws Exception {
     Awaitility.await(expression + " is '" + expected + "'")
         .atMost(Duration.ofMinutes(2))

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.ParseResult;
 
+/** Tests the parsing and validation of a node's settings file. */
 class SettingsFileTest {
   @TempDir private Path folder;
 
@@ -60,13 +61,13 @@ class SettingsFileTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "lisen = x | only: announce, attachments",
+        "lisen = x | are: announce, attachments",
         "room = much | --room",
         "http = 80:80:x | --http",
         "relay = yes | true, or false",
         "http = | HOST:PORT",
         "http: 127.0.0.1:1 | key = value",
-        "store = rocksdb | line 1 already",
+        "store = rocksdb | already set in line 1",
         "data = x | --config"
       })
   void badLine_isRefusedWithItsPlace(String line, String remedy) throws IOException {

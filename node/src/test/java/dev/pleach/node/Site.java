@@ -19,16 +19,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** An empty page beside the npm package, and a node with the collection {@code todos}. */
+/** Serves an empty page and the npm package, and runs a node with the collection {@code todos}. */
 final class Site implements AutoCloseable {
   static final Path PACKAGE =
       Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
 
-  /** Sets {@code pleach} in a page. Firefox would ask a person whether to keep the files. */
+  /**
+   * A script that sets {@code pleach} in a page. Persistence is off, because Firefox would prompt
+   * the user for permission.
+   */
   static final String OPEN =
       "window.pleach = await (await import('/index.js')).open({ persist: false })";
 
-  /** The titles that a page has, in order. */
+  /** An expression that returns the sorted titles of the todos in a page. */
   static final String TITLES = "(await todos.find()).map(todo => todo.title).sort().join()";
 
   private final HttpServer server;
@@ -74,17 +77,20 @@ final class Site implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** Returns the collection as the node has it. */
+  /** Returns the node's copy of the collection. */
   Collection todos() {
     return todos;
   }
 
-  /** Returns the port at which the node listens. */
+  /** Returns the port on which the node listens. */
   int nodePort() {
     return Integer.parseInt(database.invite().peers().get(0).text().split("/")[4]);
   }
 
-  /** Returns a script that sets {@code todos} in a page, which reaches the node at a port. */
+  /**
+   * Returns a script that connects a page to the node through the given port and sets {@code
+   * todos}.
+   */
   String join(int port) {
     return """
         window.database = await pleach.join('%s')
@@ -94,7 +100,7 @@ final class Site implements AutoCloseable {
         .formatted(database.address(), port);
   }
 
-  /** Lets the node join by a link. */
+  /** Makes the node join a database by an invite link. */
   Database joinAtNode(String link) {
     return node.pleach().join(Invite.parse(link));
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the alert for a slow start does not fire for a healthy standby. */
+/** Tests that the alert for a slow start does not fire for a healthy standby. */
 @Tag("integration")
 class StandbyAlertTest {
   /** All three nodes report "starting". The node "standby" takes over after 30 minutes. */

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
-/** A tab of a running Chromium, by its debugging protocol. */
+/** Controls a tab of a running Chromium through the DevTools protocol. */
 final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -35,7 +35,7 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
     socket = CLIENT.newWebSocketBuilder().buildAsync(debugger, this).join();
   }
 
-  /** Opens a page in a new tab of the browser that is debugged at a port. */
+  /** Opens a page in a new tab of the browser with the given debugging port. */
   static Tab open(int port, String page) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(
@@ -56,7 +56,7 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
     return answer.get(150, TimeUnit.SECONDS).path("result");
   }
 
-  /** Returns what an expression gives, as text. */
+  /** Evaluates an expression and returns the result as a string. */
   String see(String expression) throws Exception {
     JsonNode result =
         ask(
@@ -72,13 +72,13 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
     return result.path("result").path("value").asText(result.toString());
   }
 
-  /** Waits until an expression gives this text. */
+  /** Waits until an expression evaluates to the expected string. */
   void awaitSeen(String expression, String expected) throws Exception {
     Awaitility.await()
         .untilAsserted(() -> assertThat(see(expression)).as(expression).isEqualTo(expected));
   }
 
-  /** Writes what is to be seen into a file, to be looked at. */
+  /** Saves a screenshot for manual inspection. */
   void picture(Path file) throws Exception {
     String png = ask("Page.captureScreenshot", Json.node("format", "png")).path("data").asText();
     Files.createDirectories(file.toAbsolutePath().getParent());

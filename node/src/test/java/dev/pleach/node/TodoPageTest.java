@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two nodes, two pages in headless Chromium: what one does the other sees, without reloading. */
+/**
+ * Tests that the todo pages of two nodes display each other's edits without a reload, in headless
+ * Chromium.
+ */
 @Tag("interop")
 @Timeout(180)
 class TodoPageTest {
@@ -74,7 +77,7 @@ class TodoPageTest {
     }
   }
 
-  /** The page of a node that is away for a while: nothing that was typed is lost. */
+  /** No typed input is lost while the page's node is temporarily unreachable. */
   @Test
   void pageWhoseNodeDoesNotAnswer_keepsWhatWasTypedAndRecovers() throws Exception {
     try (Chromium browser = Chromium.start(folder);
@@ -89,7 +92,7 @@ class TodoPageTest {
                 + " window.fetch = () => Promise.reject(new TypeError('cut off')))");
         add(alice, "water the hedge");
         alice.awaitSeen(ERROR, "cut off");
-        add(bob, "fix the gate"); // ends what the page still waits for
+        add(bob, "fix the gate"); // completes the page's pending long poll
         alice.awaitSeen(STATE, "this node does not answer");
         assertThat(alice.see("document.getElementById('title').value"))
             .isEqualTo("water the hedge");
@@ -103,7 +106,7 @@ class TodoPageTest {
     }
   }
 
-  /** As on a phone that has left the house: nobody is there to end what the page waits for. */
+  /** Simulates a phone that has left the network: the page's requests neither complete nor fail. */
   @Test
   void pageWhoseNodeIsOutOfReach_saysSoAndRecovers() throws Exception {
     try (Chromium browser = Chromium.start(folder);
@@ -117,7 +120,7 @@ class TodoPageTest {
             "(window.kept = window.fetch, window.fetch = (path, { signal }) =>"
                 + " new Promise((_, end) => signal?.addEventListener('abort',"
                 + " () => end(signal.reason))))");
-        add(bob, "fix the gate"); // ends the last answer that comes
+        add(bob, "fix the gate"); // completes the last poll that gets a response
         alice.awaitSeen(TITLES, "fix the gate");
         alice.awaitSeen(STATE, "this node does not answer");
         alice.see("window.fetch = window.kept");
@@ -134,7 +137,7 @@ class TodoPageTest {
             + "(document.querySelector('li input[type=text]'))");
   }
 
-  /** As on a phone, with the invite open; to be looked at. */
+  /** Saves a phone-sized screenshot with the invite open, for manual inspection. */
   private static void picture(Tab tab, String transport) throws Exception {
     tab.ask(
         "Emulation.setDeviceMetricsOverride",

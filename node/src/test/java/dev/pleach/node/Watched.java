@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A node as its operator sees it: at the address of {@code --metrics}, which its log names. */
+/**
+ * Queries a node like an operator, at the {@code --metrics} address from the node's log. Also finds
+ * and runs operator tools.
+ */
 record Watched(String address) {
   static Watched in(Path log) throws IOException {
     return new Watched(
@@ -28,7 +31,7 @@ record Watched(String address) {
             .group(1));
   }
 
-  /** Returns the status, a space, and the body. */
+  /** Sends a GET request, and returns the status, a space, and the body. */
   String get(String path) throws IOException {
     HttpURLConnection call =
         (HttpURLConnection) URI.create("http://" + address + path).toURL().openConnection();
@@ -38,19 +41,22 @@ record Watched(String address) {
     }
   }
 
-  /** Waits until an answer has this text, and returns it. */
+  /** Waits until a response contains the given string, and returns the response. */
   String await(String path, String text) throws IOException {
     return Awaitility.await(path + " contains " + text)
         .until(() -> get(path), answer -> answer.contains(text));
   }
 
-  /** Returns a file of the documents; tests run in the module or above it. */
+  /**
+   * Returns the path of a file in {@code docs}. Tests can run in the module directory or in its
+   * parent.
+   */
   static Path document(String name) {
     Path here = Path.of("docs", name);
     return Files.exists(here) ? here : Path.of("..").resolve(here);
   }
 
-  /** Returns a program of the operator's, or skips the test. */
+  /** Returns the path of an installed program, or skips the test if the program is missing. */
   static String program(String name, String debianPackage) {
     String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
     Optional<File> found =
@@ -62,7 +68,7 @@ record Watched(String address) {
     return found.orElseThrow().toString();
   }
 
-  /** Runs a program that has to succeed, and returns what it printed. */
+  /** Runs a program, asserts that the program succeeds, and returns its output. */
   static String run(ProcessBuilder program) throws IOException, InterruptedException {
     Process process = program.redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node with what an operator sets: an announced address, metrics, and a log of JSON. */
+/**
+ * Tests a node with the settings that an operator uses: announced addresses, metrics and a JSON
+ * log.
+ */
 @Tag("integration")
 class WatchedNodeTest {
   private static final Pattern METRIC = Pattern.compile("\\b(pleach|process)_[a-z_]+");
@@ -56,7 +59,7 @@ class WatchedNodeTest {
     assertThat(events())
         .last()
         .extracting(last -> last.path("message").asText())
-        .isEqualTo("ending");
+        .isEqualTo("stopping");
   }
 
   private static Run client(String... words) {
@@ -69,7 +72,8 @@ class WatchedNodeTest {
 
   private static List<JsonNode> events() throws IOException {
     return Files.readAllLines(folder.resolve("node.log")).stream()
-        .filter(line -> !line.startsWith("Picked up ")) // the JVM, of its own variables
+        .filter(
+            line -> !line.startsWith("Picked up ")) // the JVM prints this for its option variables
         .map(line -> Json.parse(line, line))
         .toList();
   }
@@ -98,7 +102,7 @@ class WatchedNodeTest {
     assertThat(events())
         .map(event -> event.path("level").asText() + " " + event.path("message").asText())
         .anyMatch(line -> line.matches("INFO .* sets listen \\(line 1\\).*"))
-        .anyMatch(line -> line.matches("WARN --announce .*4001 leads nowhere.*"))
+        .anyMatch(line -> line.matches("WARN --announce .*4001 is unreachable.*"))
         .anyMatch(line -> line.matches("INFO the node is up: .*a\"node.*"));
   }
 
@@ -156,6 +160,6 @@ class WatchedNodeTest {
         .allMatch(field -> status.at(field).asLong() > 0);
     assertThat(status.at("/counters/problems/store_failed").asLong(-1)).isZero();
     assertThat(client("status", "--text").output())
-        .contains(", up for ", "the heap has ", " free\n", " writes, no write errors");
+        .contains(", up for ", "heap usage ", " free\n", " writes, no write errors");
   }
 }

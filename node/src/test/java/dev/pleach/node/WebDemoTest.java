@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests closing a {@link WebDemo}. */
 @Tag("integration")
 class WebDemoTest {
   private final List<String> closed = new ArrayList<>();
@@ -48,7 +49,7 @@ class WebDemoTest {
     assertThat(closed).as("once each").hasSize(3);
   }
 
-  /** The limit is shorter than the patience with others. */
+  /** The test timeout is shorter than the demo's timeout for joining. */
   @Test
   @Timeout(60)
   void close_wakesWhoeverWaitsForAList(@TempDir Path folder) throws IOException {
@@ -60,7 +61,7 @@ class WebDemoTest {
       Invite invite = new Invite(database, List.of(new PeerAddress(peer)));
       CompletableFuture<Void> joining =
           CompletableFuture.runAsync(() -> demo.join("guest", invite));
-      silent.accept().close(); // it looks for others now
+      silent.accept().close(); // the demo is now dialling peers
       demo.close();
       assertThatThrownBy(joining::join).isInstanceOf(CompletionException.class);
     } finally {
