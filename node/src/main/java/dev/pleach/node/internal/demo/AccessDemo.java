@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The story of a closed database: who may do what there, and what happens when that changes. */
+/** Demonstrates a private database: what each role may do, and what happens when a role changes. */
 public final class AccessDemo implements AutoCloseable {
   private static final String PLANS = "garden-plans";
   private static final String TREASURE = "the treasure lies under the old hedge";
 
-  /** What the relay writes down for itself shows that the search in its files finds such words. */
+  /**
+   * A string that the relay stores in its own database. Finding this string proves that the search
+   * in the relay's files works.
+   */
   private static final String OWN = "the relay's own shopping list";
 
   private final Path folder;
@@ -31,9 +34,9 @@ public final class AccessDemo implements AutoCloseable {
   }
 
   /**
-   * Tells the story.
+   * Runs the demo.
    *
-   * @throws Failures.FailedException if anything is not as it is told
+   * @throws Failures.FailedException if a step does not have the described result
    */
   public void run() {
     stage.say("Four nodes, each a process with its own data directory and keys, on this machine.");
@@ -42,8 +45,9 @@ public final class AccessDemo implements AutoCloseable {
     String database = alice.client().call("database/create", closed).path("address").asText();
     alice.client().call("collection/create", Json.node("collection", PLANS));
     insert(alice, "treasure", TREASURE);
-    stage.detail("alice created a closed database. Whom she invites may do what their role says;");
-    stage.detail("nobody else may do anything, though they know its address.");
+    stage.detail(
+        "alice created a private database. Invited members may do what their roles allow.");
+    stage.detail("Nobody else has access, even with the address of the database.");
     relay(alice, database);
 
     stage.say("alice invites bob, who may write, and carol, who may read.");
@@ -64,7 +68,8 @@ public final class AccessDemo implements AutoCloseable {
 
   private void relay(NodeProcess alice, String database) {
     stage.say(
-        "A relay joins: it keeps everything for those who are offline, and can read nothing.");
+        "A relay joins. The relay stores everything for offline members, but cannot"
+            + " read the data.");
     NodeProcess relay = stage.start("relay");
     accept(relay, invite(alice, "relay", "Relay"));
     stage.await("the relay has all that alice has", () -> hasAll(relay, alice));
@@ -78,12 +83,12 @@ public final class AccessDemo implements AutoCloseable {
       Stage.require(!holds(files, secret), "'" + secret + "' is nowhere in the relay's files");
     }
     stage.detail(
-        "It has %s documents. Its %s files were searched for \"%s\": not there,"
+        "The relay has %s documents. Its %s files do not contain \"%s\""
             .formatted(Stage.status(relay).path("documents"), files.size(), TREASURE));
-    stage.detail("nor is the name of the collection. The relay's own words were found.");
+    stage.detail("or the name of the collection. The same search does find the relay's own data.");
     String reason =
         refusal(relay, "doc/find", Json.node("database", database, "collection", PLANS));
-    stage.detail("Asked for the plans, it says: " + reason);
+    stage.detail("A query for the plans on the relay fails: " + reason);
   }
 
   private static boolean hasAll(NodeProcess relay, NodeProcess alice) {
@@ -93,7 +98,8 @@ public final class AccessDemo implements AutoCloseable {
   }
 
   private void refuse(NodeProcess carol) {
-    stage.say("carol tries to write. Her own node refuses, and so would all others.");
+    stage.say(
+        "carol tries to write. Her own node rejects the write, and so would all other nodes.");
     JsonNode plan = Json.node("_id", "carol", "text", "sell the garden");
     stage.detail(refusal(carol, "doc/insert", Json.node("collection", PLANS, "document", plan)));
     Stage.require(text(carol, "carol").isEmpty(), "what carol tried to write is not there");
@@ -116,18 +122,18 @@ public final class AccessDemo implements AutoCloseable {
 
     stage.say("bob is back. The others keep what he wrote before, and see nothing he wrote since.");
     NodeProcess bob = stage.start("bob");
-    stage.await("bob's node is told that he was removed", () -> role(bob).isEmpty());
+    stage.await("bob's node learns that he was removed", () -> role(bob).isEmpty());
     for (NodeProcess node : List.of(alice, carol)) {
-      awaitText("his plan of before is there", node, "gate", "fix the gate");
-      awaitText("his later plan is not", node, "pond", "");
+      awaitText("his earlier plan is present", node, "gate", "fix the gate");
+      awaitText("his later plan is absent", node, "pond", "");
     }
     show("alice and carol see:", alice);
     awaitText("what he wrote stays", bob, "pond", "dig a pond");
     show("on his own device bob still has what he wrote:", bob);
 
-    stage.say("alice gives bob the role again, and all that he wrote is there.");
+    stage.say("alice grants bob the role again, and all his writes take effect.");
     alice.client().call("database/grant", Json.node("member", "Bob", "role", "write"));
-    stage.await("bob's node is told that he may write", () -> role(bob).equals("write"));
+    stage.await("bob's node learns that he may write", () -> role(bob).equals("write"));
     for (NodeProcess node : List.of(alice, carol, bob)) {
       awaitText("his later plan is there", node, "pond", "dig a pond");
       awaitText("his later change is there", node, "gate", "tear down the gate");
@@ -162,7 +168,7 @@ public final class AccessDemo implements AutoCloseable {
     stage.await(what + ", at " + stage.name(node), () -> text(node, id).equals(text));
   }
 
-  /** Returns the text of a plan, or an empty one if there is no such plan. */
+  /** Returns the text of a plan, or an empty string if the plan does not exist. */
   private static String text(NodeProcess node, String id) {
     return Stage.find(node, PLANS, Json.node("_id", id)).stream()
         .map(plan -> plan.path("text").asText())
@@ -181,14 +187,14 @@ public final class AccessDemo implements AutoCloseable {
     } catch (Failures.BadInputException e) {
       return String.valueOf(e.getMessage());
     }
-    throw new Failures.FailedException("the demo expected a refusal of " + path);
+    throw new Failures.FailedException("the demo expected the node to reject " + path);
   }
 
   private static List<Path> files(Path data) {
     try (Stream<Path> all = Files.walk(data)) {
       return all.filter(Files::isRegularFile).toList();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot look into " + data + ": " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot list the files in " + data + ": " + e.getMessage(), e);
     }
   }
 

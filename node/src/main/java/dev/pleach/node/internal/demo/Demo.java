@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The story that {@code DemoCommand} tells: three processes, one todo list. */
+/**
+ * Runs the default demo of {@code DemoCommand}, in which three node processes share one todo list.
+ */
 public final class Demo implements AutoCloseable {
   private static final String TODOS = "todos";
 
@@ -20,7 +22,7 @@ public final class Demo implements AutoCloseable {
     this.stage = new Stage(folder);
   }
 
-  /** Tells the story; returns whether all three ended equal. */
+  /** Runs the demo, and returns true if all three nodes have the same state at the end. */
   public boolean run() {
     stage.say(
         "Three nodes, each a process with its own data directory and keys, all on this machine.");
@@ -28,7 +30,9 @@ public final class Demo implements AutoCloseable {
     String database = alice.client().call("database/create", Json.node()).path("address").asText();
     alice.client().call("collection/create", Json.node("collection", TODOS));
     stage.detail(
-        "alice (process " + alice.pid() + ") made a database; its address lets others join:");
+        "alice (process "
+            + alice.pid()
+            + ") created a database. Other nodes can join with its address:");
     stage.detail(database.substring(0, 24) + "…");
 
     NodeProcess bob = stage.start("bob");
@@ -41,7 +45,9 @@ public final class Demo implements AutoCloseable {
     awaitEqual("alice and bob agree", alice, bob);
     show(bob);
 
-    stage.say("The link is cut. Both keep working offline, and both change the same todo.");
+    stage.say(
+        "The nodes are disconnected. Both keep working offline, and both change the"
+            + " same todo.");
     cut(bob, alice);
     update(alice, "hedge", "{\"$set\":{\"title\":\"pleach the hedge\"},\"$inc\":{\"votes\":1}}");
     update(
@@ -58,18 +64,20 @@ public final class Demo implements AutoCloseable {
     bob = stage.start("bob");
     Stage.require(
         find(bob, "gate").path("title").asText().equals("fix the gate"), "bob kept his edit");
-    stage.detail("nothing that bob was told is saved is lost: " + find(bob, "gate"));
+    stage.detail("no acknowledged write of bob is lost: " + find(bob, "gate"));
 
-    stage.say("The link is back: one exchange of heads, and each has what was missing.");
+    stage.say(
+        "The nodes reconnect. After one exchange of heads, each node has the missing changes.");
     long before = System.nanoTime();
     bob.client().call("p2p/replicator/add", Json.node("address", alice.address()));
     awaitEqual("alice and bob agree again", alice, bob);
     stage.detail("after " + Stage.millisSince(before) + " ms: " + find(alice, "hedge"));
     Stage.require(find(alice, "hedge").path("votes").asInt() == 2, "both votes count");
-    Stage.require(find(alice, "hedge").path("done").asBoolean(), "bob's tick is there");
+    Stage.require(find(alice, "hedge").path("done").asBoolean(), "bob's todo is marked as done");
 
     stage.say(
-        "carol joins late and knows only bob. She gets everything, signed by those who wrote it.");
+        "carol joins late and knows only bob. She receives all changes, signed by their"
+            + " authors.");
     NodeProcess carol = stage.start("carol");
     join(carol, database, bob);
     insert(carol, "say hello", "hello");
@@ -108,7 +116,7 @@ public final class Demo implements AutoCloseable {
 
   private void cut(NodeProcess node, NodeProcess other) {
     node.client().call("p2p/replicator/remove", Json.node("address", other.address()));
-    stage.await("the link is gone", () -> Stage.status(node).path("peers").isEmpty());
+    stage.await("the nodes are disconnected", () -> Stage.status(node).path("peers").isEmpty());
   }
 
   private static void insert(NodeProcess node, String title, String id) {

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The story of two people who are never online at the same time, and a folder between them. */
+/**
+ * Demonstrates two nodes that are never online at the same time and sync through a shared folder.
+ */
 public final class OfflineDemo implements AutoCloseable {
   private static final String TODOS = "todos";
 
@@ -25,9 +27,9 @@ public final class OfflineDemo implements AutoCloseable {
   }
 
   /**
-   * Tells the story.
+   * Runs the demo.
    *
-   * @throws Failures.FailedException if anything is not as it is told
+   * @throws Failures.FailedException if a step does not have the described result
    */
   public void run() {
     makeShared();
@@ -69,7 +71,7 @@ public final class OfflineDemo implements AutoCloseable {
     try {
       Files.createDirectories(shared);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make '" + shared + "': " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create '" + shared + "': " + e.getMessage(), e);
     }
   }
 

@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A todo list whose pages are peers. A node keeps them company, and a signalling server lets them
- * meet without it.
+ * Demonstrates a todo list whose web pages are peers. A node syncs with the pages, and a signalling
+ * server lets the pages connect to each other without the node.
  */
 public final class PageDemo implements AutoCloseable {
   private final SignalServer signals;
@@ -27,10 +27,10 @@ public final class PageDemo implements AutoCloseable {
   private final Database list;
 
   /**
-   * Starts it.
+   * Starts the demo.
    *
-   * @param folder where the node keeps its data
-   * @param npmPackage the folder of the package's files
+   * @param folder the parent folder of the node's data directory
+   * @param npmPackage the folder that contains the files of the npm package
    */
   public PageDemo(Path folder, InetAddress host, Path npmPackage) {
     SignalOptions options = SignalOptions.on(new InetSocketAddress(host, 0));
@@ -60,12 +60,12 @@ public final class PageDemo implements AutoCloseable {
         List.of(new PeerAddress(family + host.getHostAddress() + "/tcp/0/ws")));
   }
 
-  /** Returns the link that opens the page with the list of the node. */
+  /** Returns the link that opens the page and joins the node's todo list. */
   public String link() {
     return pages.url() + "#" + URLEncoder.encode(list.invite().link(), StandardCharsets.UTF_8);
   }
 
-  /** Ends the node and the server of the pages; the pages go on with each other. */
+  /** Stops the node and the web server. The open pages continue to sync with each other. */
   public void leavePagesAlone() {
     node.close();
     pages.close();

@@ -21,9 +21,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Serves the files of a page that is a peer itself: its own, and those of the npm package. */
+/** Serves the files of the demo page that runs as a peer, and the files of the npm package. */
 final class PageServer implements AutoCloseable {
-  /** Kept from one demo to the next, since a browser keeps a list for each host and port. */
+  /**
+   * The preferred port. The port stays the same between demos, because a browser stores a separate
+   * list for each host and port.
+   */
   private static final int USUAL_PORT = 8765;
 
   private static final String RESOURCES = "/dev/pleach/node/web/page/";
@@ -39,7 +42,10 @@ final class PageServer implements AutoCloseable {
           "webmanifest", "application/manifest+json",
           "wasm", "application/wasm");
 
-  /** The engine's loader makes functions out of text. */
+  /**
+   * The policy allows {@code unsafe-eval}, because the engine's loader creates functions from
+   * strings.
+   */
   private static final String POLICY =
       "default-src 'self'; script-src 'self' 'unsafe-eval'; style-src 'unsafe-inline';"
           + " connect-src *; base-uri 'none'; frame-ancestors 'none'";
@@ -55,7 +61,10 @@ final class PageServer implements AutoCloseable {
         Json.object("signals", List.of(signals), "files", files(npmPackage)).getBytes(UTF_8);
   }
 
-  /** Returns the files that run; a page keeps them all, for when there is no network. */
+  /**
+   * Returns the JavaScript and WebAssembly files of the package. The page caches these files for
+   * offline use.
+   */
   private static List<String> files(Path npmPackage) {
     try (Stream<Path> all = Files.list(npmPackage)) {
       return all.map(file -> file.getFileName().toString())
@@ -68,17 +77,17 @@ final class PageServer implements AutoCloseable {
   }
 
   /**
-   * Begins to serve.
+   * Starts the server.
    *
-   * @param npmPackage the folder of the package's files
-   * @param signals the signalling server at which pages meet
+   * @param npmPackage the folder that contains the files of the npm package
+   * @param signals the URL of the signalling server on which pages find each other
    */
   static PageServer start(InetAddress host, Path npmPackage, String signals) {
     if (!Files.exists(npmPackage.resolve("pleach.wasm"))) {
       throw new Failures.FailedException(
-          "the page's engine is not in "
+          "the WebAssembly engine is missing from "
               + npmPackage
-              + "; './mvnw -pl browser -am -Dmaven.test.skip package' makes it");
+              + "; build the engine with './mvnw -pl browser -am -Dmaven.test.skip package'");
     }
     PageServer page = new PageServer(bind(host), npmPackage, signals);
     page.server.createContext("/", page::answer);
@@ -93,7 +102,8 @@ final class PageServer implements AutoCloseable {
       System.err.println(
           "port "
               + USUAL_PORT
-              + " is taken; the page is at another, where it begins with a new list");
+              + " is in use; the page is served on another port, where the page starts with a"
+              + " new list");
     } catch (IOException e) {
       throw new Failures.FailedException("cannot serve the page: " + e.getMessage());
     }
@@ -104,7 +114,7 @@ final class PageServer implements AutoCloseable {
     }
   }
 
-  /** Returns the address of the page. */
+  /** Returns the URL of the page. */
   String url() {
     InetAddress host = server.getAddress().getAddress();
     String name = host.getHostAddress();

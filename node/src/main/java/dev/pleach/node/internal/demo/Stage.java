@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** What demos play on: nodes in processes of their own, and a teller of numbered steps. */
+/** Starts the node processes of a demo and prints the demo's numbered steps. */
 final class Stage implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> ONLINE = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
@@ -30,17 +30,17 @@ final class Stage implements AutoCloseable {
     this.folder = folder;
   }
 
-  /** Starts a node that others can reach, on the data that it had if it ran before. */
+  /** Starts a node that listens for peers. A node that has run before reuses its data directory. */
   NodeProcess start(String name) {
     return start(name, ONLINE);
   }
 
-  /** Starts a node that speaks to nobody. */
+  /** Starts a node without peer connections. */
   NodeProcess startOffline(String name) {
     return start(name, List.of("--no-p2p"));
   }
 
-  /** Starts a node that speaks to nobody, and looks into a folder. */
+  /** Starts a node without peer connections that syncs through a shared folder. */
   NodeProcess startVia(String name, Path shared) {
     return start(name, List.of("--no-p2p", "--via", "folder:" + shared));
   }
@@ -51,7 +51,7 @@ final class Stage implements AutoCloseable {
     return node;
   }
 
-  /** Returns how a node is called. */
+  /** Returns the name that a node was started with. */
   String name(NodeProcess node) {
     return processes.getOrDefault(node, "nobody");
   }
@@ -72,7 +72,7 @@ final class Stage implements AutoCloseable {
     node.client().call("doc/insert", Json.node("collection", collection, "document", document));
   }
 
-  /** Returns the documents that match; none if the collection is not there yet. */
+  /** Returns the matching documents, or an empty list if the collection has not arrived yet. */
   static List<JsonNode> find(NodeProcess node, String collection, ObjectNode filter) {
     List<JsonNode> found = new ArrayList<>();
     try {
@@ -90,7 +90,7 @@ final class Stage implements AutoCloseable {
     }
   }
 
-  /** Begins the next step. */
+  /** Prints the heading of the next step. */
   void say(String text) {
     step++;
     print("");
@@ -106,7 +106,7 @@ final class Stage implements AutoCloseable {
     out.flush();
   }
 
-  /** Returns how long it has been going on. */
+  /** Returns the time since the demo started, in milliseconds. */
   long millis() {
     return millisSince(started);
   }

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Nodes in this process that share a todo list, each with a page. */
+/** Demonstrates in-process nodes that share a todo list. Each node serves a web page. */
 public final class WebDemo implements AutoCloseable {
   private static final String TODOS = "todos";
   private static final Duration JOIN_LIMIT = Duration.ofMinutes(2);
@@ -46,7 +46,7 @@ public final class WebDemo implements AutoCloseable {
     this.host = host;
   }
 
-  /** Starts two nodes that have found each other, over the transport of this name. */
+  /** Starts two nodes that connect to each other over the named transport. */
   public void startTwo(String transport, List<String> servers) {
     List<String> signals =
         transport.equals(NodeParts.WEBRTC) && servers.isEmpty() ? List.of(signalServer()) : servers;
@@ -59,7 +59,7 @@ public final class WebDemo implements AutoCloseable {
     join("bob", invite);
   }
 
-  /** Starts one node that joins others. */
+  /** Starts one node that joins the todo list of an invite. */
   public void join(String name, Invite invite) {
     NodeRuntime node =
         node(
@@ -71,7 +71,10 @@ public final class WebDemo implements AutoCloseable {
     page(name, awaitList(database, pool), pool, invite);
   }
 
-  /** Says at once why nobody is found, not when the patience has ended. */
+  /**
+   * Waits for the todo list. Prints each discovery failure immediately instead of after the
+   * timeout.
+   */
   private static Collection awaitList(Database database, ReplicationPool pool) {
     Set<String> reasons = Collections.synchronizedSet(new LinkedHashSet<>());
     PoolListener listener =
@@ -87,9 +90,9 @@ public final class WebDemo implements AutoCloseable {
       return database.awaitCollection(TODOS, JOIN_LIMIT);
     } catch (UnknownCollectionException e) {
       throw new Failures.FailedException(
-          "nobody gave us the list in "
+          "no peer delivered the list within "
               + JOIN_LIMIT.toSeconds()
-              + " s; is a node that has it running, and can it be reached? "
+              + " s; check that a node with the list is running and reachable. "
               + String.join("; ", reasons));
     }
   }
@@ -138,7 +141,10 @@ public final class WebDemo implements AutoCloseable {
     return List.copyOf(pages);
   }
 
-  /** Closes a part with the demo, before those that were kept earlier. */
+  /**
+   * Registers a resource that is closed with the demo. Resources are closed in reverse order of
+   * registration.
+   */
   public synchronized void keep(AutoCloseable part) {
     parts.add(part);
   }
@@ -151,10 +157,13 @@ public final class WebDemo implements AutoCloseable {
   }
 
   /**
-   * Closes pages, nodes and server, the last first; one that fails to close keeps no other open.
-   * May be called by any thread: whoever still waits for a list is woken by it.
+   * Closes the pages, the nodes and the server in reverse order. A failure to close one resource
+   * does not prevent closing the others.
    *
-   * @throws IllegalStateException if any failed to close; what each threw is suppressed in it
+   * <p>Any thread may call this method. A thread that is still waiting for the todo list is woken.
+   *
+   * @throws IllegalStateException if a resource failed to close; each failure is a suppressed
+   *     exception
    */
   @Override
   public void close() {
@@ -163,7 +172,7 @@ public final class WebDemo implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        failed.addSuppressed(e); // the others are closed all the same
+        failed.addSuppressed(e); // the remaining resources are still closed
       }
     }
     if (failed.getSuppressed().length > 0) {
@@ -171,7 +180,7 @@ public final class WebDemo implements AutoCloseable {
     }
   }
 
-  /** Returns the address that a page is served on. */
+  /** Resolves the address on which pages are served. The default is 127.0.0.1. */
   public static InetAddress host(Optional<String> name) {
     return new HostPort(name.orElse("127.0.0.1"), 0).resolve().getAddress();
   }

@@ -1,4 +1,4 @@
-/** The stories that the demo tells, in processes or as web pages. */
+/** Contains the scenarios of {@code pleach demo}, which run as node processes or as web pages. */
 @NullMarked
 package dev.pleach.node.internal.demo;
 
