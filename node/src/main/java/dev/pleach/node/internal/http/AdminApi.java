@@ -41,10 +41,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The calls that a node answers over HTTP: the network and its state. Documents: {@link DocApi}.
+ * Collects the HTTP handlers of a node, and implements the status and network endpoints. {@link
+ * DocApi} implements the database endpoints.
  */
 public final class AdminApi {
-  /** Most collections that a status names as left out. */
+  /** The maximum number of collections that the status lists as over the collection limit. */
   private static final int LEFT_OUT_MAX = 1_000;
 
   private final NodeRuntime node;
@@ -99,22 +100,23 @@ public final class AdminApi {
     return stage.toCompletableFuture().join();
   }
 
-  /** Returns a required text argument. */
+  /** Returns a required string argument. */
   static String text(JsonNode arguments, String name) {
     JsonNode value = arguments.path(name);
     if (!value.isTextual() || value.asText().isEmpty()) {
-      throw new Failures.BadInputException("'" + name + "' is needed, as text");
+      throw new Failures.BadInputException(
+          "'" + name + "' is required and must be a non-empty string");
     }
     return value.asText();
   }
 
-  /** Returns an argument that is a list of texts, or nothing if it is not there. */
+  /** Returns an argument that is a list of strings, or an empty list if the argument is missing. */
   static List<String> texts(JsonNode arguments, String name) {
     List<String> texts = new ArrayList<>();
     JsonNode list = arguments.path(name);
     list.forEach(item -> texts.add(item.asText()));
     if (!list.isMissingNode() && !list.isArray()) {
-      throw new Failures.BadInputException("'" + name + "' must be a list of texts");
+      throw new Failures.BadInputException("'" + name + "' must be a list of strings");
     }
     return texts;
   }
@@ -128,8 +130,9 @@ public final class AdminApi {
   }
 
   /**
-   * With many documents the hashes take long: whoever does not need them says so. The engine waits
-   * for a store that is away, so nothing is asked of it then.
+   * Returns the status of the node. Computing the hashes is slow with many documents, so the caller
+   * can turn the hashes off. The engine blocks while the store is unreachable, so the engine is not
+   * queried in that case.
    */
   private ObjectNode status(JsonNode arguments) {
     Optional<String> trouble = node.storeTrouble();
@@ -143,7 +146,7 @@ public final class AdminApi {
     return json;
   }
 
-  /** Returns the status without what every document is read for. */
+  /** Returns the status without the hashes, which require reading every document. */
   private ObjectNode standing() {
     ReplicaStatus status = await(replica.status());
     ObjectNode json =
@@ -206,7 +209,10 @@ public final class AdminApi {
     return json;
   }
 
-  /** The rest of the status is of use all the more where this cannot be read. */
+  /**
+   * Returns the disk usage, or empty if the store fails. The rest of the status is especially
+   * useful after such a failure.
+   */
   private Optional<ObjectNode> room() {
     try {
       RoomUsage room = node.pleach().usage();
@@ -278,7 +284,10 @@ public final class AdminApi {
         "causes", causes(offender));
   }
 
-  /** The hashes to compare nodes by, or what stands in the way: the rest is of use all the same. */
+  /**
+   * Returns the hashes for comparing nodes. If the store fails, returns the error instead, so that
+   * the rest of the status is still available.
+   */
   private ObjectNode roots() {
     try {
       ReplicaRoots roots = await(replica.roots());
@@ -367,7 +376,8 @@ public final class AdminApi {
     Direction way = isPull ? Direction.PULL : Direction.PUSH;
     if (isPull && isPush) {
       throw new Failures.BadInputException(
-          "a replicator is pull-only or push-only; leave both away for both directions");
+          "a replicator can be pull-only or push-only, but not both; omit both options to"
+              + " sync in both directions");
     } else if (collections.isEmpty()) {
       await(
           isPull || isPush ? replica.addReplicator(address, way) : replica.addReplicator(address));
@@ -379,7 +389,10 @@ public final class AdminApi {
     answer.send(Json.node("address", address.text()));
   }
 
-  /** Changes the replicator of an address, or says why there is nothing to change. */
+  /**
+   * Returns a handler that changes the replicator of an address. If there is no such replicator,
+   * the response contains the reason.
+   */
   private static AdminServer.Handler change(
       String done, Function<PeerAddress, CompletionStage<Boolean>> change) {
     return (in, out) -> {
@@ -387,7 +400,8 @@ public final class AdminApi {
       ObjectNode answer = Json.node(done, isDone);
       if (!isDone) {
         answer.put(
-            "why", "no replicator has this address; 'client p2p replicator list' names them");
+            "why",
+            "no replicator has this address; 'client p2p replicator list' lists the replicators");
       }
       out.send(answer);
     };

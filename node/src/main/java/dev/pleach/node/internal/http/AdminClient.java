@@ -33,11 +33,12 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Talks to a running node over its HTTP face ({@link AdminServer}), by the older of the JDK's two
- * clients: the other one takes longer to load than most commands run.
+ * Sends requests to the HTTP API of a running node ({@link AdminServer}). This class uses {@code
+ * HttpURLConnection}, because the JDK's newer HTTP client takes longer to load than most commands
+ * run.
  */
 public final class AdminClient {
-  /** The media type of what nobody knows more about. */
+  /** The media type for content of an unknown type. */
   public static final String UNKNOWN_TYPE = LongBody.UNKNOWN;
 
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
@@ -58,21 +59,25 @@ public final class AdminClient {
     this.token = token;
     if (token.filter(text -> !TextDecoder.isAscii(text)).isPresent()) {
       throw new Failures.BadInputException(
-          "the token has letters that the client cannot send in a header: make it of ASCII");
+          "the token contains characters that cannot be sent in an HTTP header: use only"
+              + " ASCII characters");
     }
   }
 
-  /** Calls and returns the one value of the answer. */
+  /** Sends a request and returns the single value of the response. */
   public JsonNode call(String path, ObjectNode arguments) {
     List<JsonNode> values = new ArrayList<>();
     stream(path, arguments, values::add);
     if (values.size() != 1) {
-      throw new IllegalStateException(path + " answered " + values.size() + " values");
+      throw new IllegalStateException(path + " returned " + values.size() + " values");
     }
     return values.get(0);
   }
 
-  /** Calls and hands over each value of the answer as it comes, until the node ends the answer. */
+  /**
+   * Sends a request and passes each value of the response to the consumer as it arrives, until the
+   * node ends the response.
+   */
   public void stream(String path, ObjectNode arguments, Consumer<JsonNode> consumer) {
     InputStream answer = send(path, arguments);
     try (BufferedReader lines = lines(answer)) {
@@ -87,26 +92,26 @@ public final class AdminClient {
   }
 
   /**
-   * Keeps bytes at the node as an attachment, and returns what a document is to hold of it.
+   * Uploads an attachment to the node, and returns the reference to store in a document.
    *
-   * @param bytes read to their end as they are sent
-   * @param length how many there are; 0 if nobody knows
-   * @param mediaType what they are, as {@code image/jpeg}
+   * @param bytes the content, which is streamed to its end
+   * @param length the number of bytes, or 0 if the length is unknown
+   * @param mediaType the type of the content, such as {@code image/jpeg}
    */
   public JsonNode putAttachment(InputStream bytes, long length, String mediaType) {
     String type = URLEncoder.encode(mediaType, StandardCharsets.UTF_8);
     InputStream answer = send(AttachmentApi.PUT + "?type=" + type, LongBody.UNKNOWN, bytes, length);
     try (BufferedReader lines = lines(answer)) {
-      return Json.parse("the node's answer", lines.readLine());
+      return Json.parse("the node's response", lines.readLine());
     } catch (IOException e) {
       throw lost();
     }
   }
 
   /**
-   * Returns the bytes of an attachment; they come while they are read.
+   * Returns a stream that downloads the content of an attachment.
    *
-   * @param attachment as a document holds it
+   * @param attachment the reference to the attachment, as stored in a document
    */
   public InputStream getAttachment(Value attachment) {
     String call = Document.of(AttachmentApi.ATTACHMENT, attachment).toJson();
@@ -125,17 +130,17 @@ public final class AdminClient {
 
   private Failures.FailedException lost() {
     return new Failures.FailedException(
-        "the node at " + address + " has ended, or the connection to it is lost");
+        "the node at " + address + " has stopped, or the connection was lost");
   }
 
   private InputStream send(String path, ObjectNode arguments) {
     String text = arguments.toString();
-    Value.of(text); // refuses half a surrogate pair, which would be sent as a question mark
+    Value.of(text); // rejects an unpaired surrogate, which would be sent as a question mark
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     return send(path, AdminServer.JSON, new ByteArrayInputStream(body), body.length);
   }
 
-  /** Sends a body and returns that of the answer. */
+  /** Sends a request body and returns the response body. */
   private InputStream send(String path, String contentType, InputStream body, long length) {
     try {
       HttpURLConnection call = open(path, contentType, length);
@@ -147,7 +152,8 @@ public final class AdminClient {
       }
       return new WholeAnswer(call);
     } catch (ConnectException | NoRouteToHostException e) {
-      throw new Failures.FailedException("no node answers at " + address + "; is it running?");
+      throw new Failures.FailedException(
+          "no node answers at " + address + "; is the node running?");
     } catch (UnknownHostException e) {
       throw new Failures.FailedException("the host of " + address + " is unknown");
     } catch (SSLHandshakeException e) {
@@ -156,17 +162,20 @@ public final class AdminClient {
               + address
               + " ("
               + e.getMessage()
-              + "); to trust a certificate of your own, put it into a FILE by 'keytool -importcert',"
-              + " and set PLEACH_OPTS='-Djavax.net.ssl.trustStore=FILE"
+              + "); to trust your own certificate, import the certificate into a FILE with"
+              + " 'keytool -importcert', and set PLEACH_OPTS='-Djavax.net.ssl.trustStore=FILE"
               + " -Djavax.net.ssl.trustStorePassword=PASSWORD'");
     } catch (SocketException e) {
       throw lost();
     } catch (IOException e) {
-      throw new UncheckedIOException("talking to " + address + " failed: " + e.getMessage(), e);
+      throw new UncheckedIOException("the request to " + address + " failed: " + e.getMessage(), e);
     }
   }
 
-  /** A body that is streamed is never sent twice, as others are where the first answer is lost. */
+  /**
+   * Opens a connection in streaming mode. The JDK resends a buffered request if the first response
+   * is lost, but never resends a streamed request.
+   */
   private HttpURLConnection open(String path, String contentType, long length) throws IOException {
     URI place = URI.create(address + AdminServer.PREFIX + path);
     HttpURLConnection call = (HttpURLConnection) place.toURL().openConnection();
@@ -184,8 +193,9 @@ public final class AdminClient {
   }
 
   private static void accept(String line, Consumer<JsonNode> consumer) {
-    JsonNode value = Json.parse("the node's answer", line);
-    // A document always has an _id beside whatever others may have named so.
+    JsonNode value = Json.parse("the node's response", line);
+    // A document with a field of the same name is not mistaken for a failure, because a document
+    // also has an _id.
     if (value.isObject() && value.size() == 1 && value.has(AdminServer.FAILURE)) {
       throw new Failures.FailedException(value.get(AdminServer.FAILURE).asText());
     }
@@ -198,18 +208,20 @@ public final class AdminClient {
         status == UNAUTHORIZED
             ? AdminServer.WRONG_TOKEN
             : address
-                + " answers with HTTP status "
+                + " responded with HTTP status "
                 + status
                 + (status == BAD_GATEWAY || status == GATEWAY_TIMEOUT
                     ? ": is the node behind that proxy running?"
-                    : ": is it a node? Behind a proxy give the whole --http-url, with its path");
+                    : ": is this the address of a node? Behind a proxy,"
+                        + " use the complete --http-url,"
+                        + " including its path");
     InputStream answer = call.getErrorStream();
-    if (answer != null) { // there is none after a token that is refused
+    if (answer != null) { // there is no error stream if the token was rejected
       try (BufferedReader lines = lines(answer)) {
         String line = lines.lines().findFirst().orElse("");
-        message = Json.parse("the node's answer", line).path("error").asText(message);
+        message = Json.parse("the node's response", line).path("error").asText(message);
       } catch (Failures.BadInputException e) {
-        // Not one of our answers.
+        // The response did not come from a Pleach node.
       }
     }
     return status >= 400 && status < 500

@@ -32,59 +32,70 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's HTTP face: {@code POST /v1/<path>} with a JSON object; the answer is one JSON value
- * per line. A failure before the first value is an HTTP status with {@code {"error": "..."}}; one
- * in the middle is a last line {@code {"$failure": "..."}}.
+ * Serves the HTTP API of a node. A request is {@code POST /v1/<path>} with a JSON object, and the
+ * response has one JSON value per line. A failure before the first value produces an HTTP error
+ * status with {@code {"error": "..."}}. A later failure produces a last line {@code {"$failure":
+ * "..."}}.
  *
- * <p>It is for programs, not for web pages: requests with an {@code Origin}, with a {@code Host}
- * that is not ours (DNS rebinding), or without {@code Content-Type: application/json} (which a page
- * cannot send across origins unasked) are refused. Bound to anything but loopback, or behind a
- * proxy, it wants a token ({@link Gate}).
+ * <p>The API is for programs, not for web pages. The server rejects requests that have an {@code
+ * Origin}, that have a foreign {@code Host} (DNS rebinding), or that lack {@code Content-Type:
+ * application/json}, which a page cannot send across origins without a preflight. The server
+ * requires a token if it is bound to an address other than loopback or is behind a proxy ({@link
+ * Gate}).
  *
- * <p>A few paths take bytes instead of JSON, of any length ({@link Taker}), or answer with them
- * ({@link Lines#bytes}).
+ * <p>A few paths accept a binary body of any length instead of JSON ({@link Taker}), or return a
+ * binary body ({@link Lines#bytes}).
  *
- * <p>{@code GET /} is the one page that may ask, by the same rules, for what begins with {@link
- * #PAGE}, where nothing can be changed. It holds no data itself, so it needs no token.
+ * <p>{@code GET /} serves the node's own page. That page is the only page that may send requests,
+ * under the same rules, and only to the read-only paths that start with {@link #PAGE}. The page
+ * itself contains no data, so loading the page needs no token.
  *
- * <p>{@link #close} lets the requests be answered that have begun; others get 503 from then on.
+ * <p>{@link #close} lets active requests complete. New requests then get status 503.
  */
 public final class AdminServer implements AutoCloseable {
   static final String PREFIX = "/v1/";
   static final String JSON = "application/json";
   static final String FAILURE = "$failure";
 
-  /** Begins the paths that our own page may ask for. */
+  /** The prefix of the paths that the node's own page may request. */
   static final String PAGE = "page/";
 
-  /** Longest request body. */
+  /** The maximum size of a JSON request body, in bytes. */
   public static final int BODY_BYTES_MAX = 16 << 20;
 
-  /** Of a body that is refused, what is read before the answer. */
+  /** The maximum number of bytes of a rejected body that are read before the response is sent. */
   private static final long PASSED_OVER_BYTES_MAX = 4L * BODY_BYTES_MAX;
 
-  /** Bodies in memory at one time, all requests together; a request beyond it is asked to wait. */
+  /**
+   * The maximum total size of the request bodies in memory. A request that would exceed the limit
+   * is asked to retry later.
+   */
   static final int BODIES_BYTES_MAX = 64 << 20;
 
-  /** Requests answered at one time, streams included; further ones are refused. */
+  /**
+   * The maximum number of concurrent requests, including streams. Further requests are rejected.
+   */
   static final int REQUESTS_MAX = 128;
 
-  /** For a request without a long body, and for each wait within a long one. */
+  /**
+   * The timeout for receiving a request without a binary body, and for each read of a binary body.
+   */
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-  /** For the answers that are under way when the node ends. */
+  /** The time that active requests get to complete when the node stops. */
   private static final Duration LAST_ANSWERS_MAX = Duration.ofSeconds(5);
 
   static final String WRONG_TOKEN =
-      "no token or a wrong one: give the node's --http-token by --token or PLEACH_HTTP_TOKEN";
+      "the token is missing or wrong: pass the node's --http-token with --token or"
+          + " PLEACH_HTTP_TOKEN";
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
   private static final Pattern CHARSET =
       Pattern.compile("; *charset *= *\"?([^\"; ]+)", Pattern.CASE_INSENSITIVE);
 
   static {
-    // Read once by the JDK's server. Without it every answer waits 40 ms for the client's
-    // acknowledgement.
+    // The JDK's server reads this property once. Without the property, every response waits 40 ms
+    // for the client's TCP acknowledgement.
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
@@ -100,35 +111,37 @@ public final class AdminServer implements AutoCloseable {
   private final Gate gate;
   private final Counters counters;
 
-  /** Answers one kind of request. */
+  /** Handles the JSON requests for one path. */
   @FunctionalInterface
   interface Handler {
     /**
-     * Answers.
+     * Handles a request and writes the response.
      *
-     * @throws IOException if the client has gone
+     * @throws IOException if the client has disconnected
      */
     void handle(JsonNode arguments, Lines answer) throws IOException;
   }
 
-  /** Answers a request whose body is bytes of any length. */
+  /** Handles requests that have a binary body of any length. */
   @FunctionalInterface
   interface Taker {
     /**
-     * Takes the body as it comes, and answers.
+     * Reads the body as a stream, and writes the response.
      *
-     * @param mediaType what the client says it is
-     * @throws IOException if the client has gone
+     * @param mediaType the media type that the client declared
+     * @throws IOException if the client has disconnected
      */
     void take(String mediaType, InputStream body, Lines answer) throws IOException;
   }
 
-  /** The answer, value by value. */
+  /** Writes a response, one JSON value at a time. */
   interface Lines {
     /** Sends one value as a line. */
     void send(JsonNode value) throws IOException;
 
-    /** Sends a line for each, as it comes: there may be millions. */
+    /**
+     * Sends one line for each element without buffering, because there can be millions of elements.
+     */
     default <T> void sendEach(Iterable<T> all, Function<? super T, ? extends JsonNode> shown)
         throws IOException {
       for (T one : all) {
@@ -137,15 +150,16 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Begins an answer that is bytes, and returns where they go. Browsers save them, and show none.
+     * Starts a binary response, and returns the stream for the body. Browsers download the body and
+     * never display it.
      *
-     * @param length how many will come; if fewer do, the client learns of it
+     * @param length the number of bytes in the body; the client detects a shorter body
      */
     OutputStream bytes(String mediaType, long length) throws IOException;
 
     /**
-     * Says that this answer has no end: its thread is interrupted when the node ends, which does
-     * not wait for it.
+     * Marks this response as endless. When the node stops, the server interrupts the thread of the
+     * response instead of waiting for the response.
      */
     void goOn();
   }
@@ -167,9 +181,9 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Begins to answer for a node.
+   * Starts the server for a node.
    *
-   * @throws Failures.FailedException if the address cannot be had, or needs a token
+   * @throws Failures.FailedException if the address cannot be bound or requires a token
    */
   public static AdminServer start(HostPort address, NodeRuntime node, Gate gate) {
     AdminApi api = new AdminApi(node);
@@ -177,9 +191,9 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Begins to answer.
+   * Starts a server with the given handlers.
    *
-   * @throws Failures.FailedException if the address cannot be had, or needs a token
+   * @throws Failures.FailedException if the address cannot be bound or requires a token
    */
   static AdminServer start(
       HostPort address,
@@ -197,7 +211,10 @@ public final class AdminServer implements AutoCloseable {
     return admin;
   }
 
-  /** Makes each server of a node, so that the JDK has our settings before its first. */
+  /**
+   * Creates an HTTP server. All servers of a node are created here, so that the system properties
+   * of this class are set before the JDK creates the first server.
+   */
   static HttpServer bind(String option, HostPort address) {
     try {
       return HttpServer.create(address.resolve(), 64);
@@ -216,7 +233,7 @@ public final class AdminServer implements AutoCloseable {
     close(LAST_ANSWERS_MAX);
   }
 
-  /** Ends, and cuts off the answers that take longer. */
+  /** Stops the server, and aborts the responses that do not complete within the given time. */
   public void close(Duration lastAnswersMax) {
     try {
       requests.finish(lastAnswersMax);
@@ -231,7 +248,7 @@ public final class AdminServer implements AutoCloseable {
     if (!requests.begin()) {
       try (exchange) {
         passOver(exchange);
-        error(exchange, 503, "the node is ending");
+        error(exchange, 503, "the node is stopping");
       }
       return;
     }
@@ -269,9 +286,9 @@ public final class AdminServer implements AutoCloseable {
         dispatch(exchange);
       }
     } catch (IOException e) {
-      LOG.debug("a client has gone: {}", e.getMessage());
+      LOG.debug("a client disconnected: {}", e.getMessage());
     } catch (RuntimeException e) {
-      LOG.error("answering {} failed", exchange.getRequestURI(), e);
+      LOG.error("handling the request {} failed", exchange.getRequestURI(), e);
     }
   }
 
@@ -287,7 +304,8 @@ public final class AdminServer implements AutoCloseable {
       return Optional.of(
           new Refusal(
               403,
-              "the Host header does not name this node; behind a proxy, start it with --http-url and --http-token"));
+              "the Host header does not match this node; behind a proxy, start the node with"
+                  + " --http-url and --http-token"));
     }
     if (isForThePage(exchange)) {
       return Optional.empty();
@@ -295,17 +313,19 @@ public final class AdminServer implements AutoCloseable {
     if (!exchange.getRequestMethod().equals("POST")) {
       return Optional.of(new Refusal(405, "POST is needed; see 'pleach client --help'"));
     }
-    // Not refused: the proxy may ask for a password itself, and some programs speak HTTP/1.0.
+    // Such a request is not rejected, because the proxy may do its own authentication and some
+    // programs use HTTP/1.0.
     if (gate.isPublishedWithoutToken(exchange) && !hasWarnedOfProxy.getAndSet(true)) {
       LOG.warn(
-          "a call seems to have come through a proxy, and this node has no --http-token: whoever"
-              + " gets through can read and write all databases");
+          "a request seems to have come through a proxy, and this node has no"
+              + " --http-token: anyone who passes the proxy can read and write all databases");
     }
     if (exchange.getRequestHeaders().containsKey("Origin") && !isOfOurPage(exchange)) {
       return Optional.of(
           new Refusal(
               403,
-              "requests of web pages are refused; for its own page behind a proxy the node needs --http-url"));
+              "requests from web pages are rejected; to serve its own page behind a proxy,"
+                  + " the node needs --http-url"));
     }
     Optional<String> wrongType =
         find(takers, exchange).isPresent()
@@ -351,7 +371,7 @@ public final class AdminServer implements AutoCloseable {
     int bytes = declaredBytes(exchange);
     if (bytes > BODY_BYTES_MAX) {
       passOver(exchange);
-      error(exchange, 413, "a request has at most " + BODY_BYTES_MAX + " bytes");
+      error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
     } else if (!bodyBytes.tryAcquire(bytes)) {
       passOver(exchange);
       error(exchange, 503, "too many requests at the same time: try again");
@@ -371,14 +391,15 @@ public final class AdminServer implements AutoCloseable {
       taker.take(LongBody.mediaType(exchange), body, answer);
       answer.end();
     } catch (RuntimeException e) {
-      // A client that is still sending would miss the answer.
+      // Drains the body, because a client that is still sending would miss the response.
       long unused = body.transferTo(OutputStream.nullOutputStream());
       answer.fail(e);
     }
   }
 
   /**
-   * Reads a body for nothing, within bounds: a client that is still sending would miss the answer.
+   * Reads and discards the request body, up to a limit. A client that is still sending would
+   * otherwise miss the response.
    */
   private static void passOver(HttpExchange exchange) throws IOException {
     byte[] part = new byte[8_192];
@@ -390,7 +411,10 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** Returns the length that a body claims, or the longest there may be if it claims none. */
+  /**
+   * Returns the declared length of the body, or the maximum length if the request declares no
+   * length.
+   */
   private static int declaredBytes(HttpExchange exchange) {
     String length = exchange.getRequestHeaders().getFirst("Content-Length");
     try {
@@ -405,7 +429,7 @@ public final class AdminServer implements AutoCloseable {
   private void dispatch(HttpExchange exchange, Handler handler) throws IOException {
     byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
     if (body.length > BODY_BYTES_MAX) {
-      error(exchange, 413, "a request has at most " + BODY_BYTES_MAX + " bytes");
+      error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
       return;
     }
     workers.received();
@@ -422,7 +446,10 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** JSON is UTF-8 by its standard, and yet some clients say otherwise and mean it. */
+  /**
+   * Returns the declared charset of a request, or UTF-8. The JSON standard requires UTF-8, but some
+   * clients declare and use another charset.
+   */
   private static Charset charset(HttpExchange exchange) {
     Matcher named =
         CHARSET.matcher(
@@ -442,7 +469,10 @@ public final class AdminServer implements AutoCloseable {
     exchange.getResponseBody().write(body);
   }
 
-  /** Begins an answer; once the node ends it is the last on its connection. */
+  /**
+   * Sends the response headers. While the node is stopping, the response also closes the
+   * connection.
+   */
   private void sendHead(HttpExchange exchange, int status, long length) throws IOException {
     if (requests.isEnding()) {
       exchange.getResponseHeaders().set("Connection", "close");
@@ -454,7 +484,10 @@ public final class AdminServer implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Sends the status with the first value, so that an early failure still has one of its own. */
+  /**
+   * Writes a response to an HTTP exchange. The status is sent with the first value, so that an
+   * early failure can still set an error status.
+   */
   private final class Answer implements Lines {
     private final HttpExchange exchange;
     private boolean begun;
@@ -486,7 +519,7 @@ public final class AdminServer implements AutoCloseable {
 
     @Override
     public void goOn() {
-      exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would hold it back
+      exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
       requests.goOn();
     }
 
@@ -511,13 +544,14 @@ public final class AdminServer implements AutoCloseable {
       boolean isInput = Failures.isInput(cause);
       if (!isInput) {
         LOG.warn("{}: {}", exchange.getRequestURI(), message);
-        LOG.debug("the failure", cause);
-        counters.add(Count.CALL_ERRORS, begun ? 1 : 0); // else the status tells
+        LOG.debug("stack trace of the failure", cause);
+        counters.add(Count.CALL_ERRORS, begun ? 1 : 0); // else counted by its status
       }
       if (isBytes) {
-        // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete answer.
+        // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete
+        // response.
         exchange.getResponseBody().flush();
-        throw new IOException(message); // closes the connection, so that nobody takes it for whole
+        throw new IOException(message); // closes the connection to signal an incomplete body
       }
       if (begun) {
         send(Json.node(FAILURE, message));

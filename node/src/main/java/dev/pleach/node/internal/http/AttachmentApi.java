@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * The calls that keep and read the bytes of attachments. What documents hold of them goes by the
- * calls of {@link DocumentApi}, as every other value.
+ * Implements the HTTP endpoints that store, read and erase the content of attachments. Attachment
+ * references in documents are ordinary values, which {@link DocumentApi} reads and writes.
  */
 final class AttachmentApi {
   static final String PUT = "attachment/put";
@@ -23,8 +23,8 @@ final class AttachmentApi {
   static final String ATTACHMENT = "attachment";
 
   /**
-   * Attachments that come in at one time from clients, and as many from peers, some megabytes of
-   * memory each; further ones wait.
+   * The maximum number of concurrent uploads from clients, and separately of concurrent downloads
+   * from peers. Each transfer uses a few megabytes of memory. Further transfers wait.
    */
   private static final int AT_ONE_TIME_MAX = 16;
 
@@ -44,14 +44,14 @@ final class AttachmentApi {
     return Map.of(PUT, this::put);
   }
 
-  /** Answers with what a document is to hold. */
+  /** Stores an attachment, and responds with the reference to store in a document. */
   private void put(String mediaType, InputStream body, AdminServer.Lines out) throws IOException {
     Attachment attachment;
     fromClients.acquireUninterruptibly();
     try {
       attachment = attachments.put(body, mediaType);
     } catch (IOException e) {
-      throw new Failures.FailedException("the attachment is not kept: " + e.getMessage());
+      throw new Failures.FailedException("the attachment was not stored: " + e.getMessage());
     } finally {
       fromClients.release();
     }
@@ -64,7 +64,8 @@ final class AttachmentApi {
         .orElseThrow(
             () ->
                 new Failures.BadInputException(
-                    "'attachment' is needed, as documents hold it: {\"$attachment\": {...}}"));
+                    "'attachment' is required, in the form that documents contain:"
+                        + " {\"$attachment\": {...}}"));
   }
 
   private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
@@ -72,16 +73,19 @@ final class AttachmentApi {
       attachments.erase(given(in));
     } catch (StorageException e) {
       throw new Failures.FailedException(
-          "the attachment is erased on this node, but not in a storage; try again: "
+          "the attachment was erased on this node, but not in a remote storage; try again: "
               + e.getMessage());
     }
     out.send(Json.node("erased", true));
   }
 
-  /** Brings all of it here before the answer begins, so that what is missing can be said. */
+  /**
+   * Sends the content of an attachment. The complete attachment is downloaded before the response
+   * starts, so that missing content can be reported as an error.
+   */
   private void get(JsonNode in, AdminServer.Lines out) throws IOException {
     Attachment attachment = given(in);
-    try (InputStream bytes = attachments.open(attachment)) { // open, it makes way for no other
+    try (InputStream bytes = attachments.open(attachment)) { // not evicted while it is open
       fetch(attachment);
       long unused = bytes.transferTo(out.bytes(attachment.mediaType(), attachment.length()));
     }

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The calls about which collections are on this node. */
+/** Implements the HTTP endpoints that list, select and drop the collections on this node. */
 final class CollectionApi {
-  /** How long a call waits for a collection that is arriving, unless it says otherwise. */
+  /** The default time that a request waits for a collection that is being downloaded. */
   private static final int WAIT_SECONDS = 10;
 
   private static final int WAIT_SECONDS_MAX = 3_600;
@@ -30,7 +30,7 @@ final class CollectionApi {
   private final NodeRuntime node;
   private final Function<JsonNode, Database> databases;
 
-  /** Takes what finds the database that a call names. */
+  /** Creates the endpoints with a function that resolves the database of a request. */
   CollectionApi(NodeRuntime node, Function<JsonNode, Database> databases) {
     this.node = node;
     this.databases = databases;
@@ -45,16 +45,18 @@ final class CollectionApi {
   }
 
   /**
-   * Returns the collection that a call names, once it has arrived; with {@code partial} at once.
+   * Returns the collection of a request after its initial sync, or immediately if the request sets
+   * {@code partial}.
    */
   static Collection arrived(Database database, JsonNode in) {
     String name = AdminApi.text(in, "collection");
     int seconds = waitSeconds(in);
     if (!in.path("partial").asBoolean() && !database.awaitHere(name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
-          ("collection '%s' was asked for and has not arrived within %d s: no peer or storage has"
-                  + " given all of it yet. Try again, --wait longer, or take what is here by"
-                  + " --partial")
+          ("collection '%s' was requested but has not arrived within %d s: no peer or"
+                  + " storage has delivered the complete collection yet. Try again, increase"
+                  + " --wait, or use --partial to work with the documents that are already on the"
+                  + " node")
               .formatted(name, seconds));
     }
     return database.collection(name);
@@ -65,7 +67,10 @@ final class CollectionApi {
     boolean isFit = wait.isInt() && wait.asInt() >= 0 && wait.asInt() <= WAIT_SECONDS_MAX;
     if (!wait.isMissingNode() && !isFit) {
       throw new Failures.BadInputException(
-          "'wait' must be whole seconds from 0 to " + WAIT_SECONDS_MAX + ", got " + wait);
+          "'wait' must be an integer number of seconds from 0 to "
+              + WAIT_SECONDS_MAX
+              + ", got "
+              + wait);
     }
     return wait.asInt(WAIT_SECONDS);
   }
@@ -96,7 +101,10 @@ final class CollectionApi {
     return Json.node("name", name, "state", state.name().toLowerCase(Locale.ROOT));
   }
 
-  /** What a drop would take, and who is known to have it too; it asks for nothing. */
+  /**
+   * Returns the number of documents that a drop would delete, and the known copies of the
+   * collection. Does not start a download of the collection.
+   */
   private ObjectNode status(JsonNode in) {
     Database database = databases.apply(in);
     String name = AdminApi.text(in, "collection");
@@ -106,7 +114,10 @@ final class CollectionApi {
     return json.setAll(Json.node("copies", copies(scope)));
   }
 
-  /** Only what holds now: a peer that had all yesterday may have dropped it since. */
+  /**
+   * Returns the peers and remote storages that have a complete copy now. Earlier states are
+   * ignored, because a peer may have dropped the collection since.
+   */
   private List<String> copies(ScopeId scope) {
     List<String> copies = new ArrayList<>();
     AdminApi.await(node.replica().status()).peers().stream()

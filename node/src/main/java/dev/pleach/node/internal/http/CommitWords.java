@@ -14,20 +14,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a commit changed, in a few words for people. */
+/** Formats the changes of a commit as short human-readable lines. */
 final class CommitWords {
-  /** Changes that are told of one commit. */
+  /** The maximum number of changes that are listed for one commit. */
   private static final int CHANGES_MAX = 8;
 
   private static final int CHARS_MAX = 160;
 
   private CommitWords() {}
 
-  /** Returns a line for each change, the last of which may say that there are more. */
+  /**
+   * Returns one line for each change. If there are too many changes, the last line indicates that
+   * more follow.
+   */
   static List<String> of(Block block) {
     Payload payload = Payload.of(block);
     if (payload.isVoid()) {
-      return List.of("something that this release cannot read");
+      return List.of("changes that this release cannot read");
     }
     List<String> lines = new ArrayList<>();
     for (Op op : payload.ops()) {
@@ -44,9 +47,10 @@ final class CommitWords {
   }
 
   /**
-   * A container that is made is named by what is put into it, as is a node of a tree that is
-   * emptied; a bound follows what it is about; a removal without a key is a nonce; what was skipped
-   * tells how to read indexes.
+   * Returns false for ops that would add no information for a reader. The creation of a container
+   * and the clearing of a tree node are evident from the values that are written next. A bound op
+   * follows the write that it applies to. A removal without a key is a nonce. A skip op only
+   * defines how indexes are interpreted.
    */
   private static boolean isForPeople(Op op) {
     boolean isNonce =
@@ -101,7 +105,7 @@ final class CommitWords {
     }
     String above = path(container.parent().get());
     if (container.parent().get().type() == ContainerType.REGISTER.number()) {
-      return above; // a string and the text that it is edited as are one for people
+      return above; // a string and its editable text have the same path for a reader
     }
     String step = container.key().map(CommitWords::plain).orElse("[…]");
     return above.isEmpty() ? step : above + "." + step;
@@ -115,7 +119,7 @@ final class CommitWords {
     try {
       return Json.parse("a value", Document.of("v", value).toJson()).path("v").toString();
     } catch (InvalidDocumentException e) {
-      return "…"; // others may write what this release would not
+      return "…"; // other peers may write values that this release rejects
     }
   }
 }

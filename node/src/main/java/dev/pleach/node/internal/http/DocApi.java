@@ -43,14 +43,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The calls about databases, collections and the past of documents. */
+/**
+ * Implements the HTTP endpoints for managing databases, creating and watching collections, and
+ * reading the history of documents.
+ */
 final class DocApi {
-  /** Most changes that wait for a slow watcher; one more ends its answer. */
+  /**
+   * The maximum number of changes that are queued for a slow watcher. One more change ends the
+   * response.
+   */
   private static final int WATCH_QUEUE_MAX = 65_536;
 
   private static final long WATCH_BEAT_SECONDS = 15;
 
-  /** What this node calls a database; "name" is that of a member. */
+  /**
+   * The request field for the local name of a database. The field "name" is the name of a member.
+   */
   private static final String NAME = "databaseName";
 
   private final NodeRuntime node;
@@ -95,7 +103,10 @@ final class DocApi {
     return shown;
   }
 
-  /** Those that are not in memory stay out of it, so their members are not shown. */
+  /**
+   * Lists the databases. Databases that are not in memory are not loaded, so their membership is
+   * omitted.
+   */
   private void list(AdminServer.Lines out) throws IOException {
     Set<DatabaseId> loaded =
         pleach.loadedDatabases().stream().map(Database::id).collect(Collectors.toSet());
@@ -143,7 +154,10 @@ final class DocApi {
     out.send(shown(NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in))));
   }
 
-  /** Returns the database that is named, or else the only one there is. */
+  /**
+   * Returns the database that the request specifies, or the node's only database if the request
+   * specifies none.
+   */
   Database database(JsonNode in) {
     if (in.hasNonNull("database")) {
       return NamedDatabases.find(pleach, AdminApi.text(in, "database"));
@@ -155,12 +169,12 @@ final class DocApi {
               ? "the node has no database: create or join one"
               : "the node has "
                   + count
-                  + " databases: name one by its name or address (--database)");
+                  + " databases: select one by its name or address (--database)");
     }
     return LentDatabases.lend(pleach.databases().get(0));
   }
 
-  /** Returns the names of the collections among some scopes; sorted. */
+  /** Returns the sorted names of the collections that have one of the given scopes. */
   List<String> collectionsOf(Set<ScopeId> scopes) {
     if (scopes.isEmpty()) {
       return List.of();
@@ -174,7 +188,7 @@ final class DocApi {
         .toList();
   }
 
-  /** Returns the number of collections that are here, of the databases in memory. */
+  /** Returns the number of local collections in the databases that are in memory. */
   int collectionCount() {
     return LentDatabases.loaded(pleach).stream()
         .mapToInt(one -> one.collectionsHere().size())
@@ -203,13 +217,13 @@ final class DocApi {
     return json(Document.of(Document.ID, id)).path(Document.ID);
   }
 
-  /** Returns the {@code _id} that a call names. */
+  /** Returns the {@code _id} that a request specifies. */
   static Value id(JsonNode in) {
     ObjectNode holder = Json.node();
     holder.set(Document.ID, in.path("id"));
     return Document.parse(holder.toString())
         .id()
-        .orElseThrow(() -> new Failures.BadInputException("'id' is needed, as JSON"));
+        .orElseThrow(() -> new Failures.BadInputException("'id' is required, as a JSON value"));
   }
 
   static List<String> texts(List<Cid> cids) {
@@ -228,8 +242,8 @@ final class DocApi {
     List<String> warnings =
         database.isClosed()
             ? List.of(
-                "this link gives no right, since the database is closed: 'pleach client database"
-                    + " invite' makes one that does")
+                "this link grants no rights, because the database is private: use 'pleach"
+                    + " client database invite' to create a link that grants a role")
             : List.of();
     out.send(MembersApi.shown(node, node.invite(database), warnings));
   }
@@ -255,7 +269,10 @@ final class DocApi {
     return revision.counts() ? shown : shown.put("counts", false);
   }
 
-  /** All commits, or those that have changed one field, each with the value since. */
+  /**
+   * Sends all commits of a document. If the request has a path, sends only the commits that changed
+   * that field, each with the new value.
+   */
   private void history(JsonNode in, AdminServer.Lines out) throws IOException {
     if (in.has("path")) {
       out.sendEach(collection(in).history(id(in), AdminApi.text(in, "path")), DocApi::json);
@@ -270,7 +287,10 @@ final class DocApi {
     return shown;
   }
 
-  /** Without "to", up to now. */
+  /**
+   * Sends the differences between two revisions. Without "to", the second revision is the current
+   * revision.
+   */
   private void diff(JsonNode in, AdminServer.Lines out) throws IOException {
     Collection collection = collection(in);
     List<Cid> to = in.has("to") ? commits(in, "to") : collection.heads(id(in));
@@ -287,7 +307,7 @@ final class DocApi {
   private static List<Cid> commits(JsonNode in, String name) {
     if (!in.path(name).isArray()) {
       throw new Failures.BadInputException(
-          "'" + name + "' is a list of commits, as doc/history names them");
+          "'" + name + "' must be a list of commits from doc/history");
     }
     List<Cid> commits = new ArrayList<>();
     in.path(name).forEach(commit -> commits.add(Cid.parse(commit.asText())));
@@ -303,7 +323,10 @@ final class DocApi {
     }
   }
 
-  /** Of one field its values, or else each conflict of a document or of all. */
+  /**
+   * Sends the values of one field if the request has a path. Otherwise sends each conflict of one
+   * document or of the whole collection.
+   */
   private void conflicts(JsonNode in, AdminServer.Lines out) throws IOException {
     Collection collection = collection(in);
     if (in.has("path")) {
@@ -328,21 +351,26 @@ final class DocApi {
     Value id = id(in);
     if (collection.findById(id).isPresent()) {
       throw new Failures.BadInputException(
-          "document " + json(id) + " is not deleted; 'doc history' and 'doc at' show what it was");
+          "document "
+              + json(id)
+              + " is not deleted; 'doc history' and 'doc at' show its earlier revisions");
     }
     Document before =
         beforeDelete(collection, id)
             .orElseThrow(
                 () ->
                     new Failures.BadInputException(
-                        "this node knows of no document %s in '%s', not even a deleted one"
+                        "this node has no document %s in '%s', not even a deleted document"
                             .formatted(json(id), collection.name())));
     List<Cid> commits = collection.insertOne(before).commits();
     ObjectNode answer = Json.node("commits", texts(commits));
     out.send(answer.set("restored", json(before)));
   }
 
-  /** Returns a deleted document as it was last there, or empty if it never was. */
+  /**
+   * Returns the last state of a document before its deletion, or empty if the document never
+   * existed.
+   */
   private static Optional<Document> beforeDelete(Collection collection, Value id) {
     Map<Cid, List<Cid>> parents = new HashMap<>();
     collection.history(id).forEach(one -> parents.put(one.commit(), one.parents()));
@@ -360,7 +388,8 @@ final class DocApi {
   }
 
   /**
-   * Sends each change as it comes; an empty object now and then finds out whether anybody listens.
+   * Streams each change as it occurs. A periodic empty object detects a client that has
+   * disconnected.
    */
   private void watch(JsonNode in, AdminServer.Lines out) throws IOException {
     BlockingQueue<ChangeEvent> changes = new LinkedBlockingQueue<>(WATCH_QUEUE_MAX);
@@ -381,7 +410,8 @@ final class DocApi {
         ChangeEvent change = changes.poll(WATCH_BEAT_SECONDS, TimeUnit.SECONDS);
         out.send(change == null ? Json.node() : json(change));
       }
-      throw new IllegalStateException("too slow: changes were lost; find again, then watch");
+      throw new IllegalStateException(
+          "the client reads too slowly and changes were lost; run find again, then watch");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

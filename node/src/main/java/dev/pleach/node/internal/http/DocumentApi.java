@@ -26,12 +26,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The calls that read and write the documents of a collection. */
+/** Implements the HTTP endpoints that read and write the documents of a collection. */
 final class DocumentApi {
   private final Function<JsonNode, Collection> collections;
   private final DocumentFiles files;
 
-  /** Takes what finds the collection that a call names. */
+  /** Creates the endpoints with a function that resolves the collection of a request. */
   DocumentApi(DocumentFiles files, Function<JsonNode, Collection> collections) {
     this.files = files;
     this.collections = collections;
@@ -62,7 +62,7 @@ final class DocumentApi {
   private static Document document(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (!value.isObject()) {
-      throw new Failures.BadInputException("'" + name + "' is needed, as a JSON object");
+      throw new Failures.BadInputException("'" + name + "' is required and must be a JSON object");
     }
     return Document.parse(value.toString());
   }
@@ -79,7 +79,7 @@ final class DocumentApi {
     } else {
       documents.add(document(in, "document"));
     }
-    // What is there already does not matter to an insert, which has to work offline.
+    // An insert must work offline, so it does not wait for the existing documents to be downloaded.
     InsertManyResult result =
         collection(((ObjectNode) in).put("partial", true)).insertMany(documents);
     ObjectNode answer = Json.node("commits", DocApi.texts(result.commits()));
@@ -88,11 +88,14 @@ final class DocumentApi {
     out.send(answer);
   }
 
-  /** As {@code insert}, but what cannot go in keeps nothing else out. */
+  /**
+   * Inserts documents like {@code insert}, but a rejected document does not prevent the others from
+   * being stored.
+   */
   private void importAll(JsonNode in, AdminServer.Lines out) throws IOException {
     JsonNode documents = in.path("documents");
     if (!documents.isArray()) {
-      throw new Failures.BadInputException("'documents' is needed, as a JSON array");
+      throw new Failures.BadInputException("'documents' is required and must be a JSON array");
     }
     out.send(
         ImportCall.take(
@@ -126,7 +129,7 @@ final class DocumentApi {
 
   private void aggregate(JsonNode in, AdminServer.Lines out) throws IOException {
     if (!in.path("stages").isArray()) {
-      throw new Failures.BadInputException("'stages' is needed, as a JSON array");
+      throw new Failures.BadInputException("'stages' is required and must be a JSON array");
     }
     Aggregation plain = collection(in).aggregate(Stage.parseAll(in.path("stages").toString()));
     Aggregation aggregation = language(in).map(plain::sortingIn).orElse(plain);
@@ -139,7 +142,10 @@ final class DocumentApi {
     }
   }
 
-  /** Reads {@code "collation": {"locale": "de"}}; MongoDB writes de_AT, and simple for none. */
+  /**
+   * Parses {@code "collation": {"locale": "de"}}. Also accepts MongoDB's forms: {@code de_AT}, and
+   * {@code simple} for no collation.
+   */
   private static Optional<Locale> language(JsonNode in) {
     JsonNode collation = in.path("collation");
     if (collation.isMissingNode()) {
@@ -154,13 +160,14 @@ final class DocumentApi {
                     .anyMatch(one -> one.getLanguage().equals(language.getLanguage())));
     if (!isKnown || collation.size() != 1) {
       throw new Failures.BadInputException(
-          "a collation has a locale alone, the code of a language such as de or sv; got "
+          "a collation must contain only a locale, which is a language code such as de or"
+              + " sv; got "
               + collation);
     }
     return tag.equals("simple") ? Optional.empty() : Optional.of(language);
   }
 
-  /** A minus before a name leaves it out. */
+  /** Applies a projection. A leading minus excludes a field. */
   private static Find projected(Find find, List<String> fields) {
     String[] left =
         fields.stream()
@@ -172,7 +179,10 @@ final class DocumentApi {
     }
     if (left.length < fields.size()) {
       throw new Failures.BadInputException(
-          "fields " + fields + ": either all are left out, with - before each, or none");
+          "fields "
+              + fields
+              + ": cannot mix included and excluded fields; put -"
+              + " before every field or before none");
     }
     return find.without(left);
   }
@@ -180,7 +190,7 @@ final class DocumentApi {
   private static long wholeNumber(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-      throw new Failures.BadInputException("'" + name + "' must be a whole number, got " + value);
+      throw new Failures.BadInputException("'" + name + "' must be an integer, got " + value);
     }
     return value.longValue();
   }

@@ -30,17 +30,18 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The calls that erase. With {@code "dryRun": true} each says what would go and changes nothing;
- * with {@code "expect"} it does nothing unless so many documents would.
+ * Implements the HTTP endpoints that erase documents, history and collections. With {@code
+ * "dryRun": true}, an endpoint reports what would be erased and changes nothing. With {@code
+ * "expect"}, an endpoint erases only if exactly that number of documents is affected.
  */
 final class ErasureApi {
-  /** Documents that a dry run names. */
+  /** The maximum number of document ids that a dry run lists. */
   private static final int NAMED_MAX = 10;
 
-  /** Documents after which is said how far it has come. */
+  /** The number of documents that are erased between two progress reports. */
   private static final int PART = 2_048;
 
-  /** What each of these calls may be told. */
+  /** The request fields that all erasure endpoints accept. */
   private static final List<String> FIELDS =
       List.of("database", "collection", "wait", "partial", "dryRun", "expect");
 
@@ -62,10 +63,14 @@ final class ErasureApi {
         this::eraseCollection);
   }
 
-  /** Unlike a query, it is never of all documents for want of a filter. */
+  /**
+   * Returns the filter of a request. Unlike in a query, the filter is required, so that a missing
+   * filter never selects all documents.
+   */
   private static Filter filter(JsonNode in) {
     if (!in.path("filter").isObject()) {
-      throw new Failures.BadInputException("'filter' is needed, as a JSON object; {} is all");
+      throw new Failures.BadInputException(
+          "'filter' is required and must be a JSON object; {} matches all documents");
     }
     return Filter.parse(Document.parse(in.path("filter").toString()));
   }
@@ -124,7 +129,10 @@ final class ErasureApi {
     }
   }
 
-  /** One that was dropped everywhere is not listed, and can be erased all the same. */
+  /**
+   * Returns the state of a collection. A collection that was dropped on all devices is not listed,
+   * but can still be erased.
+   */
   private static String state(Database database, String name) {
     try {
       return database.collectionState(name).name().toLowerCase(Locale.ROOT);
@@ -133,13 +141,16 @@ final class ErasureApi {
     }
   }
 
-  /** Refuses a misspelt field, which may be meant to hold back, and who may not erase. */
+  /**
+   * Rejects a request with an unknown field, which could be a misspelled safeguard such as {@code
+   * dryRun}. Also rejects the request if this device may not erase.
+   */
   private void check(JsonNode in, String... more) {
     List<String> known = Stream.concat(FIELDS.stream(), Stream.of(more)).toList();
     for (Map.Entry<String, JsonNode> field : in.properties()) {
       if (!known.contains(field.getKey())) {
         throw new Failures.BadInputException(
-            "nothing was done: '%s' is no field of this call; it has %s"
+            "nothing was done: '%s' is not a field of this request; the valid fields are %s"
                 .formatted(field.getKey(), String.join(", ", known)));
       }
     }
@@ -148,12 +159,15 @@ final class ErasureApi {
         database.isClosed() ? database.members().self().flatMap(Member::role) : Optional.empty();
     if (role.isPresent() && !role.get().mayInvite()) {
       throw new NotAllowedException(
-          "erasing takes an admin, and this device's role is '%s'; ask an admin"
+          "erasing requires the admin role, and this device's role is '%s'; ask an admin"
               .formatted(role.get().word()));
     }
   }
 
-  /** Whatever is meant to hold back must not erase. */
+  /**
+   * Returns a flag. Rejects a value that is not a boolean, so that a malformed safeguard never
+   * causes an erasure.
+   */
   private static boolean isSet(JsonNode in, String field) {
     if (in.has(field) && !in.path(field).isBoolean()) {
       throw new Failures.BadInputException(
@@ -172,7 +186,8 @@ final class ErasureApi {
   private static void requireExpected(JsonNode in, long count) {
     if (in.has("expect") && in.path("expect").asLong(-1) != count) {
       throw new Failures.BadInputException(
-          "the count is %d now, not %s, so nothing was done; try again"
+          ("the number of affected documents is now %d instead of %s, so nothing was done;"
+                  + " try again")
               .formatted(count, in.path("expect")));
     }
   }
@@ -195,7 +210,10 @@ final class ErasureApi {
     out.send(Json.node(counted, count));
   }
 
-  /** Adds to a status who keeps what was erased, and which edits of this device went with it. */
+  /**
+   * Adds two lists to a status: the peers that do not support erasure, and the local edits that
+   * were lost by an erasure.
+   */
   void addTo(ObjectNode status) {
     Erasures erasures = pleach.replica().erasures();
     ArrayNode keeping = status.putArray("peersKeepingErased");

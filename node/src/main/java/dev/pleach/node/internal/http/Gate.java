@@ -16,42 +16,49 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Who may call the HTTP interface.
+ * The rules that decide which requests may use the HTTP API.
  *
- * @param token what callers have to show
- * @param urls under which a proxy publishes the interface
+ * @param token the token that callers must present
+ * @param urls the URLs at which a proxy publishes the API
  */
 public record Gate(Optional<String> token, List<NodeUrl> urls) {
   private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "[::1]");
 
-  /** Numbers to the end: {@code 127.somebody.example} is a name of somebody else's. */
+  /**
+   * Matches only a complete numeric address, because a name such as {@code 127.somebody.example}
+   * can belong to an attacker.
+   */
   private static final Pattern LOOPBACK_NUMBERS = Pattern.compile("127(\\.\\d{1,3}){3}");
 
-  /** Refuses a token that nobody could show, and to publish an interface that has none. */
+  /** Rejects a token that no client could send, and rejects proxy URLs without a token. */
   public Gate {
     urls = List.copyOf(urls);
     if (token.filter(String::isEmpty).isPresent()) {
-      throw new Failures.BadInputException("--http-token is empty: nobody could show it");
+      throw new Failures.BadInputException("--http-token must not be empty");
     }
     if (token.filter(TextDecoder::isDamaged).isPresent()) {
       throw new Failures.BadInputException(
-          "--http-token has letters that Java cannot read in this locale: make it of ASCII");
+          "--http-token contains characters that Java cannot read in this locale: use"
+              + " only ASCII characters");
     }
     if (!urls.isEmpty() && token.isEmpty()) {
       throw new Failures.BadInputException(
-          "--http-url " + urls.get(0) + " would let everybody in: give --http-token");
+          "--http-url " + urls.get(0) + " would give everyone access: set --http-token");
     }
   }
 
-  /** Refuses to listen beyond this machine without a token. */
+  /** Rejects a listen address other than loopback if there is no token. */
   void requireFor(HostPort address) {
     if (!address.resolve().getAddress().isLoopbackAddress() && token.isEmpty()) {
       throw new Failures.BadInputException(
-          "--http " + address + " is not loopback: give --http-token, or use 127.0.0.1");
+          "--http " + address + " is not a loopback address: set --http-token, or use 127.0.0.1");
     }
   }
 
-  /** Returns false for a name that a stranger may have pointed at loopback (DNS rebinding). */
+  /**
+   * Returns true if the {@code Host} header is a loopback name or the host of a proxy URL. An
+   * attacker may have pointed any other name at loopback (DNS rebinding).
+   */
   boolean isOurHost(Headers request) {
     String header = request.getFirst("Host");
     if (header == null) {
@@ -63,7 +70,10 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
         || urls.stream().anyMatch(url -> url.host().equals(name));
   }
 
-  /** Pages of other servers on this machine have another port, and so another origin. */
+  /**
+   * Returns true if the {@code Origin} header is the origin of this server or of a proxy URL. Pages
+   * of other local servers have a different port, and therefore a different origin.
+   */
   boolean isOurOrigin(Headers request) {
     String origin = request.getFirst("Origin");
     String host = request.getFirst("Host");
@@ -73,9 +83,9 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
   }
 
   /**
-   * Returns true if there is no token and the call has come through a proxy, as far as that shows.
-   * A bare {@code proxy_pass} of nginx names loopback as the host and adds no header: HTTP/1.0 is
-   * its only sign.
+   * Returns true if there is no token and the request appears to have come through a proxy. A
+   * minimal {@code proxy_pass} in nginx sends loopback as the host and adds no header, so HTTP/1.0
+   * is the only indication of such a proxy.
    */
   boolean isPublishedWithoutToken(HttpExchange exchange) {
     Stream<String> signs = Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
@@ -95,7 +105,7 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Keeps the token out of logs. */
+  /** Omits the token, so that the token never appears in logs. */
   @Override
   public String toString() {
     return "Gate" + urls;

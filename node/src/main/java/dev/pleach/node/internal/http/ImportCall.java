@@ -13,16 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The call {@code doc/import}: some documents of a file. */
+/**
+ * Implements the endpoint {@code doc/import}, which imports one batch of the documents of a file.
+ */
 final class ImportCall {
   private static final List<String> CHOICES = List.of("refuse", "skip", "replace");
 
   private ImportCall() {}
 
   /**
-   * Takes them all, and returns how many went in, and which did not: {@code index} and {@code why}.
+   * Imports the documents. Returns the counts, and the {@code index} and {@code why} of each
+   * rejected document.
    *
-   * @param existing what becomes of one whose {@code _id} is there, with other fields
+   * @param existing the action for a document whose {@code _id} already exists with different
+   *     fields
    */
   static ObjectNode take(ImportTarget target, String existing, JsonNode given) {
     if (!CHOICES.contains(existing)) {

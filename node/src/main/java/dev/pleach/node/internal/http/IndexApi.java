@@ -15,13 +15,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The calls about the indexes of a collection on this node. */
+/** Implements the HTTP endpoints that manage the indexes of a collection on this node. */
 final class IndexApi {
   private static final int BEAT_SECONDS = 1;
 
   private final Function<JsonNode, Collection> collections;
 
-  /** Takes what finds the collection that a call names. */
+  /** Creates the endpoints with a function that resolves the collection of a request. */
   IndexApi(Function<JsonNode, Collection> collections) {
     this.collections = collections;
   }
@@ -38,7 +38,10 @@ final class IndexApi {
     return in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
   }
 
-  /** Says how far it is until it is ready; whoever hangs up does not end it. */
+  /**
+   * Creates an index, and streams the progress until the index is ready. The build continues if the
+   * client disconnects.
+   */
   private void create(JsonNode in, AdminServer.Lines out) throws IOException {
     Collection collection = collections.apply(in);
     Index index = index(in);
@@ -71,7 +74,7 @@ final class IndexApi {
     Index index = index(in);
     if (!collections.apply(in).dropIndex(index)) {
       throw new Failures.BadInputException(
-          "there is no index on " + index + "; 'index list' shows the existing ones");
+          "there is no index on " + index + "; 'index list' shows the existing indexes");
     }
     out.send(Json.node("dropped", index.paths()));
   }

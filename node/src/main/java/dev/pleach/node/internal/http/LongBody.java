@@ -10,19 +10,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a request says of a body that is bytes: {@code Content-Type}, or {@code ?type=} where that
- * says {@code text/plain} and the like, which web pages may send across origins unasked.
+ * Determines and validates the media type of a binary request body. The type comes from {@code
+ * Content-Type}. For {@code text/plain} and similar types, which web pages may send across origins
+ * without a preflight, the client must use the query parameter {@code ?type=} instead.
  */
 final class LongBody {
   static final String UNKNOWN = "application/octet-stream";
 
-  /** Those that the Fetch standard lists as safe for pages to send. */
+  /** The media types that the Fetch standard lists as safe for web pages to send. */
   private static final Set<String> OF_PAGES =
       Set.of("text/plain", "multipart/form-data", "application/x-www-form-urlencoded");
 
   private static final Pattern TYPE = Pattern.compile("(?:^|&)type=([^&]*)");
 
-  /** A type and its parameters (RFC 9110, section 8.3.1). */
+  /** Matches a media type and its parameters (RFC 9110, section 8.3.1). */
   private static final Pattern MEDIA_TYPE =
       Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+( *; *[\\w!#$&^.+-]+=[\\w!#$&^.+\"/ -]+)*");
 
@@ -30,15 +31,16 @@ final class LongBody {
 
   private LongBody() {}
 
-  /** Returns what is wrong with a request, if anything is. */
+  /** Returns the reason for rejecting a request, or empty if the media type is acceptable. */
   static Optional<String> refusal(HttpExchange exchange) {
     String header = header(exchange);
     String type = header.replaceFirst(";.*", "").strip().toLowerCase(Locale.ROOT);
     if (type.isEmpty() || OF_PAGES.contains(type)) {
       return Optional.of(
-          "Content-Type: say what the bytes are, as in image/jpeg; for text/plain and forms say "
+          "Content-Type must state the type of the content, such as image/jpeg; for"
+              + " text/plain and form data, send "
               + UNKNOWN
-              + ", and ?type=text/plain in the address");
+              + " and add ?type=text/plain to the URL");
     }
     String mediaType = mediaType(exchange);
     return isMediaType(mediaType)
@@ -50,7 +52,7 @@ final class LongBody {
     return Optional.ofNullable(exchange.getRequestHeaders().getFirst("Content-Type")).orElse("");
   }
 
-  /** Returns what the bytes are. */
+  /** Returns the media type of the body, from the query parameter or otherwise from the header. */
   static String mediaType(HttpExchange exchange) {
     String query = exchange.getRequestURI().getRawQuery();
     Matcher named = TYPE.matcher(query == null ? "" : query);
@@ -63,7 +65,10 @@ final class LongBody {
     return text.length() <= TYPE_CHARS_MAX && MEDIA_TYPE.matcher(text).matches();
   }
 
-  /** Returns a media type that may come from anybody as one that can stand in a header. */
+  /**
+   * Returns an untrusted media type if the type is safe to put in a header, and {@link #UNKNOWN}
+   * otherwise.
+   */
   static String safe(String mediaType) {
     return isMediaType(mediaType) ? mediaType : UNKNOWN;
   }

@@ -30,15 +30,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The calls about the members of closed databases. */
+/** Implements the HTTP endpoints that manage the members of private databases. */
 final class MembersApi {
   private final NodeRuntime node;
   private final Function<JsonNode, Database> databases;
 
   /**
-   * Answers for a node.
+   * Creates the endpoints for a node.
    *
-   * @param databases finds the database that a call is about
+   * @param databases resolves the database of a request
    */
   MembersApi(NodeRuntime node, Function<JsonNode, Database> databases) {
     this.node = node;
@@ -54,7 +54,10 @@ final class MembersApi {
         "database/revoke", this::revoke);
   }
 
-  /** Creates the database that a call asks for: open, unless it says {@code "closed": true}. */
+  /**
+   * Creates the requested database. The database is public unless the request has {@code "closed":
+   * true}.
+   */
   static Database create(Pleach pleach, JsonNode in) {
     String name = in.path("name").asText("");
     boolean hasKeyPerCollection = flag(in, "keyPerCollection");
@@ -65,31 +68,41 @@ final class MembersApi {
     }
     if (hasKeyPerCollection) {
       throw new Failures.BadInputException(
-          "'keyPerCollection' says how a closed database is sealed: say that it is closed, too");
+          "'keyPerCollection' sets how a private database is encrypted: also set 'closed'"
+              + " to true");
     }
     if (!name.isEmpty()) {
       throw new Failures.BadInputException(
-          "'name' is what the owner of a closed database is called: say that it is closed, too");
+          "'name' is the name of the owner of a private database: also set 'closed' to true");
     }
     return pleach.createDatabase();
   }
 
-  /** What was meant as yes must not pass for no where rights depend on it. */
+  /**
+   * Returns a flag. Rejects a value that is not a boolean, because access rights depend on the flag
+   * and an intended "yes" must not be read as false.
+   */
   private static boolean flag(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (!value.isMissingNode() && !value.isBoolean()) {
-      throw new Failures.BadInputException("'" + name + "' is true or false, got " + value);
+      throw new Failures.BadInputException("'" + name + "' must be true or false, got " + value);
     }
     return value.asBoolean();
   }
 
-  /** Returns the address of a database and, of a closed one, how this device stands there. */
+  /**
+   * Returns the address of a database. For a private database, also returns the membership of this
+   * device.
+   */
   static ObjectNode shown(Replica replica, Database database) {
     ObjectNode json = Json.node("address", database.address());
     return database.isClosed() ? json.setAll(standing(replica, database)) : json;
   }
 
-  /** Returns this device's role in a closed database or, without one, what stands in the way. */
+  /**
+   * Returns the role of this device in a private database, or the reason why the device has no
+   * role.
+   */
   static ObjectNode standing(Replica replica, Database database) {
     MemberState state =
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::state));
@@ -104,7 +117,7 @@ final class MembersApi {
       json.put(
           "waiting",
           state.member(self).isPresent()
-              ? "this device was removed; a member who may invite others can let it in again"
+              ? "this device was removed; a member who may invite others can add the device again"
               : MemberWords.waiting(!state.members().isEmpty(), database.members().trouble()));
     }
     if (role.isPresent()) {
@@ -126,7 +139,10 @@ final class MembersApi {
     return json;
   }
 
-  /** Returns how many documents hold changes of this device that count for nobody else. */
+  /**
+   * Returns, for each collection, the number of documents with local changes that have no effect on
+   * other devices.
+   */
   private static ObjectNode uncounted(Replica replica, Database database) {
     Map<ScopeId, List<DocumentId>> found =
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::ownUncounted));
@@ -158,8 +174,8 @@ final class MembersApi {
     Database database = databases.apply(in);
     if (!database.isClosed()) {
       throw new Failures.BadInputException(
-          "the database is open and has no members: anyone who has its address may read and write;"
-              + " 'client database create --closed' makes one that has");
+          "the database is public and has no members: anyone who has its address may read"
+              + " and write; 'client database create --closed' creates a private database");
     }
     return database.members();
   }
@@ -182,7 +198,7 @@ final class MembersApi {
     out.send(shown(node, node.withSignals(invite), List.of()));
   }
 
-  /** Returns the answer with a link, and what keeps it from being of use. */
+  /** Returns the response with the invite link, and with a warning if the link may not work. */
   static ObjectNode shown(NodeRuntime node, Invite invite, List<String> warnings) {
     List<String> all = new ArrayList<>(warnings);
     boolean isAlone = invite.peers().isEmpty() && invite.signals().isEmpty();
@@ -190,8 +206,9 @@ final class MembersApi {
     if (!isReachable && node.storages().isEmpty()) {
       all.add(
           (isAlone ? "nobody" : "only this machine")
-              + " can reach this node: to invite others, start it with a --listen that they reach,"
-              + " such as /ip4/0.0.0.0/tcp/4001, or at a relay; behind a proxy, add --announce");
+              + " can reach this node: to invite others, start the node with a --listen address"
+              + " that they can reach, such as /ip4/0.0.0.0/tcp/4001, or an address at a relay;"
+              + " behind a proxy, add --announce");
     }
     ObjectNode answer = Json.node("link", invite.link());
     return all.isEmpty() ? answer : answer.put("warning", String.join("; ", all));
@@ -232,7 +249,7 @@ final class MembersApi {
 
   private void revoke(JsonNode in, AdminServer.Lines out) throws IOException {
     if (in.hasNonNull("member") == in.hasNonNull("device")) {
-      throw new Failures.BadInputException("name a member to remove, or a single device");
+      throw new Failures.BadInputException("specify either a member or a single device to remove");
     }
     if (in.hasNonNull("device")) {
       PeerId device = PeerId.parse(AdminApi.text(in, "device").strip());

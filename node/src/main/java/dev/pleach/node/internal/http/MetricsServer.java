@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Answers {@code GET /health} and {@code GET /metrics} to everybody, with threads of its own: calls
- * that wait for the engine hold up neither.
+ * Serves {@code GET /health} and {@code GET /metrics} without authentication. The server has its
+ * own threads, so API requests that wait for the engine do not delay these endpoints.
  */
 public final class MetricsServer implements AutoCloseable {
   private static final String TEXT = "text/plain; charset=utf-8";
 
-  /** Requests answered at one time; further ones are refused. */
+  /** The maximum number of concurrent requests. Further requests are rejected. */
   private static final int REQUESTS_MAX = 32;
 
   private static final Duration REQUEST_MAX = Duration.ofSeconds(10);
@@ -34,9 +34,9 @@ public final class MetricsServer implements AutoCloseable {
   }
 
   /**
-   * Begins to answer.
+   * Starts the server.
    *
-   * @throws dev.pleach.node.internal.text.Failures.FailedException if the address cannot be had
+   * @throws dev.pleach.node.internal.text.Failures.FailedException if the address cannot be bound
    */
   public static MetricsServer start(HostPort address, Monitor monitor) {
     MetricsServer metrics = new MetricsServer(address, monitor);
@@ -55,14 +55,15 @@ public final class MetricsServer implements AutoCloseable {
       String path = exchange.getRequestURI().getPath();
       if (!exchange.getRequestMethod().matches("GET|HEAD")) {
         exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-        send(exchange, 405, TEXT, "GET is needed; 'pleach client' calls the address of --http\n");
+        send(
+            exchange, 405, TEXT, "GET is needed; 'pleach client' must use the address of --http\n");
       } else if ("/health".equals(path)) {
         Optional<String> complaint = monitor.complaint();
         send(exchange, complaint.isEmpty() ? 200 : 503, TEXT, complaint.orElse("ok\n"));
       } else if ("/metrics".equals(path)) {
         send(exchange, 200, PrometheusText.MEDIA_TYPE, monitor.metrics());
       } else {
-        send(exchange, 404, TEXT, "there are /health and /metrics\n");
+        send(exchange, 404, TEXT, "the available paths are /health and /metrics\n");
       }
     }
   }

@@ -5,31 +5,41 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The requests that are being answered: a server ends behind the last of them, since whoever gets
- * no answer repeats what may have been done. For many threads.
+ * Tracks the active HTTP requests, so that the server can shut down after the last request
+ * completes. A client that gets no response would repeat an operation that may already have been
+ * executed.
+ *
+ * <p>Thread-safe.
  */
 final class OpenRequests {
   /**
-   * Time after an answer in which the client's next request may be on its way: it is to be told
-   * that nobody takes it, or it would be repeated in doubt.
+   * The time after a response during which the client's next request may be in transit. That
+   * request must get an explicit rejection. Otherwise the client would not know whether the request
+   * was executed.
    */
   private static final long NEXT_REQUEST_NANOS = 250_000_000;
 
-  /** The threads that answer. */
+  /** The threads that are handling a request. */
   private final Set<Thread> open = new HashSet<>();
 
-  /** Those among them whose answers have no end. */
+  /** The threads in {@link #open} whose responses are endless. */
   private final Set<Thread> endless = new HashSet<>();
 
   private boolean isEnding;
   private long lastAnswer = System.nanoTime() - NEXT_REQUEST_NANOS;
 
-  /** Begins to answer a request on this thread; false if the server ends and it may not. */
+  /**
+   * Registers a request on the current thread. Returns false if the server is shutting down, in
+   * which case the request must not be handled.
+   */
   synchronized boolean begin() {
     return !isEnding && open.add(Thread.currentThread());
   }
 
-  /** Says that the answer of this thread goes on until the thread is interrupted. */
+  /**
+   * Marks the response of the current thread as endless. The response continues until the thread is
+   * interrupted.
+   */
   synchronized void goOn() {
     endless.add(Thread.currentThread());
     if (isEnding) {
@@ -37,12 +47,12 @@ final class OpenRequests {
     }
   }
 
-  /** Returns true if the answer of this thread is one that goes on. */
+  /** Returns true if the response of the current thread is endless. */
   synchronized boolean isEndless() {
     return endless.contains(Thread.currentThread());
   }
 
-  /** The request of this thread is answered. */
+  /** Records that the request of the current thread is complete. */
   synchronized void end() {
     endless.remove(Thread.currentThread());
     open.remove(Thread.currentThread());
@@ -54,20 +64,20 @@ final class OpenRequests {
     return isEnding;
   }
 
-  /** Lets no request begin any more, ends endless answers, and waits for the others. */
+  /** Rejects new requests, interrupts the endless responses, and waits for the other responses. */
   synchronized void finish(Duration most) throws InterruptedException {
     isEnding = true;
     endless.forEach(Thread::interrupt);
     long deadline = System.nanoTime() + most.toNanos();
     while (!open.isEmpty() && awaitNews(deadline)) {
-      // one less
+      // A request has completed. Check again.
     }
     while (awaitNews(lastAnswer + NEXT_REQUEST_NANOS)) {
-      // not yet
+      // The grace period has not expired yet.
     }
   }
 
-  /** Waits until something has changed; false if the time has come. */
+  /** Waits for a state change. Returns false if the deadline has already passed. */
   private boolean awaitNews(long nanos) throws InterruptedException {
     long millis = (nanos - System.nanoTime()) / 1_000_000;
     if (millis > 0) {

@@ -32,14 +32,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What the page of the node asks for. Nothing here changes anything, or tells what would let
- * somebody join: databases are named by a hash of their id, and topics not at all.
+ * Implements the read-only HTTP endpoints for the node's own web page. The responses contain
+ * nothing that would allow joining a database: databases are identified by a hash of their id, and
+ * topics are omitted.
  */
 final class PageApi {
-  /** Documents that are shown at one time. */
+  /** The maximum number of documents in one page of results. */
   private static final int DOCUMENTS_MAX = 100;
 
-  /** Commits of a document that are shown, the newest. */
+  /**
+   * The maximum number of commits that are returned for a document. The newest commits are
+   * returned.
+   */
   private static final int COMMITS_MAX = 200;
 
   private static final int PREVIEW_CHARS_MAX = 300;
@@ -105,7 +109,10 @@ final class PageApi {
     return database(in).collection(AdminApi.text(in, "collection"));
   }
 
-  /** Those whose text holds what is sought, or all; a page of them, and how many there are. */
+  /**
+   * Sends one page of the documents whose JSON contains the search string, and the total number of
+   * documents. An empty search string matches all documents.
+   */
   private void documents(JsonNode in, AdminServer.Lines out) throws IOException {
     String sought = in.path("sought").asText().toLowerCase(Locale.ROOT);
     Collection collection = collection(in);
@@ -134,14 +141,17 @@ final class PageApi {
         "id", DocApi.json(document).path(Document.ID).toString(), "text", beginning(rest));
   }
 
-  /** Counts code points, so that no letter of two characters is cut in half. */
+  /** Truncates a string by code points, so that no surrogate pair is split. */
   private static String beginning(String text) {
     return text.codePointCount(0, text.length()) > PREVIEW_CHARS_MAX
         ? text.substring(0, text.offsetByCodePoints(0, PREVIEW_CHARS_MAX)) + "…"
         : text;
   }
 
-  /** Ids and documents go as JSON in a text: a page would round their numbers. */
+  /**
+   * Parses the document id of a request. Ids and documents are transferred as JSON inside a string,
+   * because JavaScript would round their numbers.
+   */
   private static Value id(JsonNode in) {
     ObjectNode holder = Json.node();
     holder.set("id", Json.parse("the id", AdminApi.text(in, "id")));
@@ -152,7 +162,10 @@ final class PageApi {
     return document.map(DocApi::json).map(JsonNode::toPrettyString);
   }
 
-  /** The newest commits of a document, oldest first; none of it if the heads are still the same. */
+  /**
+   * Sends the newest commits of a document, oldest first. Omits the commits if the heads have not
+   * changed since the page's last request.
+   */
   private void history(JsonNode in, AdminServer.Lines out) throws IOException {
     Value id = id(in);
     Collection collection = collection(in);
@@ -172,7 +185,7 @@ final class PageApi {
     out.send(answer);
   }
 
-  /** Returns what says in words what a commit of a document changed. */
+  /** Returns a function that describes the changes of a commit of the document. */
   private Function<Revision, List<String>> changes(Database database, String collection, Value id) {
     DocumentId document = database.collection(collection).documentId(id);
     Map<Cid, Block> blocks = new HashMap<>();
@@ -195,7 +208,7 @@ final class PageApi {
     return shown;
   }
 
-  /** The document as it was at a commit. */
+  /** Sends the document as it was at a commit. */
   private void at(JsonNode in, AdminServer.Lines out) throws IOException {
     Cid commit = Cid.parse(AdminApi.text(in, "commit"));
     Optional<Document> then = collection(in).at(id(in), List.of(commit));

@@ -19,9 +19,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The calls about short messages under a topic. */
+/**
+ * Implements the HTTP endpoints that publish short messages to a topic and subscribe to a topic.
+ */
 final class PubsubApi {
-  /** Messages that wait for a slow client; further ones are lost, as they may be on the way. */
+  /**
+   * The maximum number of messages that are queued for a slow client. Further messages are dropped,
+   * as can also happen in the network.
+   */
   private static final int QUEUE_MAX = 1_024;
 
   private static final long BEAT_SECONDS = 15;
@@ -36,7 +41,10 @@ final class PubsubApi {
     return Map.of("p2p/pubsub/publish", this::publish, "p2p/pubsub/subscribe", this::subscribe);
   }
 
-  /** Returns the topic that is named, among the members of a database if that is named too. */
+  /**
+   * Returns the topic of a request. If the request specifies a database, the topic is limited to
+   * the members of that database.
+   */
   private MessageTopic topic(JsonNode in) {
     String name = AdminApi.text(in, "topic");
     MessageTopic topic =
@@ -45,8 +53,8 @@ final class PubsubApi {
             : pleach.topic(name);
     if (!topic.isCarried()) {
       throw new Failures.BadInputException(
-          "no transport of this node carries messages: start it with --transport libp2p, and"
-              + " without --no-p2p and --no-pubsub");
+          "no transport of this node carries messages: start the node with --transport"
+              + " libp2p, and without --no-p2p and --no-pubsub");
     }
     return topic;
   }
@@ -68,7 +76,10 @@ final class PubsubApi {
     }
   }
 
-  /** Sends each message as it comes, and an empty object now and then: is anybody listening? */
+  /**
+   * Streams each message as it arrives. A periodic empty object detects a client that has
+   * disconnected.
+   */
   private void subscribe(JsonNode in, AdminServer.Lines out) throws IOException {
     BlockingQueue<ObjectNode> messages = new LinkedBlockingQueue<>(QUEUE_MAX);
     Watch watch = topic(in).subscribe((from, message) -> messages.offer(json(from, message)));

@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
 
-/** The files of the node's page, which hold no data and load nothing from elsewhere. */
+/**
+ * Serves the static files of the node's web page. The files contain no data and load nothing from
+ * other origins.
+ */
 final class StaticPage {
   private record File(String resource, String type) {}
 
@@ -16,7 +19,10 @@ final class StaticPage {
           "/", new File("node.html", "text/html; charset=utf-8"),
           "/node.js", new File("node.js", "text/javascript; charset=utf-8"));
 
-  /** Styles stand in the page; a script in a document's text would not run. */
+  /**
+   * The content security policy allows the inline styles of the page, and prevents scripts in
+   * document contents from running.
+   */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'unsafe-inline';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 
 /**
- * The body of an answer, whose reading fails where the connection is lost before its end. {@link
- * HttpURLConnection} fails so only where the length was not said.
+ * Reads a response body, and throws if the connection is lost before the end of the body. {@link
+ * HttpURLConnection} detects this case only for a response without a declared length.
  */
 final class WholeAnswer extends FilterInputStream {
   private final long length;

@@ -14,25 +14,27 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that answer requests. One that waits too long for what its client sends is
- * interrupted, which closes the connection, so that clients that stop in the middle hold no thread.
+ * Runs HTTP requests on a thread pool with a read timeout. A thread that waits too long for data
+ * from its client is interrupted, which closes the connection. A stalled client therefore cannot
+ * block a thread.
  *
- * <p>The limit of the JDK's server ({@code sun.net.httpserver.maxReqTime}) is on whole requests,
- * and would cut long files.
+ * <p>The timeout of the JDK's server ({@code sun.net.httpserver.maxReqTime}) applies to the
+ * complete request, and would abort the upload of large files.
  */
 final class Workers extends ThreadPoolExecutor {
   private final long limitNanos;
 
-  /** Since when threads wait for their clients. */
+  /** The time at which each thread started to wait for its client. */
   private final Map<Thread, Long> waiting = new ConcurrentHashMap<>();
 
   private final ScheduledExecutorService watch;
 
   /**
-   * Makes no thread before there is something to do.
+   * Creates the pool. Worker threads are created on demand.
    *
-   * @param most how many requests are answered at one time; further ones are refused
-   * @param limit for a request without a long body, and for each wait within a long body
+   * @param most the maximum number of concurrent requests; further requests are rejected
+   * @param limit the timeout for receiving a request without a binary body, and for each read of a
+   *     binary body
    */
   Workers(int most, Duration limit) {
     super(
@@ -81,14 +83,20 @@ final class Workers extends ThreadPoolExecutor {
     }
   }
 
-  /** Says that the request of this thread has come whole: from here on it may take its time. */
+  /**
+   * Records that the request of the current thread has been received completely. The timeout no
+   * longer applies to the request.
+   */
   void received() {
     if (waiting.remove(Thread.currentThread()) == null) {
-      boolean unused = Thread.interrupted(); // it came all the same, just before the interrupt
+      boolean unused = Thread.interrupted(); // the request arrived just before the interrupt
     }
   }
 
-  /** Returns a body that may be long, as long as it goes on coming. */
+  /**
+   * Wraps a body of any length, so that the timeout applies to each read instead of the complete
+   * body.
+   */
   InputStream longBody(InputStream body) {
     received();
     return new FilterInputStream(body) {

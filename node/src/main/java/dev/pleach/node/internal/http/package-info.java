@@ -1,4 +1,4 @@
-/** The HTTP face of a node: the server, the calls that it answers, and a client. */
+/** Contains the HTTP API of a node: the server, the endpoints and a client. */
 @NullMarked
 package dev.pleach.node.internal.http;
 

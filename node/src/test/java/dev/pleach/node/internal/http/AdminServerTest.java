@@ -27,7 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The HTTP face, spoken to byte by byte: what is not a program of this machine's is refused. */
+/**
+ * Tests the HTTP server with raw requests, including the rejection of requests that do not come
+ * from a local program.
+ */
 @Tag("integration")
 class AdminServerTest {
   private static final String TYPE = "Content-Type: application/json\r\n";
@@ -105,7 +108,7 @@ class AdminServerTest {
     assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
   }
 
-  /** Earlier releases and other programs may have written any name. */
+  /** Earlier releases and other programs may have written any field name. */
   @Test
   void documentWithAFieldNamedAsAFailure_isNone() {
     AdminClient client = new AdminClient(server.address(), Optional.empty());
@@ -118,7 +121,7 @@ class AdminServerTest {
 
   @Test
   void body_isReadInItsCharset() throws IOException {
-    String text = "{\"a\":\"Zo\u00c3\u00ab\"}"; // the bytes of an e with two dots, one by one
+    String text = "{\"a\":\"Zo\u00c3\u00ab\"}"; // the two UTF-8 bytes of an e with diaeresis
     String latin = HOST + "Content-Type: application/json; Charset=\"iso-8859-1\"\r\n";
     assertThat(post("echo", latin, "{\"a\":\"Zo\u00eb\"}")).contains(text);
     String unknown = HOST + "Content-Type: application/json;charset=nonsense\r\n";
@@ -233,7 +236,7 @@ class AdminServerTest {
     }
     assertStatus(
         send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 200);
-    assertStatus(send("GET / HTTP/1.0\r\n" + HOST + "\r\n"), 200); // a balancer's check
+    assertStatus(send("GET / HTTP/1.0\r\n" + HOST + "\r\n"), 200); // a load balancer's health check
   }
 
   @Test
@@ -244,7 +247,7 @@ class AdminServerTest {
     for (String path : List.of("echo", "nothing", "broken", "twice")) {
       post(path, HOST + TYPE, "{}");
     }
-    server.close(); // waits for the end of the last
+    server.close(); // waits until the last request is complete
     assertThat(counters.get(Counters.Count.CALLS)).isEqualTo(4);
     assertThat(counters.get(Counters.Count.CALLS_REFUSED)).isEqualTo(1);
     assertThat(counters.get(Counters.Count.CALL_ERRORS)).isEqualTo(2);
@@ -293,7 +296,10 @@ class AdminServerTest {
     }
   }
 
-  /** Sends all of a request but its last byte, and the server has taken it up by then. */
+  /**
+   * Sends a request except for its last byte. The server has started to handle the request when
+   * this method returns.
+   */
   private Socket begin(int length) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     String head =
@@ -337,7 +343,7 @@ class AdminServerTest {
     assertStatus(post("echo", HOST + TYPE + "Authorization: Bearer secret\r\n", "{}"), 200);
   }
 
-  /** Answers when it is let, and says when it was asked. */
+  /** Signals when a request arrives, and responds only after the test releases the handler. */
   private static final class Slow implements AdminServer.Handler {
     final CountDownLatch asked = new CountDownLatch(1);
     final CountDownLatch let = new CountDownLatch(1);
@@ -361,7 +367,7 @@ class AdminServerTest {
             HostPort.parse("127.0.0.1:0"), Map.of("slow", handler), Map.of(), OPEN, new Counters());
   }
 
-  /** Asks on a connection that the client would keep. */
+  /** Sends a request on a keep-alive connection. */
   private CompletableFuture<String> ask() {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -383,10 +389,10 @@ class AdminServerTest {
     CompletableFuture<Void> closed =
         CompletableFuture.runAsync(() -> server.close(FOR_EVER), NEW_THREAD);
     String other = "";
-    while (!other.startsWith("HTTP/1.1 503 ")) { // else it has not begun to close
+    while (!other.startsWith("HTTP/1.1 503 ")) { // until the shutdown has started
       other = send("GET / HTTP/1.1\r\n" + HOST + "\r\n");
     }
-    assertThat(other).containsIgnoringCase("connection: close").contains("the node is ending");
+    assertThat(other).containsIgnoringCase("connection: close").contains("the node is stopping");
     assertThat(closed).isNotDone();
     slow.let.countDown();
     assertStatus(begun.join(), 200);

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the read timeout of {@link Workers}. */
 class WorkersTest {
   private final Workers workers = new Workers(2, Duration.ofMillis(20));
 
@@ -19,7 +20,7 @@ class WorkersTest {
     workers.shutdownNow();
   }
 
-  /** Completes with whether a wait without an end was interrupted. */
+  /** Blocks until the thread is interrupted, and then completes the future with true. */
   private static void awaitInterrupt(CompletableFuture<Boolean> seen) {
     try {
       new CountDownLatch(1).await();
