@@ -8,12 +8,18 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** A logger that writes to the {@link Log}, and heeds the levels set for slf4j-simple. */
+/**
+ * Writes SLF4J events to the {@link Log}, and respects the levels that are configured for
+ * slf4j-simple.
+ */
 final class EventLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1;
   private static final int UNKNOWN = -1;
 
-  /** Found at the first use: a logger may be made before the settings are read. */
+  /**
+   * The minimum level. The level is resolved on first use, because a logger can be created before
+   * the settings are read.
+   */
   private volatile int least = UNKNOWN;
 
   EventLogger(String name) {
@@ -36,7 +42,8 @@ final class EventLogger extends LegacyAbstractLogger {
         return own;
       }
     }
-    // The details of libraries would drown ours, and may hold what was sent.
+    // Libraries log at INFO or above, because their details would swamp Pleach's log and may
+    // contain transmitted data.
     return Log.chosenLevel()
         .map(level -> name.startsWith("dev.pleach.") ? level : atLeastInfo(level))
         .map(Level::name)

@@ -8,34 +8,36 @@ import java.util.Optional;
 import org.slf4j.event.Level;
 
 /**
- * Where all goes that a node says on standard error. The choices are kept in system properties,
- * since SLF4J makes its provider by itself. For many threads.
+ * Writes all messages of a node to standard error, as lines or as JSON. The configuration is stored
+ * in system properties, because SLF4J instantiates its provider itself.
+ *
+ * <p>Thread-safe.
  */
 public final class Log {
   private static final String FORMAT = "pleach.log.format";
   private static final String LEVEL = "pleach.log.level";
 
-  /** What the command's own messages begin with, unless a format was chosen. */
+  /** The prefix of the command's own messages, unless a format was chosen. */
   private static final String OWN = "pleach";
 
   private Log() {}
 
-  /** How an event is written. */
+  /** The output format of an event. */
   public enum Format {
-    /** Time, level, source and message. */
+    /** A line with the time, the level, the source and the message. */
     LINES,
-    /** An object with these. */
+    /** A JSON object with the time, the level, the source and the message. */
     JSON
   }
 
-  /** Begins the log of a node; to be called before the first logger is made. */
+  /** Initializes the log of a node. Must be called before the first logger is created. */
   public static void begin() {
     if (!LogProvider.isAnotherWanted()) {
       LogProvider.install();
     }
   }
 
-  /** Writes everything in this format from now on, the command's own messages too. */
+  /** Uses the given format for all further output, including the command's own messages. */
   public static void choose(Format format) {
     System.setProperty(FORMAT, format.name());
     LogProvider.install();
@@ -44,18 +46,20 @@ public final class Log {
     }
   }
 
-  /** Leaves out what matters less. */
+  /** Sets the minimum level that is logged. */
   public static void choose(Level level) {
     System.setProperty(LEVEL, level.name());
     LogProvider.install();
   }
 
-  /** Returns true if each line has to be JSON. */
+  /** Returns true if every line must be JSON. */
   public static boolean isJson() {
     return Format.JSON.name().equals(System.getProperty(FORMAT));
   }
 
-  /** Says a message of the command: {@code pleach: ...}, or an event if a format was chosen. */
+  /**
+   * Prints a message of the command, as {@code pleach: ...} or as an event if a format was chosen.
+   */
   public static void say(Level level, String message) {
     if (level.toInt() < chosenLevel().orElse(Level.INFO).toInt()) {
       return;
@@ -67,7 +71,7 @@ public final class Log {
     }
   }
 
-  /** Tells of an exception that has ended a thread. */
+  /** Logs an exception that has terminated a thread. */
   public static void uncaught(Thread thread, Throwable failure) {
     String message = "Exception in thread \"" + thread.getName() + "\"";
     if (LogProvider.isInstalled()) {

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** One event of the log. Either form is one line, whatever a stranger has put into the message. */
+/**
+ * One log event. Both output formats are a single line, even if the message contains untrusted
+ * input.
+ */
 record LogEvent(
     OffsetDateTime time, Level level, String logger, String message, Optional<Throwable> failure) {
   private static final DateTimeFormatter TIME =
@@ -45,7 +48,7 @@ record LogEvent(
     return text.toString().strip();
   }
 
-  /** Writes what would end the line or steer a terminal as JSON does. */
+  /** Escapes line breaks and terminal control characters in JSON notation. */
   static String escaped(String text) {
     StringBuilder plain = new StringBuilder();
     text.codePoints()

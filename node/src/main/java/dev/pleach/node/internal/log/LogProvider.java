@@ -15,16 +15,17 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Leads SLF4J to the {@link Log}. It is named by a system property and is no service, so a program
- * that has this module on its class path keeps its own logger.
+ * Connects SLF4J to the {@link Log}. The provider is selected by a system property and is not
+ * registered as a service, so a program that has this module on its class path keeps its own
+ * logger.
  */
 public final class LogProvider implements SLF4JServiceProvider {
-  /** Begins the properties of slf4j-simple, through which all other commands log. */
+  /** The prefix of the properties of slf4j-simple, which is the logger of all other commands. */
   static final String SIMPLE = "org.slf4j.simpleLogger.";
 
   private static final String PROVIDER = "slf4j.provider";
 
-  /** Stands in our own {@code simplelogger.properties}. */
+  /** A key that appears only in the {@code simplelogger.properties} of this module. */
   private static final String OUR_FILE = "pleach.defaults";
 
   private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
@@ -33,7 +34,7 @@ public final class LogProvider implements SLF4JServiceProvider {
 
   static void install() {
     System.setProperty(PROVIDER, LogProvider.class.getName());
-    // Or SLF4J tells of this choice in a line of its own.
+    // Otherwise SLF4J prints an extra line about the choice of provider.
     System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
   }
 
@@ -41,7 +42,7 @@ public final class LogProvider implements SLF4JServiceProvider {
     return LogProvider.class.getName().equals(System.getProperty(PROVIDER));
   }
 
-  /** Returns true if the user has set up slf4j-simple, or has brought another logger. */
+  /** Returns true if the user has configured slf4j-simple or has supplied another logger. */
   static boolean isAnotherWanted() {
     return System.getProperties().stringPropertyNames().stream()
             .anyMatch(name -> name.startsWith(SIMPLE) || name.equals(PROVIDER))

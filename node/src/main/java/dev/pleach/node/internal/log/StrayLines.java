@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.slf4j.event.Level;
 
-/** Standard error while the log is JSON: each line that a library prints becomes a warning. */
+/**
+ * Replaces standard error while the log format is JSON, and converts each line that a library
+ * prints into a warning event.
+ */
 final class StrayLines extends PrintStream {
-  /** A longer line is cut into several events. */
+  /** The maximum length of a line. A longer line is split into several events. */
   private static final int LINE_BYTES_MAX = 65_536;
 
   private final PrintStream target;

@@ -1,4 +1,4 @@
-/** The log of a running node: lines or JSON. */
+/** Contains the log of a running node, which is written as lines or as JSON. */
 @NullMarked
 package dev.pleach.node.internal.log;
 

@@ -17,6 +17,7 @@ import net.jqwik.api.constraints.Chars;
 import net.jqwik.api.constraints.StringLength;
 import org.slf4j.event.Level;
 
+/** Tests the line and JSON formats of {@link LogEvent}. */
 class LogEventTest {
   private static final OffsetDateTime NOON = OffsetDateTime.parse("2026-01-31T12:00:00+01:00");
 
