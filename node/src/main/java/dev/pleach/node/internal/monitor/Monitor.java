@@ -15,21 +15,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows health and metrics of a node from before it is opened until after it is closed. Health
- * waits for nothing, metrics for two seconds at most. For many threads.
+ * Provides the health and the metrics of a node, from before the node is opened until after the
+ * node is closed. A health check never blocks. Collecting the metrics blocks for at most two
+ * seconds.
+ *
+ * <p>Thread-safe.
  */
 public final class Monitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
   private static final long BEAT_MILLIS = 1_000;
 
-  /** For what engine, store and disk know; a page is without that after this time. */
+  /**
+   * The timeout for the metrics of the engine, the store and the disk. After the timeout, the
+   * response omits these metrics.
+   */
   private static final long FIGURES_MILLIS_MAX = 2_000;
 
   private final Counters counters;
   private final Ticker ticker;
   private final Durations waits = new Durations();
 
-  /** One for the pulse, and one for the figures. */
+  /** One thread runs the health probe, and one thread collects the slow metrics. */
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(2, new DefaultThreadFactory("pleach-monitor", true));
 
@@ -44,12 +50,12 @@ public final class Monitor implements AutoCloseable {
         threads.scheduleWithFixedDelay(this::beat, BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** The node is up. */
+  /** Starts monitoring a node that has been opened. */
   public void watch(NodeRuntime node) {
     pulse = Optional.of(new Pulse(node, ticker, waits));
   }
 
-  /** The node is about to be closed, for good or to be opened anew. */
+  /** Stops monitoring the node, which is about to be closed permanently or for a restart. */
   public void leave(boolean isForGood) {
     isStopping = isForGood;
     pulse = Optional.empty();
@@ -58,8 +64,8 @@ public final class Monitor implements AutoCloseable {
   void beat() {
     try {
       pulse.ifPresent(Pulse::beat);
-    } catch (RuntimeException e) { // or there would be no further beat
-      LOG.debug("the node could not be asked", e);
+    } catch (RuntimeException e) { // an exception would cancel the periodic probe
+      LOG.debug("the health probe failed", e);
     }
   }
 
@@ -70,12 +76,12 @@ public final class Monitor implements AutoCloseable {
         : Optional.of(isStopping ? Trouble.STOPPING : Trouble.STARTING);
   }
 
-  /** Returns a line that says why the node is not healthy, or empty. */
+  /** Returns a line that explains why the node is unhealthy, or empty if the node is healthy. */
   public Optional<String> complaint() {
     return trouble().map(Trouble::line);
   }
 
-  /** Returns the page for Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   public String metrics() {
     String slow =
         pulse
@@ -91,7 +97,10 @@ public final class Monitor implements AutoCloseable {
     return page + slow;
   }
 
-  /** Scrapes share a question that is under way: none piles up before an engine that hangs. */
+  /**
+   * Starts collecting the slow metrics. Concurrent scrapes share one collection, so that requests
+   * do not pile up if the engine hangs.
+   */
   private synchronized CompletableFuture<String> figures(NodeRuntime node) {
     if (figures.isDone()) {
       figures = CompletableFuture.supplyAsync(() -> ask(node), threads);
@@ -107,7 +116,7 @@ public final class Monitor implements AutoCloseable {
         NodeMetrics.engine(page, node);
       }
     } catch (RuntimeException e) {
-      LOG.debug("some metrics are left out", e);
+      LOG.debug("some metrics could not be collected", e);
     }
     return page.toString();
   }

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Names the metrics of a node. Whoever reaches the address reads them, and a node may have very
- * many peers and databases: no label holds an id or a user's text, and no database is opened.
+ * Defines the Prometheus metrics of a node. No label contains an id or user data, and no database
+ * is opened, because anyone who reaches the address can read the metrics and a node can have very
+ * many peers and databases.
  */
 final class NodeMetrics {
   private NodeMetrics() {}
@@ -24,20 +25,23 @@ final class NodeMetrics {
     for (Trouble each : Trouble.values()) {
       reasons.put(each.reason(), trouble.equals(Optional.of(each)) ? 1 : 0);
     }
-    page.gauge("pleach_unhealthy", "1 for the reason that /health gives.", "reason", reasons);
-    page.gauge("pleach_build_info", "The version.", "version", Map.of(Version.text(), 1));
+    page.gauge("pleach_unhealthy", "1 for the reason that /health reports.", "reason", reasons);
+    page.gauge(
+        "pleach_build_info", "The version of the node.", "version", Map.of(Version.text(), 1));
     waits.addTo(
-        page, "pleach_engine_wait_seconds", "How long a tiny task took, given once a second.");
+        page,
+        "pleach_engine_wait_seconds",
+        "Latency of a small probe task that is submitted to the engine once per second.");
   }
 
   static void counters(PrometheusText page, Counters all) {
     page.gauge(
         "pleach_standby",
-        "1 while the node waits for a store that another node holds.",
+        "1 while the node waits for a store that another node has locked.",
         all.isStandby() ? 1 : 0);
     page.counter(
         "pleach_document_writes_total",
-        "Documents changed in the store, for calls and peers.",
+        "Documents changed in the store, by HTTP requests and by peers.",
         all.get(Count.WRITES));
     page.counter("pleach_commits_total", "Batches written to the store.", all.get(Count.COMMITS));
     page.counter(
@@ -45,20 +49,20 @@ final class NodeMetrics {
         "Batches that the store failed to write.",
         all.get(Count.WRITE_ERRORS));
     all.commits()
-        .addTo(page, "pleach_commit_duration_seconds", "How long the store took for a batch.");
-    page.counter("pleach_calls_total", "Calls of the HTTP interface.", all.get(Count.CALLS));
+        .addTo(
+            page, "pleach_commit_duration_seconds", "Time that the store took to write a batch.");
+    page.counter("pleach_calls_total", "Requests to the HTTP API.", all.get(Count.CALLS));
     page.counter(
         "pleach_calls_refused_total",
-        "Calls with bad input or without the token.",
+        "Requests rejected for invalid input or a missing token.",
         all.get(Count.CALLS_REFUSED));
     page.counter(
         "pleach_call_errors_total",
-        "Calls that failed for a reason of the node.",
+        "Requests that failed because of an error in the node.",
         all.get(Count.CALL_ERRORS));
     all.calls()
-        .addTo(page, "pleach_call_duration_seconds", "How long calls took, without streams.");
-    page.counter(
-        "pleach_problems_total", "What went wrong in the background.", "kind", all.problems());
+        .addTo(page, "pleach_call_duration_seconds", "Duration of requests, excluding streams.");
+    page.counter("pleach_problems_total", "Failures in background tasks.", "kind", all.problems());
     page.counter(
         "pleach_connections_total", "Connections made with peers.", all.get(Count.CONNECTIONS));
     page.counter(
@@ -66,14 +70,17 @@ final class NodeMetrics {
     page.counter("pleach_sent_bytes_total", "Bytes synced to peers.", all.get(Count.BYTES_OUT));
   }
 
-  /** Those that begin with {@code process_} have the names that all clients of Prometheus use. */
+  /**
+   * Adds the process metrics. The metrics that start with {@code process_} have the standard names
+   * that all Prometheus clients use.
+   */
   static void process(PrometheusText page, Counters counters) {
-    page.gauge("pleach_heap_used_bytes", "Heap in use, with garbage.", Resources.heapBytes());
+    page.gauge("pleach_heap_used_bytes", "Heap in use, including garbage.", Resources.heapBytes());
     page.gauge(
         "pleach_heap_kept_bytes",
-        "Heap in use after collecting garbage.",
+        "Heap in use after garbage collection.",
         Resources.heapBytesKept());
-    page.gauge("pleach_heap_max_bytes", "What the heap may grow to.", Resources.heapBytesMax());
+    page.gauge("pleach_heap_max_bytes", "Maximum heap size.", Resources.heapBytesMax());
     page.gauge(
         "process_start_time_seconds",
         "When the node started, in Unix time.",
@@ -85,28 +92,35 @@ final class NodeMetrics {
     Resources.openFiles()
         .ifPresent(count -> page.gauge("process_open_fds", "Open files and sockets.", count));
     Resources.openFilesMax()
-        .ifPresent(count -> page.gauge("process_max_fds", "How many may be open.", count));
+        .ifPresent(
+            count ->
+                page.gauge("process_max_fds", "Maximum number of open files and sockets.", count));
   }
 
-  /** Waits for the disk. */
+  /** Adds the disk metrics. May block on the disk. */
   static void disk(PrometheusText page, NodeRuntime node) {
     Resources.disk(node.folder())
         .ifPresent(
             disk -> {
               page.gauge(
-                  "pleach_disk_free_bytes", "Free on the disk of the data directory.", disk.free());
-              page.gauge("pleach_disk_size_bytes", "The size of that disk.", disk.total());
+                  "pleach_disk_free_bytes",
+                  "Free space on the disk of the data directory.",
+                  disk.free());
+              page.gauge(
+                  "pleach_disk_size_bytes",
+                  "Size of the disk of the data directory.",
+                  disk.total());
             });
   }
 
-  /** Waits for the engine and the store. */
+  /** Adds the engine and store metrics. Blocks until the engine and the store respond. */
   static void engine(PrometheusText page, NodeRuntime node) {
     ReplicaStatus status = node.replica().status().toCompletableFuture().join();
     page.gauge("pleach_peers", "Connected peers.", status.peers().size());
     page.gauge("pleach_databases", "Databases, in memory or not.", node.pleach().databaseCount());
     page.gauge(
         "pleach_users_full",
-        "Hosted users whose edits are refused for want of room.",
+        "Hosted users whose edits are rejected because their quota is used up.",
         node.pleach().hostedUsers().stream().filter(HostedUser::isFull).count());
     page.gauge(
         "pleach_peers_behind",
@@ -118,7 +132,7 @@ final class NodeMetrics {
         status.replicators().stream().filter(one -> !one.isConnected() && !one.isPaused()).count());
     page.gauge(
         "pleach_documents",
-        "Documents of all databases, with their catalogues.",
+        "Documents of all databases, including their catalogues.",
         status.documents());
     page.gauge(
         "pleach_documents_in_memory", "Documents whose state is in memory.", status.documentsHot());

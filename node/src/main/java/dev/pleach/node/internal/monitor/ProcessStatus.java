@@ -7,7 +7,9 @@ import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Json;
 
-/** The part of a node's status that is known without its engine and its store. */
+/**
+ * Builds the part of a node's status that is available without querying the engine or the store.
+ */
 public final class ProcessStatus {
   private ProcessStatus() {}
 

@@ -7,18 +7,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Gives the engine of a node a tiny task now and then, and asks its store whether it is there. So
- * health is known at once, however long these take. For many threads.
+ * Probes the health of a node periodically: submits a small task to the engine, and checks that the
+ * store is reachable. The latest result is available immediately, however long a probe takes.
+ *
+ * <p>Thread-safe.
  */
 final class Pulse {
-  /** How long the engine may leave a task waiting before the node is not healthy. */
+  /** The time that a probe task may wait for the engine before the node is unhealthy. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private final NodeRuntime node;
   private final Ticker ticker;
   private final Durations waits;
 
-  /** When the task was given that is still waiting. */
+  /** The submission time of the probe task that is still waiting, if any. */
   private volatile Optional<Long> asked = Optional.empty();
 
   private volatile boolean isStoreAway;

@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What this process takes of the machine; empty where the system does not tell. */
+/**
+ * Measures the memory, processor time, files and disk space that this process uses. A method
+ * returns empty if the operating system does not provide the value.
+ */
 final class Resources {
   private static final Path SELF = Path.of("/proc/self");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d{1,15}) kB");
@@ -24,7 +27,7 @@ final class Resources {
 
   private Resources() {}
 
-  /** The room of a disk, in bytes. */
+  /** The free and the total space of a disk, in bytes. */
   record Disk(long free, long total) {}
 
   static long heapBytes() {
@@ -35,7 +38,7 @@ final class Resources {
     return Runtime.getRuntime().maxMemory();
   }
 
-  /** Returns what was left in each part of the heap when its garbage was last collected. */
+  /** Returns the heap usage after the last garbage collection, summed over all heap pools. */
   static long heapBytesKept() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -65,7 +68,7 @@ final class Resources {
     return ProcessHandle.current().info().totalCpuDuration().map(time -> time.toMillis() / 1e3);
   }
 
-  /** May wait for a disk that hangs. */
+  /** Returns the space of the disk that contains a folder. May block if the disk hangs. */
   static Optional<Disk> disk(Path folder) {
     try {
       FileStore disk = Files.getFileStore(folder);

@@ -2,13 +2,18 @@ package dev.pleach.node.internal.monitor;
 
 import java.util.Locale;
 
-/** Why a node is not healthy. The words are fixed: those of a store may name paths and servers. */
+/**
+ * The reason why a node is unhealthy. The messages are fixed, because the error message of a store
+ * may reveal paths and servers.
+ */
 enum Trouble {
   STARTING("the node is starting"),
   STOPPING("the node is stopping"),
-  STORE_AWAY("the server of the store is out of reach; 'pleach client status' says more"),
-  WRITES_REFUSED("the store refuses writes, as on a full disk; 'pleach client status' says more"),
-  ENGINE_SILENT("the engine does not answer; see to the disk, the memory and the log");
+  STORE_AWAY("the server of the store is unreachable; see 'pleach client status' for details"),
+  WRITES_REFUSED(
+      "the store rejects writes, for example because the disk is full; see 'pleach"
+          + " client status' for details"),
+  ENGINE_SILENT("the engine does not respond; check the disk, the memory and the log");
 
   private final String words;
 
@@ -16,7 +21,7 @@ enum Trouble {
     this.words = words;
   }
 
-  /** Returns the name for programs. */
+  /** Returns the machine-readable name of the reason. */
   String reason() {
     return name().toLowerCase(Locale.ROOT);
   }

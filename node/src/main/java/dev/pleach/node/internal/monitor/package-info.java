@@ -1,4 +1,4 @@
-/** Health and metrics of a running node. */
+/** Provides the health check and the metrics of a running node. */
 @NullMarked
 package dev.pleach.node.internal.monitor;
 
