@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A node in a process of its own, started from this program's class path. */
+/** Runs a node in a child process that uses the class path of this program. */
 public final class NodeProcess implements AutoCloseable {
   private static final String MAIN = "dev.pleach.node.Main";
   private static final long STOP_LIMIT_SECONDS = 10;
 
-  /** For one that soon ends again: what starts fast is better than what is fast in the long run. */
+  /** The JVM options for a short-lived process, which favour startup time over peak performance. */
   private static final List<String> SHORT_LIFE =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
@@ -36,33 +36,37 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /**
-   * Starts {@code pleach start} with a free HTTP port on loopback and waits for its first line. The
-   * process is made for a short life.
+   * Starts {@code pleach start} with a free HTTP port on loopback, and waits for the first line of
+   * output. The JVM is tuned for a short-lived process.
    *
-   * @param log where its messages go
-   * @throws Failures.FailedException if it does not start; the message names the log
+   * @param log the file that receives the messages of the node
+   * @throws Failures.FailedException if the node does not start; the message contains the path of
+   *     the log
    */
   public static NodeProcess start(Path data, Path log, List<String> options) {
     return start(SHORT_LIFE, data, log, options);
   }
 
-  /** Starts one as it would run for long, to be measured. */
+  /** Starts a node with the JVM options of a long-running process, for measurements. */
   public static NodeProcess startToMeasure(Path data, Path log, List<String> options) {
     return start(List.of(), data, log, options);
   }
 
-  /** Starts one with options for its JVM, which go before those of this class. */
+  /**
+   * Starts a node with the given JVM options, which precede the class path and the native access
+   * option.
+   */
   public static NodeProcess start(
       List<String> javaOptions, Path data, Path log, List<String> options) {
     return run("start", javaOptions, data, log, options);
   }
 
-  /** Starts {@code pleach join} with the link of an invite, otherwise as {@link #start}. */
+  /** Starts {@code pleach join} with an invite link. Otherwise behaves like {@link #start}. */
   public static NodeProcess join(Path data, Path log, String link) {
     return join(data, log, link, List.of());
   }
 
-  /** As above, with further options. */
+  /** Starts {@code pleach join} with an invite link and additional options. */
   public static NodeProcess join(Path data, Path log, String link, List<String> options) {
     List<String> all = new ArrayList<>(options);
     all.add(link);
@@ -109,12 +113,12 @@ public final class NodeProcess implements AutoCloseable {
     return greeting.path("peerId").asText();
   }
 
-  /** Returns the address at which others dial this node, its peer id included. */
+  /** Returns the address at which peers dial this node, including the peer id. */
   public String address() {
     return greeting.path("listen").path(0).asText();
   }
 
-  /** Returns HOST:PORT of its HTTP face. */
+  /** Returns the HOST:PORT of the node's HTTP API. */
   public String http() {
     return greeting.path("http").asText();
   }
@@ -127,24 +131,27 @@ public final class NodeProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /** Ends the process as a power cut would, without a chance to tidy up. */
+  /** Kills the process without letting the process clean up, like a power failure. */
   public void kill() {
     process.destroyForcibly();
     await();
   }
 
-  /** Returns the user and system time the process has used so far, in milliseconds. */
+  /** Returns the user and system time that the process has used so far, in milliseconds. */
   public long cpuMillis() {
     return process.toHandle().info().totalCpuDuration().map(d -> d.toMillis()).orElse(0L);
   }
 
-  /** Asks the process to end, waits, and returns its exit code if it did as it was asked. */
+  /**
+   * Asks the process to terminate, and waits. Returns the exit code, or empty if the process did
+   * not exit in time.
+   */
   public Optional<Integer> end() {
     process.destroy();
     return await() ? Optional.of(process.exitValue()) : Optional.empty();
   }
 
-  /** Asks the process to end and waits; kills it if it does not. */
+  /** Asks the process to terminate, and kills the process if it does not exit in time. */
   @Override
   public void close() {
     if (end().isEmpty()) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits a little between two looks at another process, which cannot tell us when it is done. */
+/** Sleeps between polls of another process, which cannot notify this process of its progress. */
 public final class Pause {
   private Pause() {}
 
@@ -17,15 +17,16 @@ public final class Pause {
   }
 
   /**
-   * Looks again and again until something is so.
+   * Polls until a condition is true.
    *
-   * @throws Failures.FailedException if it is not in time
+   * @throws Failures.FailedException if the condition is not true within the timeout
    */
   public static void until(String what, Duration most, BooleanSupplier condition) {
     long from = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - from > most.toNanos()) {
-        throw new Failures.FailedException("waited " + most.toSeconds() + " s in vain: " + what);
+        throw new Failures.FailedException(
+            "timed out after " + most.toSeconds() + " s waiting for the condition: " + what);
       }
       millis(20);
     }

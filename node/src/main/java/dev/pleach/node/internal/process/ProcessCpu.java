@@ -3,7 +3,7 @@ package dev.pleach.node.internal.process;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Processor time that this process has used. */
+/** Measures the processor time that this process has used. */
 public final class ProcessCpu {
   private ProcessCpu() {}
 

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A temporary folder that is gone afterwards. */
+/** A temporary folder that is deleted on close. */
 public final class ScratchFolder implements AutoCloseable {
   private final Path path;
 
@@ -16,7 +16,7 @@ public final class ScratchFolder implements AutoCloseable {
     try {
       path = Files.createTempDirectory(prefix);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a temporary folder: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create a temporary folder: " + e.getMessage(), e);
     }
   }
 
@@ -24,7 +24,7 @@ public final class ScratchFolder implements AutoCloseable {
     return path;
   }
 
-  /** Returns the sizes of all files in it, added up. */
+  /** Returns the total size of all files in the folder. */
   public long bytes() {
     return all().stream().filter(Files::isRegularFile).mapToLong(ScratchFolder::size).sum();
   }

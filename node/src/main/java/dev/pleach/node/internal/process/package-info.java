@@ -1,4 +1,4 @@
-/** Nodes in processes of their own, and what is needed to watch and measure them. */
+/** Starts nodes in child processes, and provides helpers to poll and measure them. */
 @NullMarked
 package dev.pleach.node.internal.process;
 
