@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Types a sequential trace into a document here, block by durable block, while a node in a second
- * process receives it over libp2p on loopback.
+ * Replays a sequential trace into a local document, one durable block at a time, while a node in a
+ * second process receives the blocks over libp2p on loopback.
  */
 public final class LiveReplay {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -91,7 +91,7 @@ public final class LiveReplay {
                         edit(
                             replica, document, editor -> PatchGroups.apply(editor, TEXT, patches)));
     long committedMillis = (System.nanoTime() - started) / 1_000_000;
-    Pause.until("the second process holds everything", LIMIT, () -> isEqual(replica, there));
+    Pause.until("the second process has all blocks", LIMIT, () -> isEqual(replica, there));
     long wallMillis = (System.nanoTime() - started) / 1_000_000;
     long cpuMillis = (ProcessCpu.nanos() - cpuBefore) / 1_000_000;
     long wireBytes = wireBytes(replica) - wireBefore;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Cuts a sequential trace into groups of patches that make up to so many ops each; a single patch
- * of more ops is a group of its own.
+ * Splits a sequential trace into groups of patches with a maximum number of ops. A single patch
+ * that exceeds the maximum forms its own group.
  */
 final class PatchGroups {
   private final Trace trace;
@@ -19,7 +19,7 @@ final class PatchGroups {
     this.opsMax = opsMax;
   }
 
-  /** Hands over every group in order and returns their number. */
+  /** Passes every group to the consumer in order, and returns the number of groups. */
   long forEach(Consumer<List<Trace.Patch>> consumer) {
     List<Trace.Patch> group = new ArrayList<>();
     int ops = 0;
@@ -44,7 +44,7 @@ final class PatchGroups {
     return groups;
   }
 
-  /** Makes the patches one after another on a text. */
+  /** Applies the patches to a text in order. */
   static void apply(DocumentEditor editor, Path text, List<Trace.Patch> patches) {
     for (Trace.Patch patch : patches) {
       if (patch.deleted() > 0) {

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** One way of replaying a trace, run so many times. */
+/** Replays a trace in one mode for a given number of runs, and reports the median cost. */
 public final class ReplayRun {
-  /** The ways; {@code ReplayCommand} says what each does. */
+  /** The replay modes, which the help of {@code ReplayCommand} describes. */
   public enum Mode {
     BLOCKS,
     OPS,
@@ -44,9 +44,9 @@ public final class ReplayRun {
   }
 
   /**
-   * What one run gave.
+   * The result of one run.
    *
-   * @param stored what the store says, if there is one
+   * @param stored the storage cost, if the mode uses a store
    */
   record Outcome(String text, long blocks, long cpuMillis, Optional<StoredReplay.Cost> stored) {}
 
@@ -87,10 +87,10 @@ public final class ReplayRun {
   }
 
   /**
-   * Replays in memory.
+   * Replays the trace in memory.
    *
-   * @param timesMaking whether making the blocks counts
-   * @param oneByOne whether each block is merged before the next is looked at
+   * @param timesMaking whether the measured time includes creating the blocks
+   * @param oneByOne whether each block is merged before the next block is read
    */
   private Outcome merged(boolean timesMaking, boolean oneByOne) {
     TraceGraph source = new TraceGraph(trace);

@@ -5,19 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts the transactions of a trace so that each fits into a block: a recording may begin with a
- * whole book that was pasted.
+ * Splits the transactions of a trace so that each transaction fits into a block. For example, a
+ * recording may start by pasting an entire book.
  */
 final class ShortTransactions {
-  /** Code points of a part; four bytes each at most, so that a block holds them too. */
+  /**
+   * The maximum number of code points in one part of a patch. A code point has at most four bytes,
+   * so the part also fits the byte limit of a block.
+   */
   private static final int PART_MAX = Block.OPS_MAX / 2;
 
-  /** What kinds, positions and lengths of a patch take, counted as code points. */
+  /** The overhead of a patch for its op kinds, positions and lengths, counted in code points. */
   private static final int PATCH_WEIGHT = 6;
 
   private final List<Trace.Transaction> cut = new ArrayList<>();
 
-  /** By transaction of the recording: the one that stands for its end. */
+  /** The index of the last part of each recorded transaction. */
   private final List<Integer> lastOf = new ArrayList<>();
 
   private ShortTransactions() {}
@@ -53,7 +56,7 @@ final class ShortTransactions {
     lastOf.add(cut.size() - 1);
   }
 
-  /** Ends a part and returns the parents of one that follows. */
+  /** Completes a part, and returns the parents for the next part. */
   private List<Integer> end(
       Trace.Transaction transaction, List<Integer> parents, List<Trace.Patch> part) {
     cut.add(new Trace.Transaction(transaction.agent(), parents, part));

@@ -27,7 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
-/** Replays a sequential trace into a durable store, as signed blocks of some ops each. */
+/** Replays a sequential trace into a durable store, as signed blocks with a given number of ops. */
 final class StoredReplay {
   private static final ScopeMembership SCOPE =
       ScopeMembership.open(DatabaseId.of(new byte[32]).scopeSecret("replay"));
@@ -35,8 +35,9 @@ final class StoredReplay {
       new DocumentName(SCOPE.scopeId(), ContainerType.TEXT.number(), Digest.of(new byte[32]));
 
   /**
-   * Closing packs for half a second, and leaves the rest to the next start. By this ticker it has
-   * time for all, so that the size is that of a store at rest, however busy the machine is.
+   * A ticker that never advances. Closing a replica packs blocks for half a second and leaves the
+   * rest to the next start. With this ticker all blocks are packed, so the measured size is the
+   * size of an idle store, however busy the machine is.
    */
   private static final Ticker STANDING = () -> 0;
 
@@ -58,11 +59,11 @@ final class StoredReplay {
   }
 
   /**
-   * What keeping the history costs.
+   * The cost of storing the history.
    *
-   * @param bytes of all files, without those of an empty store
-   * @param loadMillis from a closed store to the text, and closed again
-   * @param readMicros from the open store to the text
+   * @param bytes the size of all files, minus the size of an empty store
+   * @param loadMillis the time to open the store, read the text and close the store
+   * @param readMicros the time to read the text from the open store
    */
   record Cost(long bytes, long loadMillis, long readMicros) {}
 

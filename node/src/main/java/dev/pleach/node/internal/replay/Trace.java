@@ -16,29 +16,30 @@ import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A recorded editing history in the JSON form of the public editing traces, gzipped or not:
- * sequential or concurrent. Positions and lengths count code points. Text that it starts with is
- * pasted by its first transaction.
+ * A recorded editing history, read from the JSON format of the public editing traces. The file can
+ * be gzipped, and the trace can be sequential or concurrent. Positions and lengths count code
+ * points. The first transaction inserts any initial text.
  *
- * @param isConcurrent whether transactions name their parents
- * @param agents number of writers, 1 if sequential
- * @param transactions in the order of the file, which is causal; each fits into a block
- * @param endContent the text that must come out
+ * @param isConcurrent whether transactions list their parents
+ * @param agents the number of writers, which is 1 for a sequential trace
+ * @param transactions the transactions in file order, which is a causal order; each transaction
+ *     fits into a block
+ * @param endContent the expected final text
  */
 public record Trace(
     boolean isConcurrent, int agents, List<Transaction> transactions, String endContent) {
 
   /**
-   * Patches made in one go.
+   * Patches that were made together.
    *
-   * @param agent who made them, from 0
-   * @param parents indexes of the transactions it was made on; empty for the first, and for all of
-   *     a sequential trace
-   * @param patches applied one after another
+   * @param agent the index of the writer, starting at 0
+   * @param parents the indexes of the transactions that this transaction depends on; empty for the
+   *     first transaction and for all transactions of a sequential trace
+   * @param patches the patches, which are applied in order
    */
   record Transaction(int agent, List<Integer> parents, List<Patch> patches) {}
 
-  /** At a position take out so many code points, then put in the text. */
+  /** An edit that deletes a number of code points at a position and then inserts a string there. */
   record Patch(int position, int deleted, String inserted) {
     int opCount() {
       return deleted + inserted.codePointCount(0, inserted.length());
@@ -51,9 +52,9 @@ public record Trace(
   }
 
   /**
-   * Reads a trace.
+   * Reads a trace from a file.
    *
-   * @throws Failures.BadInputException if the file is not there or is no trace
+   * @throws Failures.BadInputException if the file does not exist or is not a trace
    */
   public static Trace read(Path file) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
@@ -75,7 +76,7 @@ public record Trace(
     return e instanceof NoSuchFileException ? "no such file" : String.valueOf(e.getMessage());
   }
 
-  /** Reads the JSON as a stream: traces have millions of numbers. */
+  /** Parses the JSON as a stream, because traces contain millions of numbers. */
   private static final class Reader {
     private final JsonParser parser;
     private final List<Transaction> transactions = new ArrayList<>();
@@ -96,7 +97,7 @@ public record Trace(
         field(parser.currentName());
       }
       if (!(hasTransactions && hasEnd)) {
-        throw new IllegalStateException("a trace has 'txns' and 'endContent'");
+        throw new IllegalStateException("a trace must have 'txns' and 'endContent'");
       }
       if (!startContent.isEmpty()) {
         pasteStart();
@@ -165,7 +166,7 @@ public record Trace(
         int deleted = parser.nextIntValue(-1);
         String inserted = Objects.requireNonNullElse(parser.nextTextValue(), "");
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          parser.skipChildren(); // some recordings tell the time here
+          parser.skipChildren(); // some recordings have a timestamp here
         }
         patches.add(new Patch(position, deleted, inserted));
       }
@@ -174,7 +175,7 @@ public record Trace(
 
     private void expect(JsonToken token) throws IOException {
       if (parser.nextToken() != token) {
-        throw new IllegalStateException("not the form of an editing trace");
+        throw new IllegalStateException("the file does not have the format of an editing trace");
       }
     }
   }

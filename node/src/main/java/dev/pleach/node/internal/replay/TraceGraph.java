@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the blocks of a trace: one per transaction, by one author per writer, unsigned. */
+/**
+ * Creates the unsigned blocks of a trace, with one block per transaction and one author per writer.
+ */
 final class TraceGraph {
   private static final DocumentId DOCUMENT =
       new DocumentName(
@@ -34,7 +36,7 @@ final class TraceGraph {
     this.trace = trace;
   }
 
-  /** Makes the block of the next transaction. */
+  /** Creates the block of the next transaction. */
   Block next() {
     int index = blocks.size();
     Trace.Transaction transaction = trace.transactions().get(index);

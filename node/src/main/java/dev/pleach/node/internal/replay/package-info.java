@@ -1,4 +1,4 @@
-/** Recorded editing histories, typed again into a store or into a node. */
+/** Replays recorded editing histories into a store or a node. */
 @NullMarked
 package dev.pleach.node.internal.replay;
 
