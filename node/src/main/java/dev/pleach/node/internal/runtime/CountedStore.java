@@ -6,7 +6,7 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 
-/** Counts and times commits. */
+/** Wraps a store to count commits and measure their duration. */
 record CountedStore(Store inner, Counters counters) implements ForwardingStore {
   @Override
   public CommitResult commit(Batch batch) {

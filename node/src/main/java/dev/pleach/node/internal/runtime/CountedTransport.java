@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Counts connections and their bytes: what the engine knows of these goes with each peer. */
+/**
+ * Wraps a transport to count connections and transferred bytes. The engine's own counts are per
+ * peer and are lost when the peer disconnects.
+ */
 record CountedTransport(Transport inner, Counters counters) implements Transport {
   @Override
   public void start(TransportListener listener) {

@@ -9,29 +9,31 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * What a node has done since its process started, also where it was opened anew meanwhile. For many
- * threads.
+ * Counts the activity of a node since its process started, across restarts of the node within the
+ * process.
+ *
+ * <p>Thread-safe.
  */
 public final class Counters {
-  /** What is counted. */
+  /** The available counters. */
   public enum Count {
-    /** Batches that the store has written. */
+    /** The batches that the store has written. */
     COMMITS,
-    /** Documents that these have changed, for a call or a peer. */
+    /** The documents that the written batches have changed, for an HTTP request or a peer. */
     WRITES,
-    /** Batches that it failed to write. */
+    /** The batches that the store failed to write. */
     WRITE_ERRORS,
-    /** Calls of the HTTP interface that have ended, in whatever way. */
+    /** The completed HTTP requests, with any result. */
     CALLS,
-    /** Of these, the ones that were refused for what the caller sent. */
+    /** The HTTP requests that were rejected because of the caller's input. */
     CALLS_REFUSED,
-    /** Of these, the ones that failed for a reason of the node. */
+    /** The HTTP requests that failed because of an error in the node. */
     CALL_ERRORS,
-    /** Connections with peers that were made. */
+    /** The established connections to peers. */
     CONNECTIONS,
-    /** Bytes of frames from peers. */
+    /** The bytes of the frames that were received from peers. */
     BYTES_IN,
-    /** Bytes of frames to peers. */
+    /** The bytes of the frames that were sent to peers. */
     BYTES_OUT
   }
 
@@ -55,7 +57,7 @@ public final class Counters {
     return counts.get(what.ordinal());
   }
 
-  /** Returns the count of each kind, by its name in small letters. */
+  /** Returns the number of problems of each kind, keyed by the lower-case name of the kind. */
   public Map<String, Long> problems() {
     Map<String, Long> all = new LinkedHashMap<>();
     for (Problem.Kind kind : Problem.Kind.values()) {
@@ -68,7 +70,7 @@ public final class Counters {
     this.isStandby = isStandby;
   }
 
-  /** Returns true while the node waits for a store that another node holds. */
+  /** Returns true while the node waits for a store that another node has locked. */
   public boolean isStandby() {
     return isStandby;
   }

@@ -27,10 +27,10 @@ import java.util.function.Function;
 import org.slf4j.event.Level;
 
 /**
- * A node's data directory: {@code store/} with everything replicated, {@code keys/} with what makes
- * this device itself.
+ * The data directory of a node. The folder {@code store/} contains all replicated data, and {@code
+ * keys/} contains the identity of this device.
  *
- * @param keyStore of an encrypted one that was opened by its password
+ * @param keyStore the key store of an encrypted directory that was unlocked with its password
  */
 public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   private static final String NAME = "pleach";
@@ -40,10 +40,11 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
   /**
-   * Returns a data directory, which is opened by its whole name.
+   * Returns the data directory at the absolute form of a path.
    *
-   * <p>Started without a locale, earlier releases wrote each byte of a letter in the name of the
-   * folder they were started in as a question mark, and kept the data there. It is found there.
+   * <p>When earlier releases were started without a locale, they replaced each byte of a non-ASCII
+   * character in the name of the working directory with a question mark, and stored the data under
+   * that name. This method finds the data there.
    */
   public static DataDirectory of(Path path) {
     Path whole = path.toAbsolutePath().normalize();
@@ -54,23 +55,25 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     if ((isLost || isElsewhere) && misplaced.exists()) {
       Log.say(
           Level.WARN,
-          ("the data is in '%s', where an earlier release put it because no locale was set:"
-                  + " move it to where you want it while no node runs")
+          ("the data is in '%s', where an earlier release put it because no locale was"
+                  + " set: stop the node and move the data to the intended directory")
               .formatted(misplaced));
       return new DataDirectory(misplaced.toPath(), Optional.empty());
     }
     if (isLost) {
       throw new Failures.BadInputException(
-          "Java cannot name the folder you are in, and so not '%s', in this locale; %s"
+          ("Java cannot encode the name of the working directory in this locale, so '%s'"
+                  + " cannot be resolved; %s")
               .formatted(path, TextDecoder.LOCALE_REMEDY));
     }
     return new DataDirectory(whole, Optional.empty());
   }
 
   /**
-   * Returns where the data of this user lies if no directory is named, as the system has it.
+   * Returns the default data directory of the current user, following the conventions of the
+   * operating system.
    *
-   * @throws Failures.BadInputException if this user has no home
+   * @throws Failures.BadInputException if the user has no home directory
    */
   public static Path usual() {
     return usual(
@@ -80,8 +83,9 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   static Path usual(String system, String home, Function<String, Optional<String>> environment) {
-    if (!Path.of(home).isAbsolute()) { // Java says "?" where nothing is known
-      throw new Failures.BadInputException("this user has no home folder: name one with --data");
+    if (!Path.of(home).isAbsolute()) { // Java reports "?" if the home is unknown
+      throw new Failures.BadInputException(
+          "this user has no home folder: specify a data directory with --data");
     }
     if (system.startsWith("Mac")) {
       return Path.of(home, "Library", "Application Support", NAME);
@@ -90,7 +94,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return environment
         .apply(isWindows ? "LOCALAPPDATA" : "XDG_DATA_HOME")
         .map(Path::of)
-        .filter(Path::isAbsolute) // another counts as none, says the XDG specification
+        .filter(Path::isAbsolute) // the XDG specification ignores relative paths
         .orElse(isWindows ? Path.of(home, "AppData", "Local") : Path.of(home, ".local", "share"))
         .resolve(NAME);
   }
@@ -104,19 +108,21 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   /**
-   * Refuses a directory in which others may write: whoever can rename its entries can put another
-   * store and other keys in their place. On a drive without permissions nobody can forbid it.
+   * Rejects a directory that other users can write to. Anyone who can rename the entries of the
+   * directory can replace the store and the keys. A drive without permissions is accepted, because
+   * write access cannot be restricted there.
    */
   void requireOwn() {
     try {
       if (Files.isDirectory(path) && mayOthersWrite(path) && !ignoresPermissions()) {
         throw new Failures.FailedException(
-            "others may write in the data directory '" + path + "': chmod go-w " + path);
+            "other users can write to the data directory '" + path + "': chmod go-w " + path);
       }
     } catch (UnsupportedOperationException e) {
-      // A file system without such permissions; its own rules hold.
+      // The file system has no POSIX permissions, and its own access rules apply.
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot look at '" + path + "': " + e.getMessage(), e);
+      throw new UncheckedIOException(
+          "cannot read the permissions of '" + path + "': " + e.getMessage(), e);
     }
   }
 
@@ -125,7 +131,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   private boolean ignoresPermissions() throws IOException {
-    Path probe = Files.createTempFile(path, "probe-", ""); // for its owner only
+    Path probe = Files.createTempFile(path, "probe-", ""); // accessible only to its owner
     try {
       return mayOthersWrite(probe);
     } finally {
@@ -134,15 +140,15 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   /**
-   * Returns true if its disk has room for what others have written down at length, and documents
-   * still do not want for any: 2 GiB, of a small disk a tenth.
+   * Returns true if the disk has enough free space to download the attachments of peers and still
+   * leave space for documents. The reserve is 2 GiB, or a tenth of a small disk.
    */
   boolean hasRoomToSpare() {
     try {
       FileStore disk = Files.getFileStore(path);
       return isRoomToSpare(disk.getUsableSpace(), disk.getTotalSpace());
     } catch (IOException e) {
-      return true; // whether there is any shows when it is written
+      return true; // a write will reveal whether there is space
     }
   }
 
@@ -150,33 +156,35 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return free >= Math.min(SPARE_BYTES, whole / SPARE_PART);
   }
 
-  /** Returns true if a password is needed to open it. */
+  /** Returns true if a password is needed to open the directory. */
   public boolean isEncrypted() {
     return FileKeyStore.isEncrypted(path);
   }
 
   /**
-   * Returns this directory, opened by its password. One that is not encrypted is from now on; what
-   * is in it is encrypted when it is opened.
+   * Returns this directory, unlocked with a password. An unencrypted directory becomes encrypted,
+   * and its existing data is encrypted when the store is opened.
    *
-   * @throws dev.pleach.port.WrongPasswordException if it is another one; nothing is changed
+   * @throws dev.pleach.port.WrongPasswordException if the password is wrong; nothing is changed
    */
   public DataDirectory withPassword(byte[] password) {
     if (isInSqlite()) {
       throw new Failures.BadInputException(
           "the documents in '"
               + path
-              + "' are in SQLite, which is not encrypted here: encrypt the disk, or export them"
-              + " and import the archive into an encrypted directory");
+              + "' are stored in SQLite, which this command cannot encrypt: encrypt the disk,"
+              + " or export the documents and import the archive into an encrypted directory");
     }
     if (!isEncrypted() && Files.isDirectory(path.resolve("store"))) {
       requireOwn();
-      openStore().close(); // a node that runs, or damage, shows before anything is changed
+      openStore().close(); // detects a running node or corruption before any change
     }
     return new DataDirectory(path, Optional.of(FileKeyStore.in(path, password)));
   }
 
-  /** Returns true if a program has made it by {@code Pleach.open(folder)}. */
+  /**
+   * Returns true if the directory has the SQLite store that {@code Pleach.open(folder)} creates.
+   */
   boolean isInSqlite() {
     return Files.exists(path.resolve("pleach.db")) && !Files.exists(path.resolve("store"));
   }
@@ -190,9 +198,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return keyStore.map(keys -> plain.withKey(keys.storeKey())).orElse(plain);
   }
 
-  /**
-   * Opens the store of a directory that a node has used before, also on a disk that is only read.
-   */
+  /** Opens the store of a directory that a node has used before. Also works on a read-only disk. */
   public Store openExistingStore() {
     if (!Files.isDirectory(path)) {
       throw new Failures.BadInputException("no data directory '" + path + "'");
@@ -207,13 +213,16 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   }
 
   /**
-   * A store, and the keys to open a replica on it.
+   * An open store, and the keys for opening a replica on the store.
    *
-   * @param store to be closed by who asked for it
+   * @param store the store, which the caller must close
    */
   public record Opened(Store store, KeyStore keys) {}
 
-  /** As {@link #openExistingStore}; while a node runs there, with what it has at this moment. */
+  /**
+   * Opens the store like {@link #openExistingStore}. If a running node uses the store, opens a
+   * snapshot of the current contents.
+   */
   public Opened openBesideNode() {
     try {
       return new Opened(openExistingStore(), Files.isWritable(path) ? keys() : keysToRead());
@@ -229,7 +238,10 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     return keyStore.orElseGet(() -> FileKeyStore.in(path, SystemPorts.entropy()));
   }
 
-  /** What is written to a snapshot has an author of its own, who writes nowhere else. */
+  /**
+   * Returns the keys for a snapshot. Writes to a snapshot use a new author key that is used nowhere
+   * else.
+   */
   private KeyStore keysToRead() {
     KeyStore own = keys();
     KeyStore fresh = InMemKeyStore.create();

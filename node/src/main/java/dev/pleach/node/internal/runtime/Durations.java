@@ -2,7 +2,11 @@ package dev.pleach.node.internal.runtime;
 
 import dev.pleach.node.internal.text.PrometheusText;
 
-/** A histogram of how long something took. For many threads. */
+/**
+ * Collects durations in a histogram.
+ *
+ * <p>Thread-safe.
+ */
 public final class Durations {
   private static final double[] SECONDS = {
     0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
@@ -11,7 +15,7 @@ public final class Durations {
   private final long[] counts = new long[SECONDS.length + 1];
   private double sum;
 
-  /** Counts one that took so many nanoseconds. */
+  /** Records a duration in nanoseconds. */
   public synchronized void add(long nanos) {
     double seconds = nanos / 1e9;
     int bucket = 0;
@@ -22,7 +26,7 @@ public final class Durations {
     sum += seconds;
   }
 
-  /** Adds itself to a page, under a name that ends with {@code _seconds}. */
+  /** Adds the histogram to a metrics page. The name must end with {@code _seconds}. */
   public synchronized void addTo(PrometheusText page, String name, String help) {
     page.histogram(name, help, SECONDS, counts, sum);
   }

@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says whose a token is, by the secrets of {@code --host-for}. A token is a secret itself, and then
- * each device is a user; or a user's name, a full stop, and HMAC-SHA-256 of the name under a secret
- * in lower-case hexadecimal, all in UTF-8. Immutable.
+ * Issues and verifies hosting tokens with the secrets of {@code --host-for}.
+ *
+ * <p>A token has one of two forms. If the token is a secret itself, each device is a separate user.
+ * Otherwise the token is the user name, a full stop, and the HMAC-SHA-256 of the name under a
+ * secret, in lower-case hexadecimal. All strings are encoded as UTF-8.
+ *
+ * <p>Immutable.
  */
 public final class HostTokens {
   private static final int SECRET_CHARS_MIN = 20;
@@ -21,9 +25,9 @@ public final class HostTokens {
   private final List<String> secrets;
 
   /**
-   * Takes secrets; white space around them does not count.
+   * Creates an instance for the given secrets, ignoring white space around each secret.
    *
-   * @throws Failures.BadInputException if one is too short or too long
+   * @throws Failures.BadInputException if a secret is too short or too long
    */
   public HostTokens(List<String> given) {
     secrets = given.stream().map(String::strip).toList();
@@ -32,22 +36,22 @@ public final class HostTokens {
         throw new Failures.BadInputException(
             "the secret of --host-for has "
                 + secret.length()
-                + " characters, and needs "
+                + " characters, but must have "
                 + SECRET_CHARS_MIN
                 + " to "
                 + SECRET_CHARS_MAX
-                + "; 'openssl rand -hex 16' makes one");
+                + "; 'openssl rand -hex 16' generates a secret");
       }
     }
   }
 
-  /** Returns the token of a user, by the first secret. */
+  /** Returns the token of a user, derived from the first secret. */
   public String issue(String user) {
     if (!isName(user)) {
       throw new Failures.BadInputException(
-          "a user's name has 1 to "
+          "a user name must have 1 to "
               + NAME_BYTES_MAX
-              + " bytes, no control characters and no white space around it; got '"
+              + " bytes, no control characters and no leading or trailing white space; got '"
               + user
               + "'");
     }
@@ -65,7 +69,7 @@ public final class HostTokens {
     return user + "." + Digest.hmacSha256(bytes(secret), bytes(user)).hex();
   }
 
-  /** Returns the user of a token that a peer shows, or empty if it is none of ours. */
+  /** Returns the user of the token that a peer presents, or empty if the token is invalid. */
   public Optional<String> user(PeerId peer, String shown) {
     String token = shown.strip();
     if (secrets.stream().anyMatch(secret -> areEqual(secret, token))) {

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The databases that the call on this thread uses. They are released when it ends, so that a node
- * with very many does not keep each in memory that was ever asked for.
+ * Tracks the databases that the HTTP request on the current thread uses, and releases them when the
+ * request ends. A node with very many databases therefore does not keep every requested database in
+ * memory.
  */
 public final class LentDatabases {
   private static final ThreadLocal<List<Database>> LENT = new ThreadLocal<>();
@@ -24,13 +25,19 @@ public final class LentDatabases {
     LENT.remove();
   }
 
-  /** Returns a database that is in use until the call ends; outside of calls, for ever. */
+  /**
+   * Registers a database for release at the end of the request, and returns the database. Outside a
+   * request, the database is never released.
+   */
   public static Database lend(Database database) {
     Optional.ofNullable(LENT.get()).ifPresent(all -> all.add(database));
     return database;
   }
 
-  /** Returns those that are in memory: all, unless there are very many. */
+  /**
+   * Returns the databases that are in memory. These are all databases, unless the node has very
+   * many.
+   */
   public static List<Database> loaded(Pleach pleach) {
     return pleach.loadedDatabases().stream().map(LentDatabases::lend).toList();
   }

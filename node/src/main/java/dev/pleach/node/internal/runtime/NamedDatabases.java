@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The databases of a node by what people call them. */
+/** Finds, creates and joins the databases of a node by their local names. */
 public final class NamedDatabases {
   private static final int NAMES_SHOWN = 100;
 
   private NamedDatabases() {}
 
-  /** Returns the database of a name or an address; unlike a program's call it creates none. */
+  /**
+   * Returns the database with the given name or address. Unlike the library call, this method never
+   * creates a database.
+   */
   public static Database find(Pleach pleach, String given) {
     return named(pleach, given)
         .orElseGet(() -> LentDatabases.lend(pleach.database(address(pleach, given))));
@@ -41,14 +44,14 @@ public final class NamedDatabases {
       throw new Failures.BadInputException(
           "no database has the name or address '"
               + given
-              + "' here; "
+              + "' on this node; "
               + (names.isEmpty()
-                  ? "none has a name, and 'client database list' shows their addresses"
+                  ? "no database has a name, and 'client database list' shows the addresses"
                   : "the names are: " + String.join(", ", names)));
     }
   }
 
-  /** Creates a database; if it cannot have the name, none is left behind. */
+  /** Creates a database with an optional name. If the name cannot be set, no database remains. */
   public static Database create(Pleach pleach, Optional<String> name, Supplier<Database> create) {
     name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.empty()));
     Database database = LentDatabases.lend(create.get());
@@ -60,7 +63,7 @@ public final class NamedDatabases {
     }
   }
 
-  /** Joins a database, unless another one has the name. */
+  /** Joins a database with an optional name. Fails if another database already has the name. */
   public static Database join(
       Pleach pleach, Optional<String> name, Invite invite, Supplier<Database> join) {
     name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.of(invite.database())));
@@ -71,9 +74,10 @@ public final class NamedDatabases {
   private static void requireFree(Pleach pleach, String name, Optional<DatabaseId> own) {
     if (named(pleach, name).filter(one -> !own.equals(Optional.of(one.id()))).isPresent()) {
       throw new Failures.BadInputException(
-          "a database is called '"
+          "a database named '"
               + name
-              + "' here already: take another name, or rename that one");
+              + "' already exists on this node: choose another name, or"
+              + " rename the existing database");
     }
   }
 }

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Which adapters a node is put together from, and where it listens.
+ * The adapters that a node is assembled from, and the addresses on which the node listens.
  *
- * @param store where documents are kept
- * @param transports how peers are reached; empty for a node that stays alone
- * @param listen where peers can dial, each in the form of one of the transports
+ * @param store the store for documents
+ * @param transports the transports for peer connections; empty for a node without peers
+ * @param listen the addresses that peers can dial, each in the format of one of the transports
  */
 public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress> listen) {
   public static final String STORE = "rocksdb";
@@ -32,20 +32,20 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
     listen = List.copyOf(listen);
   }
 
-  /** RocksDB and libp2p. */
+  /** Returns the default adapters, which are RocksDB and libp2p. */
   public static NodeParts usual(List<PeerAddress> listen) {
     return new NodeParts(
         new Choice(STORE, Settings.NONE), List.of(new Choice(TRANSPORT, Settings.NONE)), listen);
   }
 
   /**
-   * An adapter by its name, and what was set for it.
+   * The name and the settings of an adapter.
    *
-   * @param name that of a provider on the class path
-   * @param settings what the user chose
+   * @param name the name of a provider on the class path
+   * @param settings the settings that the user chose
    */
   public record Choice(String name, Settings settings) {
-    /** Reads {@code NAME[,KEY=VALUE...]}, the value of an option. */
+    /** Parses an option value of the form {@code NAME[,KEY=VALUE...]}. */
     public static Choice parse(String option, String text) {
       String[] parts = text.split(",", -1);
       Settings settings = Settings.NONE;
@@ -60,13 +60,13 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
       return new Choice(parts[0], settings);
     }
 
-    /** Returns this choice with one setting more. */
+    /** Returns a copy with one additional setting. */
     public Choice with(String key, String value) {
       return new Choice(name, settings.with(key, value));
     }
   }
 
-  /** Refuses an address to listen on that none of the transports understands. */
+  /** Rejects a listen address that none of the transports supports. */
   void checkAddresses() {
     List<TransportProvider> providers = providers();
     for (PeerAddress address : listen) {
@@ -80,7 +80,7 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
     }
   }
 
-  /** Returns the signalling servers of WebRTC. */
+  /** Returns the signalling servers of the WebRTC transport. */
   List<String> signals() {
     return transports.stream()
         .filter(choice -> choice.name().equals(WEBRTC))
@@ -95,7 +95,7 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
         .toList();
   }
 
-  /** Returns true if documents lie in the data directory. */
+  /** Returns true if the store keeps the documents in the data directory. */
   boolean isInDirectory() {
     return store.name().equals(STORE) || store.name().equals(SQLITE);
   }

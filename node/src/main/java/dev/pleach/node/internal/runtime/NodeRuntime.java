@@ -30,11 +30,14 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A whole node in this process: the one place where ports and adapters are put together. */
+/**
+ * Runs a complete node in this process. This class is the only place where the node's ports and
+ * adapters are wired together.
+ */
 public final class NodeRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-  /** Most of a reason that is logged. */
+  /** The maximum length of a failure reason in the log. */
   private static final int REASON_CHARS_MAX = 500;
 
   private final Path folder;
@@ -66,7 +69,7 @@ public final class NodeRuntime implements AutoCloseable {
   /**
    * Opens a node on a data directory.
    *
-   * @param peers whom it stays connected to while it runs
+   * @param peers the peers that the node stays connected to while the node runs
    */
   public static NodeRuntime open(Path data, NodeParts parts, List<PeerAddress> peers) {
     return open(data, parts, peers, List.of());
@@ -75,7 +78,7 @@ public final class NodeRuntime implements AutoCloseable {
   /**
    * Opens a node on a data directory.
    *
-   * @param topics under which it replicates with everybody while it runs
+   * @param topics the topics whose peers the node replicates with while the node runs
    */
   public static NodeRuntime open(
       Path data, NodeParts parts, List<PeerAddress> peers, List<Topic> topics) {
@@ -85,7 +88,7 @@ public final class NodeRuntime implements AutoCloseable {
   /**
    * Opens a node on a data directory.
    *
-   * @param choices sets what else the user has chosen
+   * @param choices applies the user's other options
    */
   public static NodeRuntime open(
       DataDirectory directory,
@@ -96,7 +99,10 @@ public final class NodeRuntime implements AutoCloseable {
     return open(directory, parts, peers, topics, choices, new Counters());
   }
 
-  /** As above, and goes on counting where an earlier node of this process has ended. */
+  /**
+   * Opens a node on a data directory, and continues the counters of an earlier node of this
+   * process.
+   */
   public static NodeRuntime open(
       DataDirectory directory,
       NodeParts parts,
@@ -118,7 +124,8 @@ public final class NodeRuntime implements AutoCloseable {
       List<Transport> transports = parts.transports(keys);
       if (!topics.isEmpty() && transports.stream().noneMatch(NodeRuntime::findsPeers)) {
         throw new Failures.BadInputException(
-            "--topic needs a transport that finds peers: libp2p without --no-pubsub, or WebRTC, which"
+            "--topic needs a transport that finds peers: libp2p"
+                + " without --no-pubsub, or WebRTC, which"
                 + " --signal URL adds");
       }
       transports.forEach(one -> options.transport(new CountedTransport(one, counters)));
@@ -154,17 +161,17 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /**
-   * Returns the address of a peer as a user gave it.
+   * Validates and returns a peer address that a user entered.
    *
-   * @throws Failures.BadInputException if no transport of this node can dial it
+   * @throws Failures.BadInputException if no transport of this node can dial the address
    */
   public static PeerAddress dialable(Replica replica, PeerAddress peer) {
     if (!replica.canDial(peer)) {
       throw new Failures.BadInputException(
           "'"
               + peer
-              + "' is not an address that this node can dial: give one such as /ip4/192.168.1.2/tcp/4001,"
-              + " or RELAY/p2p-circuit/p2p/PEER through a relay");
+              + "' is not an address that this node can dial: use an address such as"
+              + " /ip4/192.168.1.2/tcp/4001, or RELAY/p2p-circuit/p2p/PEER through a relay");
     }
     return peer;
   }
@@ -176,8 +183,9 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /**
-   * What goes wrong in a topic is said, or a wrong token would show in {@code client status} alone.
-   * Topics may be secrets, so it is named by its place on the command line.
+   * Starts replicating on a topic, and logs discovery failures. Without the log, a wrong token
+   * would appear only in {@code client status}. A topic can be a secret, so the log identifies the
+   * topic by its position on the command line.
    */
   private static ReplicationPool gather(Replica replica, Topic topic, int number) {
     ReplicationPool pool = replica.replicate(topic, PoolOptions.defaults());
@@ -185,7 +193,7 @@ public final class NodeRuntime implements AutoCloseable {
         new PoolListener() {
           @Override
           public void failed(Optional<PeerId> peer, String reason) {
-            if (peer.isEmpty()) { // of peers, who may be many, `client status` tells
+            if (peer.isEmpty()) { // `client status` reports the failures of single peers
               LOG.info("looking for peers of --topic no. {}: {}", number, shortened(reason));
             }
           }
@@ -193,18 +201,24 @@ public final class NodeRuntime implements AutoCloseable {
     return pool;
   }
 
-  /** The words may be a stranger's. */
+  /**
+   * Removes control characters from a reason and truncates the reason, which can come from an
+   * untrusted peer.
+   */
   private static String shortened(String reason) {
     String line = reason.replaceAll("\\p{Cntrl}", " ");
     return line.substring(0, Math.min(line.length(), REASON_CHARS_MAX));
   }
 
-  /** Returns the topic under which an invite gathers its peers over WebRTC. */
+  /** Returns the topic on which the peers of an invite discover each other over WebRTC. */
   public static Topic topic(Invite invite) {
     return invite.topic().orElseGet(() -> topic(invite.database()));
   }
 
-  /** Whoever has the database's address knows it, and nobody else does. */
+  /**
+   * Derives a topic from the address of a database, so that only those who know the address know
+   * the topic.
+   */
   private static Topic topic(DatabaseId database) {
     return new Topic(Digest.sha256(database.address().getBytes(StandardCharsets.UTF_8)).hex());
   }
@@ -225,18 +239,20 @@ public final class NodeRuntime implements AutoCloseable {
   /**
    * Joins the database of an invite.
    *
-   * @throws Failures.BadInputException if its peers are met over WebRTC and this node is not there
+   * @throws Failures.BadInputException if the peers of the invite are reachable only over WebRTC
+   *     and this node does not use WebRTC
    */
   public Database join(Invite invite) {
     return join(invite, Optional.empty());
   }
 
-  /** As above, and sets which of its collections are kept. */
+  /** Joins the database of an invite, and sets the patterns of the collections to sync. */
   public Database join(Invite invite, Optional<List<String>> kept) {
     boolean isNobodyDialled = invite.peers().stream().noneMatch(replica()::canDial);
     if (isNobodyDialled && !invite.signals().isEmpty() && signals.isEmpty()) {
       throw new Failures.BadInputException(
-          "the peers of this invite are reached over WebRTC, which this node does not use: use 'pleach join', or"
+          "the peers of this invite are reached over WebRTC, which this node"
+              + " does not use: use 'pleach join', or"
               + " start the node with --signal "
               + invite.signals().get(0));
     }
@@ -244,7 +260,7 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /**
-   * Syncs through a storage from now on.
+   * Starts syncing through a remote storage.
    *
    * @throws Failures.BadInputException if the address cannot be used
    */
@@ -256,39 +272,45 @@ public final class NodeRuntime implements AutoCloseable {
     }
   }
 
-  /** Returns how it stands with the storages. */
+  /** Returns the status of each remote storage. */
   public List<StorageStatus> storages() {
     return storages.stream().map(StorageSync::status).toList();
   }
 
-  /** Returns how the topics stand that it was opened with. */
+  /** Returns the replication pools of the topics that the node was opened with. */
   public List<ReplicationPool> pools() {
     return pools;
   }
 
-  /** Returns why nothing can be written any more, or empty. */
+  /** Returns the reason why the store rejects all writes, or empty if the store accepts writes. */
   public Optional<String> writesRefused() {
     return store.refusal();
   }
 
-  /** Returns why nothing can be read or written now, as while a database server is away. */
+  /**
+   * Returns the reason why the store currently can neither read nor write, for example because a
+   * database server is unreachable. Returns empty if the store is available.
+   */
   public Optional<String> storeTrouble() {
     return store.trouble();
   }
 
-  /** Returns the room that the store takes, if it knows. */
+  /** Returns the size of the store in bytes, or empty if the store does not know its size. */
   public Optional<Long> storeBytes() {
     return store.bytes().stream().boxed().findAny();
   }
 
-  /** Returns true if the attachments of others are to come here and there is no room for them. */
+  /**
+   * Returns true if the node is configured to download the attachments of peers but lacks the disk
+   * space.
+   */
   public boolean isWaitingForRoom() {
     return options.keepsAttachments() && !options.roomForAttachments().getAsBoolean();
   }
 
   /**
-   * Completes once the disk has room again, after one that was full: opened anew on the same
-   * directory, a node writes again.
+   * Returns a stage that completes when a full disk has free space again. The node accepts writes
+   * again after it is reopened on the same directory.
    */
   public CompletionStage<Void> roomAgain() {
     return store.roomAgain();
@@ -304,7 +326,7 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /**
-   * Completes if a standby may have taken the store over; see {@link
+   * Returns a stage that completes if a standby may have taken over the store. See {@link
    * dev.pleach.port.Store#givenUp}.
    */
   public CompletionStage<String> storeGivenUp() {
@@ -319,7 +341,7 @@ public final class NodeRuntime implements AutoCloseable {
     return pleach.replica();
   }
 
-  /** Makes a database with one collection. */
+  /** Creates a database with one collection. */
   public DatabaseId createDatabase(String collection) {
     Database database = pleach.createDatabase();
     database.createCollection(collection);

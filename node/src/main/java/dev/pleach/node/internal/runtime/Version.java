@@ -2,7 +2,7 @@ package dev.pleach.node.internal.runtime;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** Tells the version of the program from its jar. */
+/** Reads the version of the program from its jar manifest. */
 public final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {

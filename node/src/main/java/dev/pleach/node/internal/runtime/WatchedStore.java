@@ -20,15 +20,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A store that says when it takes nothing any more, and when its disk has room again. It stays
- * refusing even then, as every store does after a failure: whoever wants to go on opens it anew.
+ * Wraps a store to detect when the store rejects all writes, and when the disk has free space
+ * again. Like every store after a failure, the store keeps rejecting writes even then. The caller
+ * must reopen the store to continue.
  */
 final class WatchedStore implements ForwardingStore {
   private static final Batch NOTHING = new Batch(List.of(), List.of(), List.of(), List.of());
 
   private static final long LOOK_AGAIN_SECONDS = 2;
 
-  /** Enough for the store to go on for a while; of a small disk a part of it. */
+  /**
+   * The free space that lets the store continue for a while. On a small disk, a fraction of the
+   * disk is enough.
+   */
   private static final long ROOM_BYTES = 64L << 20;
 
   private static final int ROOM_PART = 20;
@@ -40,21 +44,27 @@ final class WatchedStore implements ForwardingStore {
   private volatile Optional<String> refusal = Optional.empty();
   private volatile boolean isClosed;
 
-  /** The room that there has to be before it is room again; negative until somebody looked. */
+  /**
+   * The usable space that is required before the disk is considered recovered. The value is
+   * negative until the disk is first checked.
+   */
   private volatile long usableMin = -1;
 
-  /** Takes a store and the directory on whose disk it lies. */
+  /** Wraps a store whose data is on the disk of the given directory. */
   WatchedStore(Store store, Path directory) {
     this.store = store;
     this.directory = directory;
   }
 
-  /** Returns why it takes nothing any more, or empty. */
+  /** Returns the reason why the store rejects all writes, or empty if the store accepts writes. */
   Optional<String> refusal() {
     return refusal;
   }
 
-  /** Completes once there is room again, if it was for want of room that a write failed. */
+  /**
+   * Returns a stage that completes when there is free space again, if a write failed because the
+   * disk was full.
+   */
   CompletionStage<Void> roomAgain() {
     return roomAgain;
   }
@@ -68,7 +78,7 @@ final class WatchedStore implements ForwardingStore {
   public CommitResult commit(Batch batch) {
     try {
       CommitResult result = store.commit(batch);
-      if (refusal.isPresent()) { // it was out of reach when somebody looked, and is no longer
+      if (refusal.isPresent()) { // the store was unreachable during the check and has recovered
         refusal = Optional.empty();
       }
       return result;
@@ -79,8 +89,9 @@ final class WatchedStore implements ForwardingStore {
   }
 
   /**
-   * A batch may also fail for a damaged row of its own: then the store takes others. And one that
-   * was merely out of reach goes on by itself.
+   * Checks with an empty batch whether the store rejects all writes. A batch can also fail because
+   * one of its rows is corrupt, in which case the store accepts other batches. A store that was
+   * only unreachable recovers automatically.
    */
   private synchronized void noteIfItRefusesAll() {
     if (isClosed || refusal.isPresent()) {
@@ -99,8 +110,9 @@ final class WatchedStore implements ForwardingStore {
   }
 
   /**
-   * If there is room, it was too little for what the engine was about to write, or it is the disk
-   * itself that needs somebody: then there has to be more.
+   * Starts polling for free space. If there already is free space, either that space was too small
+   * for the engine's write or the disk itself needs attention. In that case, the free space must
+   * grow before the disk is considered recovered.
    */
   private void awaitRoom() {
     usableMin = hasRoom() ? usableBytes() + roomBytes() : 0;
@@ -123,7 +135,10 @@ final class WatchedStore implements ForwardingStore {
     }
   }
 
-  /** Returns 0 where nobody can say, as where a drive was pulled. */
+  /**
+   * Returns the usable space, or 0 if the space is unknown, for example because the drive was
+   * removed.
+   */
   private long usableBytes() {
     try {
       return Files.getFileStore(directory).getUsableSpace();
@@ -140,7 +155,10 @@ final class WatchedStore implements ForwardingStore {
     }
   }
 
-  /** A drive that was pulled may leave an empty folder behind: nobody is to begin anew there. */
+  /**
+   * Returns true if the data directory still exists and a test file can be written. A removed drive
+   * may leave an empty folder behind, in which no new store must be created.
+   */
   boolean hasRoom() {
     if (!Files.isDirectory(directory.resolve("keys"))) {
       return false;
@@ -161,7 +179,7 @@ final class WatchedStore implements ForwardingStore {
       }
       file.force(true);
       return true;
-    } catch (IOException e) { // a quota, or a limit on the length of files
+    } catch (IOException e) { // a quota, or a limit on the file size
       return false;
     }
   }

@@ -1,4 +1,4 @@
-/** A whole node in this process: its data directory, its adapters, its topics. */
+/** Assembles a complete node in this process from its data directory, adapters and topics. */
 @NullMarked
 package dev.pleach.node.internal.runtime;
 

@@ -6,8 +6,9 @@ import java.lang.reflect.Method;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests that {@link CountedTransport} and its nested wrappers delegate every method. */
 class CountedTransportTest {
-  /** The compiler does not tell when a port gets a method with a body. */
+  /** The compiler does not report a missing override when a port gains a default method. */
   @ParameterizedTest
   @ValueSource(
       classes = {

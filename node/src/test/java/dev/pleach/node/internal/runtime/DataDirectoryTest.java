@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the default path, the disk reserve and the SQLite support of {@link DataDirectory}. */
 class DataDirectoryTest {
   private static Path usual(String system, Map<String, String> environment) {
     return DataDirectory.usual(

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how {@link WatchedStore} detects write failures and recovered disk space. */
 @Tag("integration")
 class WatchedStoreTest {
   private static final Batch NOTHING = Batch.ofStates(List.of());
@@ -45,7 +46,10 @@ class WatchedStoreTest {
     }
   }
 
-  /** The engine writes files of megabytes: what is left of a full disk may look like room. */
+  /**
+   * The engine writes files of several megabytes, so a disk can be full for the engine while some
+   * space is still free.
+   */
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void diskThatWasFullWithSomeRoomLeft_hasRoomAgainOnceThereIsMore() throws Exception {
