@@ -21,19 +21,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import picocli.CommandLine;
 
-/** Turns what went wrong into one clear line and the right exit code. */
+/** Converts a failure into a one-line error message and the matching exit code. */
 public final class Failures {
   static final int BAD_USAGE = 2;
   static final int FAILED = 1;
 
-  /** The code with which a JVM ends that is told to end by {@code -XX:+ExitOnOutOfMemoryError}. */
+  /**
+   * The exit code for running out of memory. A JVM uses the same code with {@code
+   * -XX:+ExitOnOutOfMemoryError}.
+   */
   public static final int OUT_OF_MEMORY = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
   private Failures() {}
 
-  /** What the user gave cannot be used; the message names the value and the remedy. */
+  /** Signals that the user's input is invalid. The message contains the value and a remedy. */
   public static final class BadInputException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -42,7 +45,7 @@ public final class Failures {
     }
   }
 
-  /** What was asked for did not work out, for a reason that the message says. */
+  /** Signals that the requested operation failed. The message contains the reason. */
   public static final class FailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -65,7 +68,7 @@ public final class Failures {
     return new BadInputException(
         command.getSubcommands().isEmpty()
             ? "'%s' does not take '%s'; see '%s --help'".formatted(name, given, name)
-            : "'%s' has no command '%s', only: %s"
+            : "'%s' has no command '%s'; the commands are: %s"
                 .formatted(name, given, String.join(", ", command.getSubcommands().keySet())));
   }
 
@@ -95,27 +98,33 @@ public final class Failures {
     return isInput ? BAD_USAGE : FAILED;
   }
 
-  /** Says of a file what is wrong with it, for which Java has the names of its classes. */
+  /**
+   * Returns the message for a failure. For file errors the message is spelled out, because Java
+   * indicates the cause only by the exception class.
+   */
   private static String message(Throwable cause) {
     if (cause.getCause() instanceof FileSystemException inner
         && inner.toString().equals(cause.getMessage())) {
       return message(inner);
     }
     if (cause instanceof NoSuchFileException missing) {
-      return "there is no file or folder for '" + missing.getFile() + "'";
+      return "no such file or folder: '" + missing.getFile() + "'";
     }
     if (cause instanceof AccessDeniedException denied) {
-      return "no permission for '" + denied.getFile() + "'";
+      return "permission denied for '" + denied.getFile() + "'";
     }
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** Returns true if the members of a closed database have not given the right to that. */
+  /**
+   * Returns true if the failure means that this device lacks the required right in a private
+   * database.
+   */
   public static boolean isRefusal(Throwable cause) {
     return cause instanceof NotAllowedException || cause instanceof NotAMemberException;
   }
 
-  /** Returns true if the fault lies with what the user gave, or has no right to. */
+  /** Returns true if the failure was caused by the user's input or by a missing right. */
   public static boolean isInput(Throwable cause) {
     return isRefusal(cause)
         || cause instanceof BadInputException

@@ -7,10 +7,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * HOST:PORT as given on the command line; an IPv6 address stands in brackets.
+ * A HOST:PORT pair from the command line, where an IPv6 address is written in brackets.
  *
- * @param host without brackets
- * @param port 0..65,535; 0 lets the system choose
+ * @param host the host, without brackets
+ * @param port the port, 0..65,535; 0 lets the system choose a port
  */
 public record HostPort(String host, int port) {
   public static HostPort parse(String text) {
@@ -52,7 +52,7 @@ public record HostPort(String host, int port) {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /** Reads an option. */
+  /** Converts an option value for picocli. */
   public static final class Converter implements ITypeConverter<HostPort> {
     @Override
     public HostPort convert(String value) {

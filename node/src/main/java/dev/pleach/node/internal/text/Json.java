@@ -14,41 +14,49 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * JSON in the command's and the HTTP face's own messages. Documents have a JSON form of their own.
+ * Builds, prints and parses the JSON messages of the command and the HTTP API. Documents have their
+ * own JSON encoding.
  */
 public final class Json {
   public static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          // 1.0 and 1 are two values, and 1e400 is none: numbers go on as they were written.
+          // Numbers are passed on as written, because 1.0 and 1 are different values and 1e400 is
+          // not a valid value.
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  /** A byte-order mark, which comes along in {@code "$(cat file)"}. */
+  /** The byte-order mark, which {@code "$(cat file)"} can include in an argument. */
   private static final String MARK = "\ufeff";
 
   private Json() {}
 
-  /** Standard output in UTF-8, whatever the platform says; flushed by whoever writes. */
+  /**
+   * Returns standard output as a UTF-8 stream, regardless of the platform encoding. The caller must
+   * flush the stream.
+   */
   public static PrintStream out() {
     return new PrintStream(System.out, false, StandardCharsets.UTF_8);
   }
 
-  /** Prints one line, and sends it off at once. */
+  /** Prints one line and flushes standard output. */
   public static void print(Object line) {
     PrintStream out = out();
     out.println(line);
     out.flush();
   }
 
-  /** Returns one line of JSON: an object of alternating names and values. */
+  /** Returns a one-line JSON object that is built from alternating names and values. */
   public static String object(Object... namesAndValues) {
     return node(namesAndValues).toString();
   }
 
-  /** Returns an object of alternating names and values; an empty {@code Optional} becomes null. */
+  /**
+   * Returns a JSON object that is built from alternating names and values. An empty {@code
+   * Optional} becomes null.
+   */
   public static ObjectNode node(Object... namesAndValues) {
     ObjectNode object = MAPPER.createObjectNode();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -65,9 +73,9 @@ public final class Json {
   }
 
   /**
-   * Reads JSON from a user.
+   * Parses JSON from a user.
    *
-   * @throws Failures.BadInputException if it is none
+   * @throws Failures.BadInputException if the input is not valid JSON
    */
   public static JsonNode parse(String what, String given) {
     String text = given.startsWith(MARK) ? given.substring(1) : given;

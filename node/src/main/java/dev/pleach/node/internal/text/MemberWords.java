@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 
-/** What people type about the members of closed databases, and what they are told. */
+/**
+ * Parses the roles and invite durations that users enter, and formats the members of a private
+ * database for display.
+ */
 public final class MemberWords {
   private static final Pattern TIME =
       Pattern.compile("(\\d{1,6})\\s*([mhdw])", Pattern.CASE_INSENSITIVE);
@@ -22,9 +25,9 @@ public final class MemberWords {
   private MemberWords() {}
 
   /**
-   * Reads a role, in any letter case.
+   * Parses a role, ignoring case.
    *
-   * @throws Failures.BadInputException if there is none of this name
+   * @throws Failures.BadInputException if there is no role with this name
    */
   public static Role role(String text) {
     return Arrays.stream(Role.values())
@@ -40,15 +43,15 @@ public final class MemberWords {
     return Arrays.stream(Role.values()).map(MemberWords::name).toList();
   }
 
-  /** Returns the name of a role as commands take it. */
+  /** Returns the name of a role in the form that commands accept. */
   public static String name(Role role) {
     return role.name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Reads for how long an invite holds, such as {@code 7d}; empty for {@code never}.
+   * Parses the validity period of an invite, such as {@code 7d}. Returns empty for {@code never}.
    *
-   * @throws Failures.BadInputException if it says no time
+   * @throws Failures.BadInputException if the string is not a duration
    */
   public static Optional<Duration> expires(String text) {
     String wanted = text.strip();
@@ -59,7 +62,7 @@ public final class MemberWords {
     long count = time.matches() ? Long.parseLong(time.group(1)) : 0;
     if (count == 0) {
       throw new Failures.BadInputException(
-          "'" + text + "' is not a time for an invite: use 30m, 12h, 7d, 4w or never");
+          "'" + text + "' is not a valid duration for an invite: use 30m, 12h, 7d, 4w or never");
     }
     return Optional.of(
         switch (time.group(2).toLowerCase(Locale.ROOT)) {
@@ -70,10 +73,13 @@ public final class MemberWords {
         });
   }
 
-  /** Returns what a role allows, after "may"; of none, that it allows nothing. */
+  /**
+   * Returns the rights of a role as a phrase that follows "may". Returns "do nothing" if there is
+   * no role.
+   */
   static String rights(String role) {
     return switch (role) {
-      case "relay" -> "store what it cannot read";
+      case "relay" -> "store data that it cannot read";
       case "read" -> "read";
       case "write" -> "read and write";
       case "admin" -> "read, write and invite others";
@@ -82,31 +88,32 @@ public final class MemberWords {
     };
   }
 
-  /** Returns what this device may do by a role, as a part of a sentence. */
+  /** Returns the rights of a role as a phrase that follows "this device may". */
   public static String rights(Role role) {
     return rights(name(role));
   }
 
   /**
-   * Returns why this device may do nothing yet in a closed database.
+   * Returns the reason why this device has no rights yet in a private database.
    *
-   * @param hasMet whether it has heard who the members are
-   * @param trouble why its invite did not do, if it has one
+   * @param hasMet whether this device has received the list of members
+   * @param trouble the reason why the device's invite failed, if any
    */
   public static String waiting(boolean hasMet, Optional<String> trouble) {
     return hasMet
         ? trouble.orElse(
-            "not a member yet; a device that was not invited needs a link that a member makes by"
-                + " 'pleach client database invite'")
-        : "waiting for a member of the database, or a relay of it; if nobody answers at the addresses"
-            + " of the invite, also join with what 'client database share' prints for a member";
+            "not a member yet; a device that was not invited needs a link that a member"
+                + " creates with 'pleach client database invite'")
+        : "waiting for a member or a relay of the database; if no peer responds at the"
+            + " addresses of the invite, also join with the link that 'client database share'"
+            + " prints on a member's node";
   }
 
   /**
-   * Returns the lines for a terminal.
+   * Formats the members as lines for a terminal.
    *
-   * @param members as {@code database/members} answers them
-   * @param now times of today are told without the date
+   * @param members the members as returned by {@code database/members}
+   * @param now the current time; times of the current day are printed without the date
    */
   public static List<String> list(List<JsonNode> members, Instant now, ZoneId zone) {
     List<String> lines = new ArrayList<>();
@@ -118,11 +125,14 @@ public final class MemberWords {
         lines.add(
             "  device "
                 + device.path("peer").asText()
-                + (device.path("self").asBoolean() ? ", this one" : "")
+                + (device.path("self").asBoolean() ? ", this device" : "")
                 + (device.path("out").asBoolean() ? ", removed" : ""));
       }
       for (JsonNode invite : member.path("invites")) {
-        lines.add("  invite " + invite.asText() + " for further devices; 'revoke' takes it back");
+        lines.add(
+            "  invite "
+                + invite.asText()
+                + " for further devices; use 'revoke' to cancel the invite");
       }
       if (member.path("devices").isEmpty() && member.hasNonNull("role")) {
         lines.add(
@@ -133,7 +143,7 @@ public final class MemberWords {
       }
     }
     if (members.stream().mapToLong(MemberWords::ownerDevices).sum() == 1) {
-      lines.add("One owner, one device: if it is lost, nobody can ever remove it");
+      lines.add("One owner, one device: if the device is lost, nobody can ever remove it");
       lines.add("  → " + StatusText.ANOTHER_OWNER);
     }
     return lines;

@@ -8,10 +8,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Where the HTTP interface of a node is reached, perhaps through a proxy.
+ * The URL of the HTTP API of a node, possibly behind a proxy.
  *
- * @param origin scheme, host and port, as browsers write them
- * @param path empty, or with a slash before it and none behind
+ * @param origin the scheme, host and port, in the form that browsers use
+ * @param path empty, or a path with a leading slash and no trailing slash
  */
 public record NodeUrl(String origin, String path) {
   private static final Pattern URL =
@@ -19,15 +19,16 @@ public record NodeUrl(String origin, String path) {
           "(https?://(?:[a-z0-9._-]+|\\[[0-9a-f:.]+])(?::([0-9]{1,5}))?)(/[a-z0-9._~/-]*)?",
           Pattern.CASE_INSENSITIVE);
 
-  /** Returns the URL of a node that is called directly. */
+  /** Returns the URL of a node that is reached without a proxy. */
   public static NodeUrl of(HostPort address) {
     return new NodeUrl("http://" + address, "");
   }
 
   /**
-   * Reads a URL.
+   * Parses a URL.
    *
-   * @throws Failures.BadInputException if it is none of HTTP or HTTPS, or has more than a path
+   * @throws Failures.BadInputException if the string is not an HTTP or HTTPS URL, or has components
+   *     other than an origin and a path
    */
   public static NodeUrl parse(String text) {
     Matcher url = URL.matcher(text);
@@ -39,7 +40,7 @@ public record NodeUrl(String origin, String path) {
     return new NodeUrl(new WebOrigin(url.group(1)).text(), path);
   }
 
-  /** Returns the host without the port, in small letters; an IPv6 address stands in brackets. */
+  /** Returns the host in lower case, without the port. An IPv6 address is in brackets. */
   public String host() {
     return origin.replaceFirst("^https?://", "").replaceFirst(":\\d+$", "");
   }
@@ -49,7 +50,7 @@ public record NodeUrl(String origin, String path) {
     return origin + path;
   }
 
-  /** Reads an option. */
+  /** Converts an option value for picocli. */
   public static final class Converter implements ITypeConverter<NodeUrl> {
     @Override
     public NodeUrl convert(String value) {
@@ -61,7 +62,7 @@ public record NodeUrl(String origin, String path) {
     }
   }
 
-  /** Reads an option that may be HOST:PORT too. */
+  /** Converts an option value that is either a URL or HOST:PORT. */
   public static final class OrHostPort implements ITypeConverter<NodeUrl> {
     @Override
     public NodeUrl convert(String value) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Version, memory, disk and counters of a status in words. */
+/** Formats the version, memory, disk and counters of a node's status for display. */
 final class ProcessWords {
   private static final long MINUTE = 60;
   private static final long HOUR = 60 * MINUTE;
@@ -13,7 +13,10 @@ final class ProcessWords {
 
   private ProcessWords() {}
 
-  /** Returns no lines for an earlier node, which tells none of this. */
+  /**
+   * Returns the formatted lines, or an empty list for a node of an earlier release that does not
+   * report these fields.
+   */
   static List<String> of(JsonNode status) {
     if (!status.has("uptimeSeconds")) {
       return List.of();
@@ -28,7 +31,7 @@ final class ProcessWords {
     lines.add(
         "  memory: "
             + (memory.hasNonNull("resident") ? size(memory, "resident") + "; " : "")
-            + "the heap has "
+            + "heap usage "
             + size(memory, "heap")
             + " of at most "
             + size(memory, "heapMax"));

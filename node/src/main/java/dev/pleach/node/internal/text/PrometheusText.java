@@ -4,7 +4,9 @@ import java.math.BigDecimal;
 import java.util.Map;
 
 /**
- * Writes metrics in the text format of Prometheus, version 0.0.4. For one thread.
+ * Writes metrics in the text format of Prometheus, version 0.0.4.
+ *
+ * <p>Not thread-safe.
  *
  * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">the format</a>
  */
@@ -13,25 +15,27 @@ public final class PrometheusText {
 
   private final StringBuilder text = new StringBuilder();
 
-  /** Adds a value that may go up and down. */
+  /** Adds a gauge, which is a value that can increase and decrease. */
   public void gauge(String name, String help, Number value) {
     head(name, "gauge", help);
     sample(name, value);
   }
 
-  /** Adds one for each value of a label. */
+  /** Adds a gauge with one sample for each value of a label. */
   public void gauge(String name, String help, String label, Map<String, ? extends Number> values) {
     head(name, "gauge", help);
     values.forEach((which, value) -> sample(name + label(label, which), value));
   }
 
-  /** Adds a value that only grows; its name ends with {@code _total}. */
+  /**
+   * Adds a counter, which is a value that only increases. The name must end with {@code _total}.
+   */
   public void counter(String name, String help, Number value) {
     head(name, "counter", help);
     sample(name, value);
   }
 
-  /** Adds one for each value of a label. */
+  /** Adds a counter with one sample for each value of a label. */
   public void counter(
       String name, String help, String label, Map<String, ? extends Number> values) {
     head(name, "counter", help);
@@ -41,8 +45,9 @@ public final class PrometheusText {
   /**
    * Adds a histogram.
    *
-   * @param bounds the greatest value of each bucket, rising
-   * @param counts of each bucket alone, and a last one of the values beyond all bounds
+   * @param bounds the upper bound of each bucket, in ascending order
+   * @param counts the non-cumulative count of each bucket, followed by the count of the values
+   *     above all bounds
    */
   public void histogram(String name, String help, double[] bounds, long[] counts, double sum) {
     head(name, "histogram", help);

@@ -6,17 +6,22 @@ import io.nayuki.qrcodegen.QrSegment;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A QR code of a text, as a picture for terminals and for pages. Capitals, digits and {@code
- * $%*+-./:} alone take 5.5 bits each, any other text 8 bits a byte. Immutable.
+ * Renders a string as a QR code for terminals and web pages. A string of only upper-case letters,
+ * digits and {@code $%*+-./:} needs 5.5 bits per character. Any other string needs 8 bits per byte.
+ *
+ * <p>Immutable.
  */
 public final class QrCode {
-  /** Longest text that is not in capitals, in bytes of UTF-8. */
+  /** The maximum length, in UTF-8 bytes, of a string that is not in upper case. */
   public static final int BYTES_MAX = 858;
 
-  /** The largest code that phones read off a screen with ease. */
+  /** The largest QR version that phones can easily scan from a screen. */
   private static final int VERSION_MAX = 20;
 
-  /** Light modules around the code on a terminal; readers do with less than the standard's four. */
+  /**
+   * The width of the quiet zone on a terminal, in modules. Scanners accept less than the standard's
+   * four modules.
+   */
   private static final int QUIET = 2;
 
   private final io.nayuki.qrcodegen.QrCode code;
@@ -26,9 +31,10 @@ public final class QrCode {
   }
 
   /**
-   * Draws a text.
+   * Encodes a string.
    *
-   * @throws IllegalArgumentException if it is too long, for most texts {@link #BYTES_MAX}
+   * @throws IllegalArgumentException if the string is too long; the limit for most strings is
+   *     {@link #BYTES_MAX}
    */
   public static QrCode of(String text) {
     try {
@@ -46,7 +52,7 @@ public final class QrCode {
     return code.size;
   }
 
-  /** Returns the colour of a module; around the code all are light. */
+  /** Returns true if a module is dark. All modules outside the code are light. */
   public boolean isDark(int x, int y) {
     return code.getModule(x, y);
   }
@@ -57,8 +63,8 @@ public final class QrCode {
   }
 
   /**
-   * Returns a picture for terminals, two modules to a character, black on white whatever the
-   * terminal's colours are.
+   * Renders the code for a terminal, with two modules per character. The code is black on white,
+   * regardless of the terminal's colours.
    */
   public String terminal() {
     StringBuilder picture = new StringBuilder();
@@ -74,7 +80,7 @@ public final class QrCode {
     return picture.toString();
   }
 
-  /** Returns an SVG picture, with the quiet zone that readers need. */
+  /** Renders the code as an SVG image, including the quiet zone that scanners need. */
   public String svg() {
     StringBuilder path = new StringBuilder();
     for (int y = 0; y < size(); y++) {

@@ -11,19 +11,26 @@ import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Passwords as people type and save them: one that looks the same is the same. */
+/**
+ * Reads passwords from a file, the environment or the terminal. Passwords are normalized, so that
+ * passwords that look the same are equal.
+ */
 public final class Secrets {
   private static final int FILE_BYTES_MAX = 1 << 20;
 
-  /** A file that is no text and shorter is a password in an encoding that nobody can know. */
+  /**
+   * The minimum size of a key file. A shorter file that is not valid text is assumed to be a
+   * password in an unknown encoding.
+   */
   private static final int KEY_FILE_BYTES_MIN = 32;
 
   private Secrets() {}
 
   /**
-   * Reads a password from a file, or takes the file itself for a key if it is no text.
+   * Reads a password from a file. If the file is not valid text, its bytes are used as a key.
    *
-   * @throws Failures.BadInputException if it cannot be read, is empty, or neither of them
+   * @throws Failures.BadInputException if the file cannot be read, is empty, or is neither a
+   *     password nor a key
    */
   public static byte[] read(Path file) {
     byte[] bytes;
@@ -50,7 +57,9 @@ public final class Secrets {
     }
   }
 
-  /** Returns the password in a variable of the environment; an empty one counts as none. */
+  /**
+   * Returns the password in an environment variable, or empty if the variable is unset or empty.
+   */
   public static Optional<byte[]> ofEnvironment(String name) {
     return isInEnvironment(name)
         ? Optional.of(password(name, System.getenv(name)))
@@ -61,7 +70,7 @@ public final class Secrets {
     return !System.getenv().getOrDefault(name, "").isEmpty();
   }
 
-  /** Asks at the terminal, which does not show what is typed; nothing if there is none. */
+  /** Prompts for a password on the terminal without echo. Returns empty if there is no terminal. */
   public static Optional<byte[]> ask(String question) {
     Console console = System.console();
     if (console == null || !Terminal.isThere()) {
@@ -72,14 +81,15 @@ public final class Secrets {
   }
 
   /**
-   * The same for a new one, which a slip of the finger must not spoil.
+   * Prompts twice for a new password, to detect typing errors.
    *
-   * @throws Failures.BadInputException if the two are different
+   * @throws Failures.BadInputException if the two entries differ
    */
   public static Optional<byte[]> askTwice(String question) {
     Optional<byte[]> first = ask(question);
-    if (first.isPresent() && !Arrays.equals(first.get(), ask("Once more: ").orElseThrow())) {
-      throw new Failures.BadInputException("these were two passwords; nothing was changed");
+    if (first.isPresent()
+        && !Arrays.equals(first.get(), ask("Repeat the password: ").orElseThrow())) {
+      throw new Failures.BadInputException("the passwords do not match; nothing was changed");
     }
     return first;
   }
@@ -90,7 +100,9 @@ public final class Secrets {
     }
     if (TextDecoder.isDamaged(text)) {
       throw new Failures.BadInputException(
-          what + " has letters that Java cannot read in this locale; " + TextDecoder.LOCALE_REMEDY);
+          what
+              + " contains characters that Java cannot read in this locale; "
+              + TextDecoder.LOCALE_REMEDY);
     }
     return Normalizer.normalize(text, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8);
   }

@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * The status of a node in words, made of its JSON: who is there, how far behind, what went wrong,
- * and what helps. Fields that an earlier node does not know are left out.
+ * Formats the JSON status of a node as human-readable text: the connected peers, the sync progress,
+ * problems, and remedies. Fields that a node of an earlier release does not report are omitted.
  */
 public final class StatusText {
-  /** What is so as long as a closed database has one device that may do all. */
+  /** The warning for a private database that has only one device with the owner role. */
   public static final String ONLY_OWNER =
-      "no other device belongs to an owner: if this one is lost, nobody can ever remove it";
+      "no other device belongs to an owner: if this device is lost, nobody can ever" + " remove it";
 
-  /** What helps. */
+  /** The remedy for {@link #ONLY_OWNER}. */
   public static final String ANOTHER_OWNER =
-      "invite another device of yours with 'client database invite --own-device', or keep such a"
-          + " link on paper, made with '--expires never'";
+      "invite another of your devices with 'client database invite --own-device', or"
+          + " create such a link with '--expires never' and keep the link on paper";
 
   private static final int REASON_CHARS_MAX = 500;
   private static final int NAMED_MAX = 10;
@@ -42,9 +42,9 @@ public final class StatusText {
   }
 
   /**
-   * Returns the lines.
+   * Returns the status as lines of text.
    *
-   * @param now times of today are told without the date
+   * @param now the current time; times of the current day are printed without the date
    */
   public static List<String> of(JsonNode status, Instant now, ZoneId zone) {
     StatusText text = new StatusText(status, now, zone);
@@ -75,7 +75,8 @@ public final class StatusText {
     }
     if (status.path("scopes").asLong() == 0 && !isAway()) {
       remedy(
-          "create a database with 'client database create', or join one with 'client database join'");
+          "create a database with 'client database create', or join"
+              + " one with 'client database join'");
     }
   }
 
@@ -94,7 +95,7 @@ public final class StatusText {
         && room.path("attachments").asLong() == 0) {
       return;
     }
-    title("Room");
+    title("Disk usage");
     if (room.hasNonNull("store")) {
       lines.add("  store: " + size(room.path("store")));
     }
@@ -103,16 +104,19 @@ public final class StatusText {
       lines.add(
           "  attachments: "
               + size(room.path("attachments"))
-              + (unnamed.asLong() == 0 ? "" : ", " + size(unnamed) + " of it in no document"));
+              + (unnamed.asLong() == 0
+                  ? ""
+                  : ", " + size(unnamed) + " of which no document references"));
     }
     if (room.hasNonNull("limit")) {
       lines.add("  limit: " + size(room.path("limit")));
     }
     if (room.path("overLimit").asBoolean()) {
-      lines.add("    it cannot be kept: documents, and attachments stored here, take more");
-      remedy("raise --room, or make room with 'client collection drop' and 'client compact'");
+      lines.add(
+          "    the limit is exceeded: documents and locally added attachments need more space");
+      remedy("raise --room, or free space with 'client collection drop' and 'client compact'");
     } else if (room.path("store").asLong() > room.path("limit").asLong(Long.MAX_VALUE)) {
-      remedy("what is above it is the log and deleted data: 'client compact' gives that back");
+      remedy("the excess is the store's log and deleted data: 'client compact' frees that space");
     }
   }
 
@@ -123,7 +127,7 @@ public final class StatusText {
   private void closedDatabases() {
     JsonNode databases = status.path("closedDatabases");
     if (!databases.isEmpty()) {
-      title("Closed databases");
+      title("Private databases");
     }
     for (JsonNode database : databases) {
       lines.add("  " + database.path("address").asText());
@@ -153,12 +157,13 @@ public final class StatusText {
       String collection = plain(TextNode.valueOf(each.getKey()));
       lines.add(
           ("    %s of '%s' with changes of this device that nobody else accepts, made"
-                  + " before it was told that it may not write there")
+                  + " before the device learned that it may not write there")
               .formatted(count(each.getValue(), "document"), collection));
       remedy(
-          "save them with 'client doc export "
+          "save the documents with 'client doc export "
               + collection
-              + " FILE --uncounted'; they count again once an admin gives the right to write back");
+              + " FILE --uncounted'; the changes take effect again when an admin restores write"
+              + " access");
     }
   }
 
@@ -169,13 +174,17 @@ public final class StatusText {
       title("Erasures");
     }
     for (JsonNode peer : keeping) {
-      lines.add("  " + peer.asText() + " keeps what was erased: its release knows no erasures");
-      remedy("update it; it erases at its next start");
+      lines.add(
+          "  "
+              + peer.asText()
+              + " keeps erased data, because its release does not support erasure");
+      remedy("update that peer; the peer erases the data at its next start");
     }
     for (int i = Math.max(0, lost.size() - NAMED_MAX); i < lost.size(); i++) {
       JsonNode one = lost.path(i);
       lines.add(
-          "  %s: a document%s was erased with %s of this device that the eraser had not seen"
+          ("  %s: a document%s was erased with %s of this device that the erasing device"
+                  + " had not seen")
               .formatted(
                   time(one.path("at")),
                   one.hasNonNull("collection") ? " of '" + plain(one.path("collection")) + "'" : "",
@@ -183,7 +192,7 @@ public final class StatusText {
     }
   }
 
-  /** While its store is away a node can tell nothing else. */
+  /** Returns true if the store is unreachable. The node then reports no other sync status. */
   private boolean isAway() {
     return status.path("storeAway").asBoolean();
   }
@@ -227,7 +236,7 @@ public final class StatusText {
       return "in sync";
     }
     long behind = peer.path("behind").asLong();
-    return behind == 0 ? "comparing" : count(behind, "document") + " on the way";
+    return behind == 0 ? "comparing" : count(behind, "document") + " to sync";
   }
 
   private void replicators() {
@@ -265,14 +274,14 @@ public final class StatusText {
     String at = replicator.hasNonNull("lastErrorAt") ? time(replicator.path("lastErrorAt")) : "";
     String what =
         isConnected
-            ? "it shares no collection with this node yet"
+            ? "the peer shares no collection with this node yet"
             : plain(replicator.path("lastError"));
     lines.add("    " + (at.isEmpty() ? "" : at + ": ") + what);
     remedy(
         isConnected
-            ? "let it join with 'client database join' and what 'client database address' prints"
-                + " here"
-            : "check that the node there runs and listens at this address");
+            ? "on the peer, run 'client database join' with the address that 'client database"
+                + " address' prints on this node"
+            : "check that the peer is running and listens on this address");
   }
 
   private void topics() {
@@ -281,7 +290,7 @@ public final class StatusText {
       title("Topics");
     }
     int number = 1;
-    for (JsonNode pool : pools) { // by number, since a topic may be a secret
+    for (JsonNode pool : pools) { // numbered, because a topic can be a secret
       lines.add(
           "  no. %s: %s, %s in sync"
               .formatted(
@@ -295,7 +304,7 @@ public final class StatusText {
   private void storages() {
     JsonNode storages = status.path("storages");
     if (!storages.isEmpty()) {
-      title("Storages");
+      title("Remote storages");
     }
     for (JsonNode storage : storages) {
       lines.add("  " + plain(storage.path("address")));
@@ -318,12 +327,12 @@ public final class StatusText {
       lines.add("    " + how);
       if (storage.hasNonNull("trouble")) {
         lines.add("    " + plain(storage.path("trouble")));
-        remedy("the node tries again every half minute, and nothing is lost");
+        remedy("the node retries every 30 seconds, and no data is lost");
       }
       for (JsonNode finding : storage.path("findings")) {
         String log =
             finding.hasNonNull("writer")
-                ? "what " + finding.path("writer").asText() + " writes"
+                ? "the log that " + finding.path("writer").asText() + " writes"
                 : plain(finding.path("log"));
         lines.add("    " + log + " is " + plain(finding.path("text")));
       }
@@ -343,32 +352,32 @@ public final class StatusText {
         && !isReadOnly) {
       return;
     }
-    title("Trouble");
+    title("Problems");
     if (isReadOnly) {
       lines.add("  nothing can be written: " + plain(status.path("writesRefused")));
-      if (!isAway()) { // which says by itself what helps
-        remedy("once a full disk has room again, the node continues by itself");
+      if (!isAway()) { // that message contains its own remedy
+        remedy("when a full disk has free space again, the node resumes automatically");
       }
     } else if (status.has("attachmentsWait")) {
-      lines.add("  the disk is nearly full, so the attachments of others are not downloaded");
-      remedy("free some space, and they are downloaded by themselves");
+      lines.add("  the disk is nearly full, so the attachments of peers are not downloaded");
+      remedy("free some disk space, and the attachments are downloaded automatically");
     }
     if (!damaged.isEmpty()) {
       lines.add("  " + count(damaged.size(), "document") + " cannot be read from the disk");
-      remedy("connect to a peer that has them: they come back by themselves");
+      remedy("connect to a peer that has the documents, and they are repaired automatically");
     } else if (status.has("damage")) {
       lines.add("  " + plain(status.path("damage")));
     }
     if (!leftOut.isEmpty()) {
       lines.add(
-          "  not synced, because this node has as many collections as it can: " + names(leftOut));
-      remedy("make room with 'client collection drop', or start with --collections-max");
+          "  not synced, because this node has reached its collection limit: " + names(leftOut));
+      remedy("remove collections with 'client collection drop', or start with --collections-max");
     }
     for (JsonNode offender : offenders) {
       lines.add(
           "  "
               + offender.path("peer").asText()
-              + " broke rules, "
+              + " violated the protocol "
               + count(offender.path("faults"), "time")
               + ", last: "
               + plain(offender.path("lastFault")));
@@ -402,7 +411,10 @@ public final class StatusText {
     return String.format(Locale.ROOT, "%,d %s%s", number, what, number == 1 ? "" : "s");
   }
 
-  /** What strangers wrote must not steer the terminal. */
+  /**
+   * Removes control characters and truncates the string, so that untrusted input cannot control the
+   * terminal.
+   */
   static String plain(JsonNode text) {
     String line = text.asText().replaceAll("[\\p{Cntrl}\\p{Cf}]", " ");
     return line.substring(0, Math.min(line.length(), REASON_CHARS_MAX));

@@ -3,9 +3,11 @@ package dev.pleach.node.internal.text;
 import java.io.Console;
 import java.util.Objects;
 
-/** Whether a person looks at what the command prints. */
+/**
+ * Detects whether the command runs on an interactive terminal, and asks the user for confirmation.
+ */
 public final class Terminal {
-  /** What terminals have unless they say otherwise. */
+  /** The assumed width of a terminal that does not report its width. */
   private static final int COLUMNS = 80;
 
   private Terminal() {}
@@ -17,22 +19,22 @@ public final class Terminal {
       return false;
     }
     try {
-      // From JDK 22 on there may be a console without a terminal, which it tells itself.
+      // From JDK 22 on, a console can exist without a terminal. Console.isTerminal reports which.
       return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
     } catch (ReflectiveOperationException e) {
-      return true; // an older JDK, which has a console on a terminal only
+      return true; // older JDKs have a console only on a terminal
     }
   }
 
-  /** Asks a question on the terminal, which has to be there; true if the answer is yes. */
+  /** Asks a yes/no question, and returns true if the answer is yes. Requires a terminal. */
   public static boolean agrees(String question) {
     String answer = Objects.requireNonNull(System.console()).readLine("%s [y/N] ", question);
     return answer != null && answer.strip().matches("(?i)y|yes");
   }
 
   /**
-   * True if there is a terminal with so many columns, which it says in {@code COLUMNS} if the shell
-   * passes that on.
+   * Returns true if there is a terminal with at least the given width. The width is read from
+   * {@code COLUMNS} if the shell exports that variable.
    */
   public static boolean hasColumns(int columns) {
     String known = System.getenv().getOrDefault("COLUMNS", "");

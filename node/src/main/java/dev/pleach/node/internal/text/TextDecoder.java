@@ -22,10 +22,13 @@ import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Turns what people hand to the command into text: standard input, files, requests, arguments and
- * names of files. All of it is UTF-8, whatever the locale: cron, systemd, containers and plain ssh
- * have none, and Java reads with question marks then. A byte-order mark is obeyed and dropped, so
- * UTF-16 is read where it has one. What is no text is refused with its place, never repaired.
+ * Decodes the input of the command into strings: standard input, files, requests, arguments and
+ * file names.
+ *
+ * <p>All input is UTF-8, regardless of the locale. Cron, systemd, containers and plain ssh set no
+ * locale, and Java then replaces characters with question marks. A byte-order mark selects the
+ * encoding and is removed, so UTF-16 with a byte-order mark is accepted. Invalid input is rejected
+ * with the position of the error, and is never repaired.
  */
 public final class TextDecoder {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
@@ -41,9 +44,9 @@ public final class TextDecoder {
   private TextDecoder() {}
 
   /**
-   * Reads standard input to its end.
+   * Reads all of standard input.
    *
-   * @throws Failures.BadInputException if it is longer, or no text
+   * @throws Failures.BadInputException if the input exceeds the limit or is not valid text
    */
   public static String standardInput(int bytesMax) {
     try {
@@ -58,17 +61,19 @@ public final class TextDecoder {
   }
 
   /**
-   * Decodes UTF-8, or what a byte-order mark says.
+   * Decodes UTF-8, or the encoding that a byte-order mark indicates.
    *
-   * @param what names the text in messages
-   * @throws Failures.BadInputException naming the first byte that is not of such text, and where
+   * @param what the name of the input in error messages
+   * @throws Failures.BadInputException if the input is not valid text; the message contains the
+   *     first invalid byte and its position
    */
   public static String decode(String what, byte[] bytes) {
     return decode(what, bytes, StandardCharsets.UTF_8);
   }
 
   /**
-   * As {@link #decode(String, byte[])}, in a declared charset unless a byte-order mark is there.
+   * Decodes like {@link #decode(String, byte[])}, but uses the declared charset if there is no
+   * byte-order mark.
    */
   public static String decode(String what, byte[] bytes, Charset declared) {
     Optional<ByteOrderMark> mark = ByteOrderMark.of(bytes);
@@ -78,7 +83,7 @@ public final class TextDecoder {
     CharBuffer out = CharBuffer.allocate(bytes.length + 1);
     CoderResult result = charset.newDecoder().decode(in, out, true);
     String text = out.flip().toString();
-    int nul = text.indexOf('\0'); // no text of ours has one, but UTF-16 without its mark has many
+    int nul = text.indexOf('\0'); // only UTF-16 without a byte-order mark has NULs
     if (nul >= 0 || result.isError()) {
       String wrong =
           nul >= 0
@@ -89,7 +94,7 @@ public final class TextDecoder {
     return text;
   }
 
-  /** Returns the place behind a text, counted from 1. */
+  /** Returns the line and the column after the end of a string, both counted from 1. */
   private static String end(String text) {
     long line = 1 + text.chars().filter(c -> c == '\n').count();
     int column = text.codePointCount(text.lastIndexOf('\n') + 1, text.length()) + 1;
@@ -97,7 +102,8 @@ public final class TextDecoder {
   }
 
   /**
-   * Reads lines as they come, for who judges each by itself: a byte that is no text becomes U+FFFD.
+   * Returns a streaming reader for callers that validate each line separately. An invalid byte
+   * becomes U+FFFD.
    */
   public static BufferedReader lines(InputStream in) throws IOException {
     PushbackInputStream stream = new PushbackInputStream(in, ByteOrderMark.LENGTH_MAX);
@@ -111,11 +117,11 @@ public final class TextDecoder {
   }
 
   /**
-   * Returns the arguments as they were given. Java has decoded them by the locale, in which two
-   * names may have become one; Linux still has their bytes. For Windows see {@link
-   * WindowsArguments}.
+   * Returns the arguments as the user typed them. Java has decoded the arguments with the locale's
+   * charset, which can map two different names to the same string. On Linux, the original bytes are
+   * still available. For Windows, see {@link WindowsArguments}.
    *
-   * @throws Failures.BadInputException if one is not UTF-8, or can no longer be known
+   * @throws Failures.BadInputException if an argument is not UTF-8 or cannot be recovered
    */
   public static String[] arguments(String[] given) {
     if (File.separatorChar == '\\') {
@@ -128,10 +134,9 @@ public final class TextDecoder {
   }
 
   /**
-   * Requires that the files named by {@code @file} can be read by picocli, which puts in their
-   * words.
+   * Checks that picocli can decode the argument files ({@code @file}) that picocli expands.
    *
-   * @throws Failures.BadInputException if it would read one wrongly
+   * @throws Failures.BadInputException if picocli would decode a file incorrectly
    */
   public static void requirePlainFiles(String[] arguments) {
     Arrays.stream(arguments)
@@ -139,11 +144,13 @@ public final class TextDecoder {
         .forEach(argument -> requirePlain(argument.substring(1)));
   }
 
-  /** Picocli reads it in Java's own charset: that must be the file's. */
+  /**
+   * Checks that a file is encoded in Java's default charset, which picocli uses to read the file.
+   */
   private static void requirePlain(String name) {
     File file = new File(name);
     if (!file.isFile() || !file.canRead()) {
-      return; // picocli takes the argument as it stands
+      return; // picocli uses the argument literally
     }
     try {
       byte[] bytes = Files.readAllBytes(file.toPath());
@@ -154,7 +161,7 @@ public final class TextDecoder {
             "'" + name + "' must be UTF-8 without a byte-order mark; " + LOCALE_REMEDY);
       }
     } catch (IOException e) {
-      // picocli will say so
+      // picocli reports the error later.
     }
   }
 
@@ -166,19 +173,22 @@ public final class TextDecoder {
     for (int i = 0; i < decoded.length; i++) {
       String what = "argument " + (i + 1);
       byte[] bytes = before < 0 ? new byte[0] : raw.get(before + i);
-      if (new String(bytes, locale).equals(decoded[i])) { // not so if Java has it from a file
+      if (new String(bytes, locale).equals(decoded[i])) { // differs if Java read an argument file
         arguments[i] = decode(what, bytes);
       } else if (!isDamaged(decoded[i])) {
         arguments[i] = decoded[i];
       } else {
         throw new Failures.BadInputException(
-            what + " has letters that Java cannot read in this locale; " + LOCALE_REMEDY);
+            what + " contains characters that Java cannot read in this locale; " + LOCALE_REMEDY);
       }
     }
     return arguments;
   }
 
-  /** Returns the words of this process's command line, those for Java first; none if unknown. */
+  /**
+   * Returns the raw command line of this process, starting with the JVM's arguments. Returns an
+   * empty list if the command line is unavailable.
+   */
   private static List<byte[]> commandLine() {
     List<byte[]> words = new ArrayList<>();
     try {
@@ -191,12 +201,12 @@ public final class TextDecoder {
         }
       }
     } catch (IOException e) {
-      // Not Linux.
+      // The operating system is not Linux.
     }
     return words;
   }
 
-  /** Reads the name of a file; one that Java would write otherwise is refused. */
+  /** Converts a file name to a path. Rejects a name that Java cannot encode correctly. */
   public static Path path(String text) {
     if (!isNameable(text)) {
       throw new TypeConversionException(
@@ -206,21 +216,21 @@ public final class TextDecoder {
   }
 
   /**
-   * Returns a file that is there.
+   * Returns the path of an existing, readable file.
    *
-   * @throws Failures.BadInputException if there is none, or it may not be read
+   * @throws Failures.BadInputException if the file does not exist or is not readable
    */
   public static Path readable(String name) {
     Path file = path(name);
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new Failures.BadInputException("no file '" + name + "' can be read");
+      throw new Failures.BadInputException("cannot read the file '" + name + "'");
     }
     return file;
   }
 
   /**
-   * True if Java opens files of this name: on Unix it writes names in the encoding of the locale
-   * that it was started in, and a letter which that lacks as a question mark.
+   * Returns true if Java can open a file of this name. On Unix, Java encodes file names with the
+   * charset of the startup locale, and replaces unsupported characters with question marks.
    */
   public static boolean isNameable(String name) {
     return File.separatorChar != '/'
@@ -228,7 +238,10 @@ public final class TextDecoder {
         || "UTF-8".equalsIgnoreCase(System.getProperty(LOCALE_ENCODING));
   }
 
-  /** True of text that Java has decoded by a locale which lacks its letters. */
+  /**
+   * Returns true if a string contains U+FFFD, which Java inserts for characters that the locale
+   * does not support.
+   */
   public static boolean isDamaged(String text) {
     return text.indexOf(DAMAGED) >= 0;
   }

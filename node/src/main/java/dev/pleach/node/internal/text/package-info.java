@@ -1,4 +1,7 @@
-/** What people type and read: JSON, HOST:PORT, any locale's letters, failures as one line. */
+/**
+ * Parses user input and formats output: JSON, HOST:PORT, text in any locale, and one-line error
+ * messages.
+ */
 @NullMarked
 package dev.pleach.node.internal.text;
 

@@ -14,6 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the parsing of roles and durations and the formatting of members in {@link MemberWords}.
+ */
 class MemberWordsTest {
   @ParameterizedTest
   @ValueSource(strings = {"write", "WRITE", " Write\n"})
@@ -67,7 +70,7 @@ class MemberWordsTest {
         .containsExactly(
             "Alice, owner",
             "  id 11",
-            "  device A1, this one",
+            "  device A1, this device",
             "  device A2, removed",
             "Bob [2J, write only in todos",
             "  id 22",
@@ -75,7 +78,7 @@ class MemberWordsTest {
             "(no name), removed",
             "  id 33",
             "  device C1",
-            "One owner, one device: if it is lost, nobody can ever remove it",
+            "One owner, one device: if the device is lost, nobody can ever remove it",
             "  → " + StatusText.ANOTHER_OWNER);
   }
 

@@ -6,6 +6,7 @@ import dev.pleach.node.internal.runtime.Durations;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the escaping and the histogram output of {@link PrometheusText}. */
 class PrometheusTextTest {
   private final PrometheusText page = new PrometheusText();
 

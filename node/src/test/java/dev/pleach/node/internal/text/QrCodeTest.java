@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the size and the rendering of a {@link QrCode}. */
 class QrCodeTest {
   @Test
   void code_growsWithTheTextUpToItsBound() {
@@ -16,7 +17,7 @@ class QrCodeTest {
         .hasMessageContaining("too long");
   }
 
-  /** The capacities are those of ISO/IEC 18004, table 7. */
+  /** The expected capacities are from ISO/IEC 18004, table 7. */
   @Test
   void capitals_takeLessRoom() {
     assertThat(QrCode.of("X".repeat(25)).size()).isEqualTo(21);

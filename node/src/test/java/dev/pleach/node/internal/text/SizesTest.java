@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsing and formatting of byte sizes in {@link Sizes}. */
 class SizesTest {
   @ParameterizedTest
   @CsvSource(

@@ -8,6 +8,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the text that {@link StatusText} produces from the JSON status of a node. */
 class StatusTextTest {
   private static final Instant NOW = Instant.parse("2030-05-06T12:00:00Z");
 
@@ -45,7 +46,7 @@ class StatusTextTest {
             "  A",
             "    direct, in sync, connected since 10:32",
             "  B",
-            "    through a relay, 7 documents on the way, connected since 2030-05-05 10:32",
+            "    through a relay, 7 documents to sync, connected since 2030-05-05 10:32",
             "",
             "Replicators",
             "  /to/a",
@@ -53,7 +54,7 @@ class StatusTextTest {
             "  /to/c",
             "    not connected, 1 document behind",
             "    11:59: cannot dial /to/c: refused",
-            "    → check that the node there runs and listens at this address",
+            "    → check that the peer is running and listens on this address",
             "  /to/d",
             "    paused",
             "    → continue with 'client p2p replicator resume /to/d'");
@@ -79,7 +80,7 @@ class StatusTextTest {
                    'uncounted': {'todos': 2}}]}
                 """))
         .containsSequence(
-            "Closed databases",
+            "Private databases",
             "  pleach1a",
             "    this device may read and write",
             "  pleach1c",
@@ -89,8 +90,8 @@ class StatusTextTest {
             "  pleach1b",
             "    this device may do nothing",
             "    nobody met",
-            "    2 documents of 'todos' with changes of this device that nobody else accepts, made"
-                + " before it was told that it may not write there");
+            "    2 documents of 'todos' with changes of this device that nobody else"
+                + " accepts, made before the device learned that it may not write there");
   }
 
   @Test
@@ -107,7 +108,7 @@ class StatusTextTest {
             "  no. 1: 1 peer, 0 in sync",
             "    peers cannot be found: gone",
             "  1 document cannot be read from the disk",
-            "  E broke rules, 2 times, last: a [2J b")
+            "  E violated the protocol 2 times, last: a [2J b")
         .noneMatch(line -> line.contains("secret"));
   }
 
@@ -115,24 +116,24 @@ class StatusTextTest {
   void storeThatTakesNothing_isTrouble() {
     assertThat(text("{'writesRefused': 'the disk is full'}"))
         .contains(
-            "Trouble",
+            "Problems",
             "  nothing can be written: the disk is full",
-            "    → once a full disk has room again, the node continues by itself");
+            "    → when a full disk has free space again, the node resumes automatically");
   }
 
   @Test
   void storeThatIsAway_isAllThatIsTold() {
     assertThat(text("{'peerId': 'ME', 'storeAway': true, 'writesRefused': 'the server is away'}"))
-        .containsExactly("Node ME", "", "Trouble", "  nothing can be written: the server is away");
+        .containsExactly("Node ME", "", "Problems", "  nothing can be written: the server is away");
   }
 
   @Test
   void attachmentsWaitForRoom_isTrouble() {
     assertThat(text("{'attachmentsWait': true}"))
         .contains(
-            "Trouble",
-            "  the disk is nearly full, so the attachments of others are not downloaded",
-            "    → free some space, and they are downloaded by themselves");
+            "Problems",
+            "  the disk is nearly full, so the attachments of peers are not downloaded",
+            "    → free some disk space, and the attachments are downloaded automatically");
   }
 
   @Test
@@ -148,7 +149,7 @@ class StatusTextTest {
         .contains(
             "  folder:/d",
             "    not read yet, busy, 1,200 blocks read and 3 written so far",
-            "    what E writes is incomplete: 1 is lacking",
+            "    the log that E writes is incomplete: 1 is lacking",
             "    a/c is stale");
   }
 }

@@ -16,6 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link TextDecoder} decodes valid input and rejects invalid input. */
 class TextDecoderTest {
   private static final String TEXT = "{\"_id\":\n \"Zo\u00eb \ud83c\udf33\"}";
 
@@ -62,7 +63,7 @@ class TextDecoderTest {
     assertThat(TextDecoder.decode("it", marked, latin)).isEqualTo("\u00eb");
   }
 
-  /** Bytes that are often letters, and often nearly so. */
+  /** Generates byte sequences that are often valid UTF-8, and often almost valid. */
   @Provide
   Arbitrary<List<Integer>> inputs() {
     return Arbitraries.of(
@@ -71,7 +72,10 @@ class TextDecoderTest {
         .ofMaxSize(8);
   }
 
-  /** So no two inputs are one text, as those are that are repaired by U+FFFD. */
+  /**
+   * Two different inputs therefore never decode to the same string, as they can when invalid bytes
+   * are replaced with U+FFFD.
+   */
   @Property(tries = 2_000)
   void decode_anyBytes_losesNothing(@ForAll("inputs") List<Integer> input) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how {@link WindowsArguments} splits a Windows command line and restores replaced
+ * characters.
+ */
 class WindowsArgumentsTest {
   private static String[] withLauncher(String commandLine, String... received) {
     return new WindowsArguments("Cp1252", Optional.of(commandLine)).restore(received);
