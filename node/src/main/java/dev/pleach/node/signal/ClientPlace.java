@@ -8,8 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a client comes from, for the limits that count by it: an IPv4 address, or the /64 network
- * of an IPv6 one.
+ * Derives the key under which the per-address limits count a client. The key is an IPv4 address, or
+ * the /64 network of an IPv6 address.
  */
 final class ClientPlace {
   private static final int IP6_NETWORK_BYTES = 8;
@@ -23,8 +23,10 @@ final class ClientPlace {
   }
 
   /**
-   * Returns what a proxy says, which stands last: what comes before it, in the same line or in
-   * earlier ones, is the client's own word. A proxy that says no address is itself the place.
+   * Returns the key for the address that a proxy added to {@code X-Forwarded-For}. The proxy's
+   * entry is the last entry. All earlier entries, in the same header or in earlier headers, come
+   * from the client and are not trusted. If the proxy added no address, returns the key of the
+   * proxy itself.
    */
   static String forwarded(List<String> headers, String proxy) {
     if (headers.isEmpty()) {

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where sockets stand until they are clients: counted from the moment they are accepted, each with
- * an absolute deadline, whatever few bytes it sends. For one thread.
+ * Limits the sockets that have not completed the WebSocket handshake. Each socket is counted from
+ * the moment it is accepted, and has a fixed deadline that sending a few bytes does not extend.
+ *
+ * <p>Not thread-safe.
  */
 final class Doorway {
   private static final int UPGRADE_SECONDS_MAX = 10;
@@ -24,14 +26,16 @@ final class Doorway {
 
   Doorway(SignalOptions options) {
     socketsMax = options.limit(Limit.UPGRADING_MAX);
-    // Behind a proxy all come from one place; what it forwards is read with the upgrade.
+    // Behind a proxy, all sockets have the same address. The forwarded address is known only from
+    // the upgrade request.
     perPlaceMax =
         options.trustsForwarded() ? socketsMax : options.limit(Limit.CONNECTIONS_PER_IP_MAX);
   }
 
   /**
-   * Returns what goes in front of a socket's line and is taken away when the socket becomes a
-   * client. Closes a socket that is one too many, or does not become one in time.
+   * Returns a handler for the start of a socket's pipeline. The caller removes the handler when the
+   * socket becomes a client. The handler closes a socket that exceeds a limit or does not become a
+   * client in time.
    */
   ChannelHandler guard(String place) {
     return new Guard(place);
@@ -64,7 +68,7 @@ final class Doorway {
       var unused = context.close();
     }
 
-    /** Taken away, or closed. */
+    /** Releases the socket's slot when the handler is removed or the socket is closed. */
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
       if (deadline.isPresent()) {

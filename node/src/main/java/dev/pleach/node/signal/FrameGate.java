@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Stands before whatever answers pings and puts messages together by itself, and would do so
- * without end: too many frames in a second, or a frame while what was sent before is not read, end
- * the client.
+ * Limits the WebSocket frames of a client. The handler precedes the handlers that answer pings and
+ * assemble messages, which have no limits of their own. A client is disconnected if the client
+ * sends too many frames in a second, or sends a frame while earlier output is still unread.
  */
 final class FrameGate extends ChannelInboundHandlerAdapter {
   private static final long SECOND_NANOS = 1_000_000_000L;

@@ -32,13 +32,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules of the signalling server, without a socket: texts and times go in, texts and closings
- * come out. It keeps nothing beyond who is in which room. For one thread.
+ * Implements the signalling protocol without I/O. The inputs are messages and times, and the
+ * outputs are messages and disconnects. The class retains nothing beyond which client is in which
+ * room.
  *
- * <p>Whoever is sent something may be found slow by that, and others be told of its end, who may be
- * slow as well. So the slow ones are put into a row and ended one after another, when all that was
- * to be done before is done: a chain of them takes no stack, and nothing changes under anybody's
- * hands.
+ * <p>Sending to a client can reveal that the client is slow. Other clients are then notified of its
+ * removal, and can turn out to be slow too. Slow clients are therefore queued, and are disconnected
+ * one by one after the current operation is complete. A chain of slow clients thus needs no
+ * recursion, and no state changes in the middle of an operation.
+ *
+ * <p>Not thread-safe.
  */
 final class Lobby {
   static final int VERSION = 1;
@@ -61,12 +64,15 @@ final class Lobby {
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .build();
 
-  /** The way to one client. */
+  /** The connection to one client. */
   interface Wire {
-    /** Sends a text; false if too much waits to be sent. */
+    /** Sends a message. Returns false if too much output is waiting to be sent. */
     boolean send(String text);
 
-    /** Says a last word and closes; {@link Lobby#gone} follows when the socket is closed. */
+    /**
+     * Sends a close frame and closes the connection. {@link Lobby#gone} is called when the socket
+     * is closed.
+     */
     void close(int code, String reason);
   }
 
@@ -97,14 +103,14 @@ final class Lobby {
     return metrics;
   }
 
-  /** Who comes from one address. */
+  /** The connection counts of one client address. */
   private static final class Place {
     private int connections;
     private int arrivals;
     private long windowNanos;
   }
 
-  /** A client that is connected. */
+  /** A connected client. */
   final class Client {
     private final Wire wire;
     private final String place;
@@ -113,10 +119,12 @@ final class Lobby {
     private final Map<String, Optional<String>> joined = new LinkedHashMap<>();
     private boolean hasJoined;
 
-    /** It is in no room any more, and its socket is gone or told to go. */
+    /** True if the client has left all rooms, and its socket is closed or closing. */
     private boolean ended;
 
-    /** Its socket is gone: until then it counts. */
+    /**
+     * True if the socket is closed. Until then, the client is included in the connection limits.
+     */
     private boolean gone;
 
     private boolean isSlow;
@@ -148,7 +156,10 @@ final class Lobby {
     }
   }
 
-  /** Takes a client in and bids it welcome; empty if it is refused, which it was told. */
+  /**
+   * Registers a client and sends the welcome message. If the client is rejected, sends the reason
+   * and returns empty.
+   */
   Optional<Client> connect(Wire wire, String address) {
     Optional<Refusal> refusal = admit(address);
     if (refusal.isPresent()) {
@@ -217,9 +228,9 @@ final class Lobby {
     return message;
   }
 
-  // ---- what clients say
+  // ---- messages from clients
 
-  /** Takes a text of a client. */
+  /** Handles a text message from a client. */
   void text(Client client, String text) {
     if (!client.ended) {
       hear(client, text);
@@ -265,7 +276,7 @@ final class Lobby {
     return isFlood ? Optional.of(Refusal.FLOOD) : Optional.empty();
   }
 
-  /** A message against the protocol; the client is told what and must go. */
+  /** Signals a protocol violation. The client receives the reason and is disconnected. */
   private static final class BadMessage extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -317,7 +328,7 @@ final class Lobby {
   private void join(Client client, ObjectNode message) throws BadMessage {
     String room = room(message);
     if (client.joined.containsKey(room)) {
-      client.send(joined(client, room)); // joining twice does no harm
+      client.send(joined(client, room)); // joining twice is harmless
       return;
     }
     Optional<String> token =
@@ -425,14 +436,14 @@ final class Lobby {
     stamped.set("data", data);
     String text = stamped.toString();
     if (ByteBufUtil.utf8Bytes(text) > options.limit(Limit.MESSAGE_BYTES_MAX)) {
-      end(client, Refusal.TOO_LONG); // with our stamp and its numbers written out
+      end(client, Refusal.TOO_LONG); // the sender id and expanded numbers add bytes
       return;
     }
     metrics.signals++;
     target.send(text);
   }
 
-  // ---- refusals and ends
+  // ---- rejections and disconnects
 
   private void error(Client client, Refusal refusal, Optional<String> room) {
     metrics.refused(refusal.code());
@@ -455,7 +466,7 @@ final class Lobby {
     wire.close(refusal.closeCode(), refusal.code());
   }
 
-  /** Tells a client why it must go, and closes. */
+  /** Sends the reason to a client and disconnects the client. */
   void end(Client client, Refusal refusal) {
     metrics.refused(refusal.code());
     end(client, refusal, refusal.text());
@@ -488,14 +499,14 @@ final class Lobby {
     settling = true;
     try {
       while (!slow.isEmpty()) {
-        end(slow.remove(), Refusal.SLOW); // which settles nothing, as this is at it
+        end(slow.remove(), Refusal.SLOW); // does not recurse, because of the flag
       }
     } finally {
       settling = false;
     }
   }
 
-  /** The socket of a client is closed; repeating does nothing. */
+  /** Removes a client whose socket is closed. Repeated calls have no effect. */
   void gone(Client client) {
     if (client.gone) {
       return;
@@ -512,7 +523,9 @@ final class Lobby {
     settle();
   }
 
-  /** Closes those who never joined, or have gone silent. */
+  /**
+   * Disconnects the clients that have not joined a room in time or have been silent for too long.
+   */
   void sweep() {
     long now = nanos.getAsLong();
     List<Client> silent = new ArrayList<>();
@@ -534,7 +547,7 @@ final class Lobby {
     settle();
   }
 
-  /** Tells everybody to come back, each after another time, and closes. */
+  /** Asks all clients to reconnect after a random delay, and closes their connections. */
   void bye() {
     for (Client client : List.copyOf(clients)) {
       if (client.ended) {

@@ -4,7 +4,11 @@ import dev.pleach.node.internal.text.PrometheusText;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What the server counts; for one thread. */
+/**
+ * Holds the counters of the signalling server.
+ *
+ * <p>Not thread-safe.
+ */
 final class Metrics {
   int connections;
   int rooms;
@@ -22,16 +26,17 @@ final class Metrics {
     return refusals.getOrDefault(code, 0L);
   }
 
-  /** Returns the text form of Prometheus. */
+  /** Returns the counters in the Prometheus text format. */
   String text() {
     PrometheusText page = new PrometheusText();
     page.gauge("pleach_signal_connections", "Connected clients.", connections);
-    page.gauge("pleach_signal_rooms", "Rooms that somebody is in.", rooms);
-    page.counter("pleach_signal_arrivals_total", "Clients that have come.", arrived);
-    page.counter("pleach_signal_joins_total", "Joins of rooms.", joins);
-    page.counter("pleach_signal_messages_total", "Messages of clients.", messages);
-    page.counter("pleach_signal_signals_total", "Signals passed on.", signals);
-    page.counter("pleach_signal_refused_total", "What was refused.", "reason", refusals);
+    page.gauge("pleach_signal_rooms", "Rooms with at least one client.", rooms);
+    page.counter("pleach_signal_arrivals_total", "Accepted client connections.", arrived);
+    page.counter("pleach_signal_joins_total", "Room joins.", joins);
+    page.counter("pleach_signal_messages_total", "Messages received from clients.", messages);
+    page.counter("pleach_signal_signals_total", "Forwarded signals.", signals);
+    page.counter(
+        "pleach_signal_refused_total", "Rejected connections and requests.", "reason", refusals);
     return page.toString();
   }
 }

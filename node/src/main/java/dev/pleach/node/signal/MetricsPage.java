@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers {@code GET /metrics}, and nothing else. */
+/** Serves {@code GET /metrics}, and responds to all other requests with status 404. */
 final class MetricsPage extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
   private static final String PATH = "/metrics";
@@ -32,7 +32,7 @@ final class MetricsPage extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.debug("a reader of counters went wrong: {}", String.valueOf(cause.getMessage()));
+    LOG.debug("a metrics request failed: {}", String.valueOf(cause.getMessage()));
     var unused = context.close();
   }
 }

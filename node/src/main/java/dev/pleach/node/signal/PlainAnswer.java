@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
-/** An answer of text, after which the socket is closed. */
+/** Sends a plain-text HTTP response and then closes the socket. */
 final class PlainAnswer {
   private PlainAnswer() {}
 

@@ -1,6 +1,9 @@
 package dev.pleach.node.signal;
 
-/** Why a client, or what it asks for, is refused: code, WebSocket close code, words. */
+/**
+ * The reason for rejecting a client or a request. Each reason has a protocol error code, a
+ * WebSocket close code and a message.
+ */
 enum Refusal {
   BAD_MESSAGE("bad-message", 4400, "a message against the protocol"),
   TOO_LONG("too-long", 1009, "a message is too long"),

@@ -8,21 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What can be chosen about the signalling server.
+ * The configuration of the signalling server.
  *
- * @param listen where it listens; port 0 takes a free one
- * @param metrics where its counters are served, over plain HTTP, to whoever reaches it: not where
- *     clients come; empty for nowhere
- * @param key what join tokens are signed with; without it everybody may join, and the server
- *     listens on loopback only
- * @param tls certificate and key, for {@code wss://}; empty for {@code ws://}
- * @param trustsForwarded whether {@code X-Forwarded-For} says where a client comes from; only
- *     behind a proxy that sets it
- * @param origins web origins whose pages may come, or {@code *}; empty for all if there is a key,
- *     else for pages that this machine serves, since any page that somebody looks at here reaches
- *     loopback. Programs have no origin and may always come.
- * @param iceServers STUN and TURN servers that clients are told of
- * @param limits limits that differ from their defaults
+ * @param listen the address to listen on; port 0 selects a free port
+ * @param metrics the address that serves the metrics over plain HTTP without authentication,
+ *     separate from the address for clients; empty to disable metrics
+ * @param key the key that signs join tokens; without a key, anyone may join and the server listens
+ *     only on loopback
+ * @param tls the certificate and the private key for {@code wss://}; empty for {@code ws://}
+ * @param trustsForwarded whether the client address is taken from {@code X-Forwarded-For}; enable
+ *     this only behind a proxy that sets the header
+ * @param origins the web origins whose pages may connect, or {@code *}. If the list is empty, all
+ *     origins may connect if there is a key. Without a key, only pages from localhost may connect,
+ *     because any page in a local browser can reach loopback. Programs have no origin and may
+ *     always connect.
+ * @param iceServers the STUN and TURN servers that are advertised to clients
+ * @param limits the limits that differ from their defaults
  */
 public record SignalOptions(
     InetSocketAddress listen,
@@ -34,43 +35,52 @@ public record SignalOptions(
     List<IceServer> iceServers,
     Map<Limit, Integer> limits) {
 
-  /** Limits on what clients can make the server do; the unit ends the name. */
+  /** The limits on the resources that clients can use. Each name includes the unit. */
   public enum Limit {
-    /** Members of one room. */
+    /** The maximum number of members of one room. */
     PEERS_PER_ROOM_MAX(32),
-    /** Rooms that one client is in. */
+    /** The maximum number of rooms that one client can join. */
     ROOMS_PER_PEER_MAX(64),
-    /** Rooms in all. */
+    /** The maximum total number of rooms. */
     ROOMS_MAX(10_000),
-    /** Clients in all. */
+    /** The maximum total number of clients. */
     CONNECTIONS_MAX(20_000),
-    /** Sockets that are no clients yet. */
+    /** The maximum number of sockets that have not completed the WebSocket handshake. */
     UPGRADING_MAX(1_024),
-    /** Clients of one IPv4 address or IPv6 /64 network; sockets that are no clients yet as well. */
+    /**
+     * The maximum number of clients from one IPv4 address or IPv6 /64 network. The same limit
+     * applies to sockets that have not completed the handshake.
+     */
     CONNECTIONS_PER_IP_MAX(16),
-    /** Clients that come from one such place in a minute. */
+    /** The maximum number of new clients per minute from one IPv4 address or IPv6 /64 network. */
     ARRIVALS_PER_IP_PER_MINUTE_MAX(240),
-    /** Places whose arrivals are remembered. */
+    /** The maximum number of client addresses ("places") whose connection rate is tracked. */
     PLACES_MAX(50_000),
-    /** Length of one message. */
+    /** The maximum length of one message. */
     MESSAGE_BYTES_MAX(16_384),
-    /** Messages of one client in a second. */
+    /** The maximum number of messages per second from one client. */
     MESSAGES_PER_SECOND_MAX(50),
-    /** Bytes of one client in a minute. */
+    /** The maximum number of bytes per minute from one client. */
     BYTES_PER_MINUTE_MAX(1_048_576),
-    /** What may wait to be sent to one client. */
+    /** The maximum number of bytes that may wait to be sent to one client. */
     UNSENT_BYTES_MAX(262_144),
-    /** Frames of one client in a second, pings and pieces of messages included. */
+    /**
+     * The maximum number of frames per second from one client, including pings and message
+     * fragments.
+     */
     FRAMES_PER_SECOND_MAX(200),
-    /** For a client that is told to go to take the last word, before its socket is cut. */
+    /** The time that a client has to read the close frame before its socket is closed forcibly. */
     CLOSE_MILLIS_MAX(5_000),
-    /** From the connection to the first join. */
+    /** The maximum time from connecting to the first join. */
     FIRST_JOIN_MILLIS_MAX(10_000),
-    /** Silence after which a client is gone. */
+    /** The time without a message after which a client is disconnected. */
     SILENCE_MILLIS_MAX(120_000),
-    /** Between two looks at who is gone. */
+    /** The interval between two checks for inactive clients. */
     SWEEP_MILLIS(5_000),
-    /** When the server ends, clients are told to come back after a random time up to this. */
+    /**
+     * The upper bound of the random delay after which clients are asked to reconnect when the
+     * server stops.
+     */
     RECONNECT_MILLIS_MAX(30_000);
 
     private final int preset;
@@ -79,26 +89,26 @@ public record SignalOptions(
       this.preset = preset;
     }
 
-    /** Returns the default. */
+    /** Returns the default value of the limit. */
     public int preset() {
       return preset;
     }
   }
 
   /**
-   * Files in PEM form.
+   * The TLS files, in PEM format.
    *
-   * @param certificate the certificate, and those up to a root
-   * @param key its private key, PKCS#8
+   * @param certificate the certificate, followed by its chain up to a root
+   * @param key the private key of the certificate, in PKCS#8 format
    */
   public record TlsFiles(Path certificate, Path key) {}
 
   /**
    * A STUN or TURN server.
    *
-   * @param urls such as {@code turn:host:3478}
-   * @param username empty for STUN
-   * @param credential empty for STUN
+   * @param urls the URLs of the server, such as {@code turn:host:3478}
+   * @param username the user name; empty for STUN
+   * @param credential the password; empty for STUN
    */
   public record IceServer(List<String> urls, String username, String credential) {
     /** Copies the list. */
@@ -106,14 +116,14 @@ public record SignalOptions(
       urls = List.copyOf(urls);
     }
 
-    /** Leaves the credential out. */
+    /** Omits the credential. */
     @Override
     public String toString() {
       return "IceServer" + urls;
     }
   }
 
-  /** Checks and copies. */
+  /** Validates the options and copies the collections. */
   public SignalOptions {
     origins = List.copyOf(origins);
     iceServers = List.copyOf(iceServers);
@@ -130,12 +140,12 @@ public record SignalOptions(
     }
   }
 
-  /** A server without key, TLS, counters and ICE servers, every limit at its default. */
+  /** Returns options without a key, TLS, metrics or ICE servers, and with the default limits. */
   public static SignalOptions on(InetSocketAddress listen) {
     return on(listen, Optional.empty());
   }
 
-  /** A server with a key for join tokens, every limit at its default. */
+  /** Returns options with a key for join tokens and with the default limits. */
   public static SignalOptions on(InetSocketAddress listen, TokenKey key) {
     return on(listen, Optional.of(key));
   }
@@ -145,24 +155,24 @@ public record SignalOptions(
         listen, Optional.empty(), key, Optional.empty(), false, List.of(), List.of(), Map.of());
   }
 
-  /** These options, with counters served there; port 0 takes a free one. */
+  /** Returns a copy that serves the metrics on the given address. Port 0 selects a free port. */
   public SignalOptions withMetrics(InetSocketAddress address) {
     return new SignalOptions(
         listen, Optional.of(address), key, tls, trustsForwarded, origins, iceServers, limits);
   }
 
-  /** These options with certificate and key. */
+  /** Returns a copy with a TLS certificate and private key. */
   public SignalOptions withTls(TlsFiles files) {
     return new SignalOptions(
         listen, metrics, key, Optional.of(files), trustsForwarded, origins, iceServers, limits);
   }
 
-  /** These options, trusting a proxy. */
+  /** Returns a copy that sets whether the {@code X-Forwarded-For} header of a proxy is trusted. */
   public SignalOptions withForwarded(boolean trusts) {
     return new SignalOptions(listen, metrics, key, tls, trusts, origins, iceServers, limits);
   }
 
-  /** True if pages of this origin may come. */
+  /** Returns true if pages of this origin may connect. */
   boolean mayCome(String origin) {
     boolean isOpen = origins.isEmpty() && (key.isPresent() || isOfThisMachine(origin));
     return isOpen || origins.contains("*") || origins.contains(origin);
@@ -172,18 +182,18 @@ public record SignalOptions(
     return origin.matches("https?://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
   }
 
-  /** These options with other origins. */
+  /** Returns a copy with the given allowed origins. */
   public SignalOptions withOrigins(List<String> allowed) {
     return new SignalOptions(
         listen, metrics, key, tls, trustsForwarded, allowed, iceServers, limits);
   }
 
-  /** These options with other ICE servers. */
+  /** Returns a copy with the given ICE servers. */
   public SignalOptions withIceServers(List<IceServer> servers) {
     return new SignalOptions(listen, metrics, key, tls, trustsForwarded, origins, servers, limits);
   }
 
-  /** These options with one limit changed. */
+  /** Returns a copy with one limit changed. */
   public SignalOptions withLimit(Limit limit, int value) {
     Map<Limit, Integer> changed = new EnumMap<>(Limit.class);
     changed.putAll(limits);

@@ -42,9 +42,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running signalling server: WebSocket at {@code /}; counters at {@code /metrics} of an address
- * of their own, if one is chosen. One thread does all. {@link #close} tells clients to come back
- * later and waits until that is sent.
+ * Runs a WebRTC signalling server. Clients connect by WebSocket at {@code /}. Metrics are
+ * optionally served at {@code /metrics} on a separate address. One thread does all the work. {@link
+ * #close} asks clients to reconnect later, and waits until that message is sent.
  */
 public final class SignalServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SignalServer.class);
@@ -82,12 +82,12 @@ public final class SignalServer implements AutoCloseable {
   }
 
   /**
-   * Begins to listen.
+   * Starts a server.
    *
-   * @param entropy gives ids; must be unpredictable
-   * @param unixSeconds the time of day, for the expiry of tokens
-   * @throws TransportException if the address cannot be had or a file not be read; the message
-   *     names it
+   * @param entropy the source of client ids; must be unpredictable
+   * @param unixSeconds the wall-clock time, for the expiry of tokens
+   * @throws TransportException if the address cannot be bound or a file cannot be read; the message
+   *     contains the address or the file
    */
   public static SignalServer start(
       SignalOptions options, Entropy entropy, LongSupplier unixSeconds) {
@@ -109,7 +109,7 @@ public final class SignalServer implements AutoCloseable {
           .bind(address)
           .syncUninterruptibly()
           .channel();
-    } catch (Exception e) { // netty throws checked ones past the compiler
+    } catch (Exception e) { // Netty throws undeclared checked exceptions
       throw new TransportException("cannot listen on " + address + ": " + e.getMessage(), e);
     }
   }
@@ -125,7 +125,7 @@ public final class SignalServer implements AutoCloseable {
     }
   }
 
-  /** Returns where it listens, the port filled in. */
+  /** Returns the address that the server listens on, with the actual port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listening.localAddress();
   }
@@ -135,7 +135,7 @@ public final class SignalServer implements AutoCloseable {
     return url(tls.isPresent() ? "wss" : "ws", address());
   }
 
-  /** Returns the URL of the counters; empty if they are not served. */
+  /** Returns the URL of the metrics, or empty if metrics are not served. */
   public Optional<String> metricsUrl() {
     return metrics.map(
         channel -> url("http", (InetSocketAddress) channel.localAddress()) + "/metrics");
@@ -165,7 +165,10 @@ public final class SignalServer implements AutoCloseable {
     }
   }
 
-  /** Its sockets are counted apart: nobody who waits at one door is in the way at the other. */
+  /**
+   * Initializes a metrics connection. Metrics sockets have their own limits, so that waiting
+   * sockets on one address do not block the other address.
+   */
   private final class MetricsSetup extends ChannelInitializer<Channel> {
     private final Doorway own = new Doorway(options);
 
@@ -183,7 +186,7 @@ public final class SignalServer implements AutoCloseable {
     line.addLast(new HttpObjectAggregator(HEAD_BYTES_MAX));
   }
 
-  /** Answers what is no WebSocket, and lets in what is. */
+  /** Upgrades WebSocket requests, and responds to all other HTTP requests with an error. */
   private final class Gate extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
@@ -205,7 +208,7 @@ public final class SignalServer implements AutoCloseable {
         PlainAnswer.send(
             context,
             HttpResponseStatus.FORBIDDEN,
-            "pages of this origin may not come unless --origin names it\n");
+            "pages of this origin may not connect unless --origin allows the origin\n");
         return;
       }
       ChannelPipeline line = context.pipeline();
@@ -231,7 +234,9 @@ public final class SignalServer implements AutoCloseable {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("a client went wrong before it was one: {}", String.valueOf(cause.getMessage()));
+      LOG.debug(
+          "a connection failed before the WebSocket handshake: {}",
+          String.valueOf(cause.getMessage()));
       var unused = context.close();
     }
   }
@@ -246,10 +251,10 @@ public final class SignalServer implements AutoCloseable {
   private static String place(Channel channel) {
     return channel.remoteAddress() instanceof InetSocketAddress remote
         ? ClientPlace.of(remote.getAddress())
-        : ""; // gone already
+        : ""; // already disconnected
   }
 
-  /** One client. */
+  /** Connects the WebSocket of one client to the signalling protocol. */
   private final class Talk extends SimpleChannelInboundHandler<WebSocketFrame>
       implements Lobby.Wire {
     private final String place;
@@ -266,7 +271,7 @@ public final class SignalServer implements AutoCloseable {
         channel = context.channel();
         client = lobby.connect(this, place);
         if (client.isPresent()) {
-          context.pipeline().remove(GUARD); // not before: others leave a socket too, for a while
+          context.pipeline().remove(GUARD); // a rejected socket stays counted until it closes
         }
       }
     }
@@ -276,7 +281,7 @@ public final class SignalServer implements AutoCloseable {
       if (frame instanceof TextWebSocketFrame text) {
         client.ifPresent(who -> lobby.text(who, text.text()));
       } else {
-        client.ifPresent(who -> lobby.text(who, "")); // binary: against the protocol
+        client.ifPresent(who -> lobby.text(who, "")); // binary frames violate the protocol
       }
     }
 
@@ -290,7 +295,7 @@ public final class SignalServer implements AutoCloseable {
       return open.isWritable();
     }
 
-    /** Ends the client, whatever it sends from now on. */
+    /** Disconnects the client, and ignores any further input from the client. */
     void refuse(Refusal refusal) {
       client.ifPresent(who -> lobby.end(who, refusal));
     }
@@ -299,7 +304,7 @@ public final class SignalServer implements AutoCloseable {
     public void close(int code, String reason) {
       Channel open = channel;
       if (open != null) {
-        // Sent, or given up in time: the socket is closed.
+        // The socket is closed after the frame is sent or the write times out.
         open.writeAndFlush(new CloseWebSocketFrame(code, reason))
             .addListener(ChannelFutureListener.CLOSE);
       }
@@ -312,7 +317,10 @@ public final class SignalServer implements AutoCloseable {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      LOG.debug("a client from {} went wrong: {}", place, String.valueOf(cause.getMessage()));
+      LOG.debug(
+          "the connection of a client from {} failed: {}",
+          place,
+          String.valueOf(cause.getMessage()));
       if (cause instanceof TooLongFrameException && client.isPresent()) {
         refuse(Refusal.TOO_LONG);
         return;

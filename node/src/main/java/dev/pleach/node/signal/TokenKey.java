@@ -11,11 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The key with which join tokens are made and checked.
+ * Issues and verifies the join tokens of a signalling server with a secret key.
  *
- * <p>A token is base64url, without padding, of {@code room 0 expiry 0 uses 0 id 0 mac}: the room,
- * the second of Unix time after which it is void, how many clients may use it at one time, a random
- * id, and HMAC-SHA256 of all before the last zero byte. Immutable, for many threads.
+ * <p>A token is the unpadded base64url encoding of {@code room 0 expiry 0 uses 0 id 0 mac}. The
+ * fields are the room, the Unix time in seconds after which the token is invalid, the number of
+ * clients that may use the token at the same time, a random id, and the HMAC-SHA256 of all bytes
+ * before the last zero byte.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class TokenKey {
   private static final int KEY_BYTES_MIN = 16;
@@ -34,31 +37,31 @@ public final class TokenKey {
   }
 
   /**
-   * Takes a copy of a secret.
+   * Creates a key from a copy of the secret.
    *
-   * @throws IllegalArgumentException if it has fewer than 16 or more than 1,024 bytes
+   * @throws IllegalArgumentException if the secret has fewer than 16 or more than 1,024 bytes
    */
   public static TokenKey of(byte[] secret) {
     if (secret.length < KEY_BYTES_MIN || secret.length > KEY_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a key for tokens has 16 to 1024 bytes, got " + secret.length);
+          "a key for tokens must have 16 to 1024 bytes, got " + secret.length);
     }
     return new TokenKey(secret.clone());
   }
 
   /**
-   * Makes a token.
+   * Creates a token.
    *
-   * @param room what it lets into
-   * @param expiry the second of Unix time after which it is void
-   * @param uses how many clients may use it at one time, 1 to 9,999
-   * @param id lower-case letters and digits, not used before
+   * @param room the room that the token grants access to
+   * @param expiry the Unix time in seconds after which the token is invalid
+   * @param uses the number of clients that may use the token at the same time, 1 to 9,999
+   * @param id an id that was not used before, consisting of the characters a-z and 0-9
    */
   public String issue(String room, long expiry, int uses, String id) {
     byte[] text =
         (room + "\0" + expiry + "\0" + uses + "\0" + id).getBytes(StandardCharsets.US_ASCII);
     if (!TEXT.matcher(new String(text, StandardCharsets.US_ASCII)).matches() || uses < 1) {
-      throw new IllegalArgumentException("no token can be made for room '" + room + "'");
+      throw new IllegalArgumentException("cannot create a token for room '" + room + "'");
     }
     ByteArrayOutputStream token = new ByteArrayOutputStream();
     token.writeBytes(text);
@@ -67,22 +70,24 @@ public final class TokenKey {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(token.toByteArray());
   }
 
-  /** Returns the room that peers of a topic meet in. */
+  /** Returns the name of the room in which the peers of a topic discover each other. */
   public static String roomOfTopic(String topic) {
     byte[] room =
         mac(topic.getBytes(StandardCharsets.UTF_8), TOPIC_ROOM.getBytes(StandardCharsets.US_ASCII));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(room);
   }
 
-  /** Returns whether a text is a room: 6 to 99 characters of {@code A-Z a-z 0-9 _ -}. */
+  /**
+   * Returns whether a string is a valid room name: 6 to 99 characters of {@code A-Z a-z 0-9 _ -}.
+   */
   public static boolean isRoom(String text) {
     return ROOM.matcher(text).matches();
   }
 
-  /** What a token that this key has made says. */
+  /** The contents of a verified token. */
   record Claim(String room, long expiry, int uses, String id) {}
 
-  /** Returns what a token says, or empty if this key has not made it. */
+  /** Verifies a token and returns its contents, or empty if this key did not issue the token. */
   Optional<Claim> check(String token) {
     if (token.length() > TOKEN_CHARS_MAX) {
       return Optional.empty();

@@ -1,7 +1,7 @@
 /**
- * The signalling server (docs/SIGNALLING.md): rooms in which peers find each other. {@link
- * dev.pleach.node.signal.SignalServer} runs it in any process; {@code pleach signal} runs it in one
- * of its own.
+ * Contains the signalling server (docs/SIGNALLING.md), which provides rooms in which peers find
+ * each other. {@link dev.pleach.node.signal.SignalServer} runs the server in any process, and
+ * {@code pleach signal} runs the server in its own process.
  */
 @NullMarked
 package dev.pleach.node.signal;

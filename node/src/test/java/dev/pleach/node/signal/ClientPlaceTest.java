@@ -7,7 +7,10 @@ import java.net.UnknownHostException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Clients are counted by where they come from, whatever they say themselves. */
+/**
+ * Tests that clients are identified by their real address, regardless of the headers that the
+ * clients send.
+ */
 class ClientPlaceTest {
   private static String forwarded(String... headers) {
     return ClientPlace.forwarded(List.of(headers), "proxy");
@@ -22,7 +25,7 @@ class ClientPlaceTest {
     String real = direct("203.0.113.7");
     assertThat(forwarded("203.0.113.7")).isEqualTo(real);
     assertThat(forwarded("1.1.1.1, 203.0.113.7")).isEqualTo(real);
-    assertThat(forwarded("1.1.1.1", "203.0.113.7")).as("a header of its own").isEqualTo(real);
+    assertThat(forwarded("1.1.1.1", "203.0.113.7")).as("a separate header").isEqualTo(real);
     assertThat(forwarded("203.0.113.7:5555")).isEqualTo(real);
   }
 

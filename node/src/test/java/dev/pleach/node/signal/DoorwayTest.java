@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Sockets that are no clients yet. */
+/** Tests the limits on sockets that have not completed the WebSocket handshake. */
 class DoorwayTest {
   private static final SignalOptions OPTIONS =
       SignalOptions.on(new InetSocketAddress("127.0.0.1", 0))
@@ -53,9 +53,9 @@ class DoorwayTest {
     Doorway doorway = new Doorway(OPTIONS);
     EmbeddedChannel first = comes(doorway, "a");
     EmbeddedChannel second = comes(doorway, "a");
-    assertThat(comes(doorway, "a").isOpen()).as("of one place").isFalse();
+    assertThat(comes(doorway, "a").isOpen()).as("limit per address").isFalse();
     EmbeddedChannel third = comes(doorway, "b");
-    assertThat(comes(doorway, "c").isOpen()).as("in all").isFalse();
+    assertThat(comes(doorway, "c").isOpen()).as("total limit").isFalse();
     assertThat(first.isOpen() && second.isOpen() && third.isOpen()).isTrue();
 
     first.pipeline().remove("guard");

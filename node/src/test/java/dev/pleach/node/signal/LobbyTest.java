@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the signalling server, without a socket. */
+/** Tests the signalling protocol without sockets. */
 class LobbyTest {
   private static final InetSocketAddress LOOPBACK = new InetSocketAddress("127.0.0.1", 0);
   private static final TokenKey KEY = TokenKey.of(new byte[32]);
@@ -28,14 +28,14 @@ class LobbyTest {
     return new Lobby(options, () -> nanos, () -> unixSeconds, random::nextBytes);
   }
 
-  /** A client, and what it was sent. */
+  /** Simulates a client, and records the messages that the client receives. */
   private static final class Guest implements Lobby.Wire {
     final List<String> heard = new ArrayList<>();
     final Lobby lobby;
     final Optional<Lobby.Client> client;
     boolean reads = true;
 
-    /** Its socket stays open when it is told to go. */
+    /** True if the socket stays open after the server closes the connection. */
     boolean lingers;
 
     int closed;
@@ -129,7 +129,7 @@ class LobbyTest {
     bob.say(signal("other-room", bob.id()));
     answers.add(bob.last().replaceAll(",\"room\":\"[^\"]*\"", ""));
     assertThat(answers).allMatch(text -> text.contains("no-such-peer"));
-    assertThat(Set.copyOf(answers)).as("one answer, whatever the reason").hasSize(1);
+    assertThat(Set.copyOf(answers)).as("the same response for every reason").hasSize(1);
     assertThat(alice.heard).hasSize(heard);
     assertThat(bob.closed).isZero();
   }
@@ -240,7 +240,7 @@ class LobbyTest {
     assertThat(mallory.closed).isEqualTo(4429);
     assertThat(mallory.last()).contains("too-many-messages");
     assertThat(lobby.metrics().refusals("server-full")).isEqualTo(10);
-    assertThat(lobby.metrics().rooms).as("she is gone, and so are they").isZero();
+    assertThat(lobby.metrics().rooms).as("the client's rooms are removed with the client").isZero();
   }
 
   @Test
@@ -357,14 +357,18 @@ class LobbyTest {
     slow.say(JOIN);
     alice.say(JOIN);
     slow.reads = false;
-    bob.reads = false; // hears in the other room that the slow one left, in the middle of its join
+    bob.reads =
+        false; // during its join, bob is notified in the other room that the slow client left
     bob.say(JOIN);
     assertThat(bob.closed).isEqualTo(4429);
     assertThat(alice.last()).contains("peer-left", bob.id());
     assertThat(lobby.metrics().rooms).isEqualTo(1);
   }
 
-  /** Each hears of the end of the one before, and is found slow by that. */
+  /**
+   * Each client is notified that the previous client left, and that notification reveals that the
+   * client is slow.
+   */
   @Test
   void clientsFoundSlowOneByAnother_areEndedHoweverManyTheyAre() {
     int chain = 5_000;
@@ -408,7 +412,8 @@ class LobbyTest {
   }
 
   /**
-   * What a member may send, others must be able to take; numbers may grow when they are written.
+   * Every forwarded message must be within the size limit of its receiver. Numbers can become
+   * longer when they are serialized again.
    */
   @Test
   void messageThatGrowsOnTheWay_isNotPassedOn() {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server with sockets, and the WebRTC transport over it. */
+/** Tests the signalling server with real sockets, and the WebRTC transport that uses the server. */
 @Timeout(120)
 @Tag("integration")
 class SignalServerTest {
@@ -107,7 +107,10 @@ class SignalServerTest {
     }
   }
 
-  /** Any page that somebody looks at on this machine could take all places of its address. */
+  /**
+   * Otherwise any page in a local browser could use up all connections that the loopback address is
+   * allowed.
+   */
   @Test
   void withoutAKey_onlyPagesOfThisMachineMayCome() throws IOException, InterruptedException {
     try (SignalServer server = start(COUNTED)) {
@@ -146,7 +149,7 @@ class SignalServerTest {
         Socket first = socket(server);
         Socket second = socket(server);
         Socket third = socket(server)) {
-      assertThat(third.getInputStream().read()).as("one too many").isEqualTo(-1);
+      assertThat(third.getInputStream().read()).as("the socket over the limit").isEqualTo(-1);
       assertThat(metrics(server)).as("elsewhere").contains("pleach_signal_connections 0\n");
       for (Socket one : java.util.List.of(first, second)) {
         one.getOutputStream().write(asks);
@@ -159,7 +162,7 @@ class SignalServerTest {
     }
   }
 
-  /** A WebSocket by hand: it reads nothing more than the answer to its handshake. */
+  /** Opens a raw WebSocket that reads nothing after the handshake response. */
   private static Socket mute(SignalServer server) throws IOException {
     Socket socket = socket(server);
     socket
@@ -177,7 +180,7 @@ class SignalServerTest {
 
   private static void sendFrame(Socket socket, int opcode, String text) throws IOException {
     byte[] bytes = text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
-    byte[] frame = new byte[6 + bytes.length]; // masked with zeros
+    byte[] frame = new byte[6 + bytes.length]; // the masking key is all zeros
     frame[0] = (byte) (0x80 | opcode);
     frame[1] = (byte) (0x80 | bytes.length);
     System.arraycopy(bytes, 0, frame, 6, bytes.length);
@@ -281,7 +284,7 @@ class SignalServerTest {
     assertThat(alice.next()).contains("peer-left", id);
   }
 
-  /** What still comes, to the end. */
+  /** Reads a socket to its end, and returns the last chunk of data. */
   private static String rest(Socket socket) throws IOException {
     byte[] last = {};
     try {
@@ -296,7 +299,7 @@ class SignalServerTest {
     return new String(last, java.nio.charset.StandardCharsets.US_ASCII);
   }
 
-  /** They are answered by themselves, and no message ever comes of them. */
+  /** Netty answers pings automatically, so pings never reach the message limit. */
   @Test
   void clientThatPingsWithoutEnd_isCut() throws Exception {
     SignalOptions options =
@@ -343,7 +346,7 @@ class SignalServerTest {
         .hasMessageContaining("no-certificate.pem");
   }
 
-  // ---- the transport over it
+  // ---- the WebRTC transport
 
   private static Transport peer(int number, WebRtcOptions options) {
     byte[] seed = new byte[32];
@@ -381,7 +384,10 @@ class SignalServerTest {
     assumeTrue(missing.isEmpty(), () -> "WebRTC skipped: " + missing.orElse(""));
   }
 
-  /** Dials until it works: what is down must come back by itself. */
+  /**
+   * Dials until the dial succeeds, because a lost connection to the server must recover
+   * automatically.
+   */
   private static PeerId dial(Transport from, Transport to) {
     return await("the dial succeeds")
         .ignoreExceptionsInstanceOf(CompletionException.class)
@@ -431,7 +437,7 @@ class SignalServerTest {
     }
   }
 
-  /** More to say at once than the server takes in a second. */
+  /** The peer has more join messages than the server accepts per second. */
   @Test
   @Tag("long")
   void peerInManyRooms_isNotCutOffForSayingSo() throws Exception {

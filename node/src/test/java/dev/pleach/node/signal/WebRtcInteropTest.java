@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Other people's WebRTC through our signalling server: a page in headless Chromium, and werift on
- * Node. Both run {@code pleach-peer.mjs}, which knows nothing but docs/SIGNALLING.md.
+ * Tests third-party WebRTC implementations with the signalling server: a page in headless Chromium,
+ * and werift on Node. Both run {@code pleach-peer.mjs}, which is based only on docs/SIGNALLING.md.
  */
 @Tag("interop")
 @Timeout(400)
@@ -50,19 +50,25 @@ class WebRtcInteropTest implements ConnectionListener {
   private static final Path NODE = ROOT.resolve("target/interop/bin/node");
   private static final String ROOM = "interop-room";
 
-  /** A browser on a loaded machine takes its time. */
+  /** The timeout is long, because a browser can be slow on a loaded machine. */
   private static final int PATIENCE_MILLIS = 90_000;
 
   @TempDir private Path folder;
 
-  /** What the other side says, and what the transport tells. */
+  /**
+   * The lines that the remote peer reports. The queues below contain the events of the local
+   * transport.
+   */
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
   private final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
   private final BlockingQueue<Connection> connections = new LinkedBlockingQueue<>();
   private final List<Process> processes = new ArrayList<>();
 
-  /** Until then the page waits for the answer to what it tells, as it may on a loaded machine. */
+  /**
+   * Delays the responses to the page's reports until the latch is released, as can happen on a
+   * loaded machine.
+   */
   private final CountDownLatch answers = new CountDownLatch(1);
 
   private final ExecutorService pool = Executors.newCachedThreadPool();
@@ -221,7 +227,7 @@ class WebRtcInteropTest implements ConnectionListener {
 
   private Connection awaitConnection() throws InterruptedException {
     Connection connection = connections.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    assertThat(connection).as("a proven connection").isNotNull();
+    assertThat(connection).as("an authenticated connection").isNotNull();
     return connection;
   }
 
