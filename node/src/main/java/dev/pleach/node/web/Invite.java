@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * An invite as earlier versions wrote it: {@code pleach://join?database=…&topic=…}, with {@code
- * &signal=…} for each signalling server and {@code &peer=…} for each address to dial.
+ * An invite in the format of earlier versions: {@code pleach://join?database=…&topic=…}, with
+ * {@code &signal=…} for each signalling server and {@code &peer=…} for each address to dial.
  *
- * @param database the database's address
- * @param topic where its peers gather
- * @param signals signalling servers
- * @param peers addresses of peers
- * @deprecated {@link dev.pleach.docdb.Invite} is shorter and notices a mistyped letter; it reads
- *     these links too.
+ * @param database the address of the database
+ * @param topic the topic on which the peers of the database discover each other
+ * @param signals the signalling servers
+ * @param peers the addresses of peers
+ * @deprecated {@link dev.pleach.docdb.Invite} has shorter links, detects a mistyped character, and
+ *     also parses this format.
  */
 @Deprecated
 public record Invite(String database, String topic, List<String> signals, List<String> peers) {
@@ -26,9 +26,9 @@ public record Invite(String database, String topic, List<String> signals, List<S
   }
 
   /**
-   * Reads a link of either form.
+   * Parses a link in the old or the new format.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the string is not an invite link
    */
   public static Invite parse(String text) {
     dev.pleach.docdb.Invite invite = dev.pleach.docdb.Invite.parse(text);

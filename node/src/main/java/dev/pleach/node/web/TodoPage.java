@@ -44,9 +44,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A todo list as a web page: {@code GET /} is the page, {@code GET /api/state} waits until the
- * state is another than the one named and answers with it, {@code POST /api/do} edits. Every call
- * of the API shows a key that stands in the page's link, so no other page can make one.
+ * Serves a todo list as a web page. {@code GET /} returns the page. {@code GET /api/state} waits
+ * until the state differs from the version in the request, and returns the state. {@code POST
+ * /api/do} edits the list. Every API request must present a key from the page's link, so no other
+ * page can use the API.
  */
 public final class TodoPage implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TodoPage.class);
@@ -61,8 +62,8 @@ public final class TodoPage implements AutoCloseable {
       Map.of("/", "text/html; charset=utf-8", "/todo.js", "text/javascript; charset=utf-8");
 
   static {
-    // Read once by the JDK's server: answers do not wait for the client's acknowledgement, and
-    // requests that do not come to their end hold no worker for ever.
+    // The JDK's server reads these properties once. Responses then do not wait for the client's TCP
+    // acknowledgement, and incomplete requests do not block a worker forever.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     System.setProperty("sun.net.httpserver.maxReqTime", "30");
   }
@@ -78,7 +79,10 @@ public final class TodoPage implements AutoCloseable {
   private final Watch watch;
   private final Entropy entropy;
 
-  /** Counted up at each change; guarded by itself. */
+  /**
+   * The version of the state, which is incremented on each change. The object is also the lock that
+   * guards the version.
+   */
   private final AtomicLong version = new AtomicLong(1);
 
   private TodoPage(
@@ -126,11 +130,11 @@ public final class TodoPage implements AutoCloseable {
   }
 
   /**
-   * Serves a page.
+   * Starts serving a page.
    *
-   * @param listen where; port 0 takes a free one
-   * @param name what the page calls this device
-   * @param todos what it shows: documents with {@code title} and {@code done}
+   * @param listen the address to listen on; port 0 selects a free port
+   * @param name the name of this device on the page
+   * @param todos the collection to display, whose documents have {@code title} and {@code done}
    */
   public static TodoPage start(
       InetSocketAddress listen,
@@ -144,9 +148,9 @@ public final class TodoPage implements AutoCloseable {
   }
 
   /**
-   * As the other, with an invite in its former form.
+   * Starts serving a page with an invite in the old format.
    *
-   * @deprecated {@link dev.pleach.docdb.Invite} is shorter.
+   * @deprecated {@link dev.pleach.docdb.Invite} has shorter links.
    */
   @Deprecated
   public static TodoPage start(
@@ -180,12 +184,12 @@ public final class TodoPage implements AutoCloseable {
     return Multibase.base32(bytes);
   }
 
-  /** Returns what the page calls its device. */
+  /** Returns the name of this device on the page. */
   public String name() {
     return name;
   }
 
-  /** Returns the link that opens the page; it holds the key. */
+  /** Returns the link that opens the page. The link contains the key. */
   public String link() {
     return "http://" + NetUtil.toSocketAddressString(server.getAddress()) + "/#" + key;
   }
@@ -204,7 +208,7 @@ public final class TodoPage implements AutoCloseable {
     workers.shutdownNow();
   }
 
-  // ---- answering
+  // ---- request handling
 
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
@@ -212,16 +216,16 @@ public final class TodoPage implements AutoCloseable {
       if (FILES.containsKey(path)) {
         file(exchange, path);
       } else if (!isAllowed(exchange)) {
-        send(exchange, 403, error("open the page by its whole link"));
+        send(exchange, 403, error("open the page with its complete link"));
       } else if (path.equals("/api/state")) {
         send(exchange, 200, state(seen(exchange.getRequestURI())));
       } else if (path.equals("/api/do") && exchange.getRequestMethod().equals("POST")) {
         act(exchange);
       } else {
-        send(exchange, 404, error("nothing here"));
+        send(exchange, 404, error("not found"));
       }
     } catch (IOException e) {
-      LOG.debug("a page has gone: {}", e.getMessage());
+      LOG.debug("a page disconnected: {}", e.getMessage());
     } catch (RuntimeException e) {
       if (!workers.isShutdown()) {
         LOG.warn("the todo page failed", e);
@@ -291,7 +295,8 @@ public final class TodoPage implements AutoCloseable {
     state.put("paused", status.isPaused());
     state.put("unreachable", status.unreachable().orElse(""));
     long pending = count(status, PoolPeer.State.CONNECTED);
-    state.put("peers", pending + count(status, PoolPeer.State.IN_SYNC)); // who shares the list
+    state.put(
+        "peers", pending + count(status, PoolPeer.State.IN_SYNC)); // only peers that share the list
     state.put("pending", pending);
     state.put("invite", invite);
     state.put("qr", qr);
@@ -306,10 +311,10 @@ public final class TodoPage implements AutoCloseable {
     return status.peers().stream().filter(peer -> peer.state() == state).count();
   }
 
-  /** Returns them from the oldest on. */
+  /** Returns the todos to display, oldest first. */
   private List<Document> shownTodos() {
     return todos.find().stream()
-        .filter(todo -> todo.text(Document.ID).isPresent()) // the page names them by it
+        .filter(todo -> todo.text(Document.ID).isPresent()) // the page needs a string id
         .sorted(Comparator.comparing((Document todo) -> todo.int64("at").orElse(0)))
         .toList();
   }
@@ -329,7 +334,7 @@ public final class TodoPage implements AutoCloseable {
     byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
     try {
       if (body.length > BODY_BYTES_MAX) {
-        throw new IllegalArgumentException("too long");
+        throw new IllegalArgumentException("the request is too long");
       }
       act(MAPPER.readTree(body));
       send(exchange, 200, MAPPER.createObjectNode());
@@ -355,7 +360,9 @@ public final class TodoPage implements AutoCloseable {
       case "delete" -> todos.deleteOne(one);
       case "offline" -> pool.pause().toCompletableFuture().join();
       case "online" -> pool.resume().toCompletableFuture().join();
-      default -> throw new IllegalArgumentException("add, tick, rename, delete, offline, online");
+      default ->
+          throw new IllegalArgumentException(
+              "'do' must be add, tick, rename, delete, offline or online");
     }
     changed();
   }
@@ -365,6 +372,6 @@ public final class TodoPage implements AutoCloseable {
         Optional.of(ask.path("title").asText().strip()).filter(text -> !text.isEmpty());
     return title
         .filter(text -> text.length() <= TITLE_CHARS_MAX)
-        .orElseThrow(() -> new IllegalArgumentException("a title has 1 to 500 characters"));
+        .orElseThrow(() -> new IllegalArgumentException("a title must have 1 to 500 characters"));
   }
 }

@@ -1,4 +1,4 @@
-/** The todo page of {@code pleach demo --web}. */
+/** Serves the todo page of {@code pleach demo --web}. */
 @NullMarked
 package dev.pleach.node.web;
 

@@ -7,7 +7,7 @@ import dev.pleach.dag.DatabaseId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Invites as earlier versions wrote them. */
+/** Tests invites in the format of earlier versions. */
 @SuppressWarnings("deprecation")
 class InviteTest {
   private static final Invite INVITE =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the server of the todo page answers, without a browser. */
+/** Tests the HTTP responses of the todo page's server, without a browser. */
 @Tag("integration")
 class TodoPageAnswersTest {
   private static final Topic TOPIC = new Topic("hedge");
@@ -104,7 +104,7 @@ class TodoPageAnswersTest {
     }
   }
 
-  /** Other programs may put anything into the list; a page can name texts alone. */
+  /** Other programs can insert any document, but the page can refer only to string ids. */
   @Test
   void documentWhoseIdIsNoText_isNotShown() throws Exception {
     todos.insertOne(Document.of("_id", 7).with("title", "a number"));
