@@ -64,7 +64,7 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-rocksdb</artifactId>
     </dependency>
-    <!-- found by its name, as an adapter of anybody's own -->
+    <!-- Loaded by name, like a third-party adapter. -->
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-sqlite</artifactId>
@@ -124,7 +124,7 @@
   </dependencies>
 
   <build>
-    <!-- node/target/pleach-node.jar with node/target/lib beside it is the whole program; ./pleach runs it. -->
+    <!-- The program consists of node/target/pleach-node.jar and node/target/lib. ./pleach runs the program. -->
     <finalName>pleach-node</finalName>
     <plugins>
       <plugin>
@@ -161,7 +161,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Each process of a test would unpack it for itself otherwise; where another one fits, it does. -->
+            <!-- Unpacks the native library once instead of in every test process.
+                 A process on another platform still unpacks its own library. -->
             <id>native-library</id>
             <phase>process-test-resources</phase>
             <goals>
@@ -196,7 +197,7 @@
 
   <profiles>
     <profile>
-      <!-- These tests open pages that are peers: the npm package is built before. -->
+      <!-- These tests open pages that are peers, so the npm package is built first. -->
       <id>interop</id>
       <dependencies>
         <dependency>

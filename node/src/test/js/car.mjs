@@ -1,5 +1,5 @@
-// Reads an archive (argument 1) with js-car: checks the hash and the canonical form of every section,
-// and that everything can be reached from the roots. Prints what it found as one line of JSON.
+// Reads an archive (argument 1) with js-car. Checks the hash and the canonical form of every section,
+// and that every section is reachable from the roots. Prints the result as one line of JSON.
 import { CarBlockIterator } from '@ipld/car'
 import * as dagCbor from '@ipld/dag-cbor'
 import { CID } from 'multiformats/cid'

@@ -1,7 +1,7 @@
-// The page of one node. The key stands behind # in the link, so it is never sent in a request line.
+// The todo page of one node. The key is in the fragment of the link, so the key is never sent in a request line.
 const key = location.hash.slice(1);
 const $ = (id) => document.getElementById(id);
-// A node answers in 15 s at most; one whose network is gone would never say so.
+// A node responds within 15 s. Without this timeout, a request to an unreachable node would wait forever.
 const SILENCE_MILLIS_MAX = 25_000;
 let paused = false;
 let shown = null;
@@ -25,7 +25,7 @@ async function act(body) {
     return true;
   } catch (e) {
     $('error').textContent = e.message;
-    if (shown) show(shown); // what was not taken does not stay on the page
+    if (shown) show(shown); // removes the rejected edit from the page
     return false;
   }
 }
@@ -57,7 +57,7 @@ function show(state) {
   const chip = $('state');
   const others = state.peers === 1 ? '1 peer' : state.peers + ' peers';
   if (paused) chip.textContent = 'offline, edits stay here until later';
-  else if (state.peers === 0) chip.textContent = state.unreachable ? 'cannot look for peers' : 'no peer is there';
+  else if (state.peers === 0) chip.textContent = state.unreachable ? 'cannot look for peers' : 'no peer is connected';
   else if (state.pending > 0) chip.textContent = `${others} · ${state.pending} pending`;
   else chip.textContent = `${others} · in sync`;
   chip.className = !paused && state.peers > 0 && state.pending === 0 ? 'good'
@@ -92,7 +92,7 @@ $('add').onsubmit = async (event) => {
   const title = typed.trim();
   if (title) {
     const taken = await act({ do: 'add', title });
-    if (!taken || $('title').value !== typed) return; // more may have been typed meanwhile
+    if (!taken || $('title').value !== typed) return; // the user may have typed more in the meantime
   }
   $('title').value = '';
 };

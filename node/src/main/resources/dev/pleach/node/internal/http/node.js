@@ -1,8 +1,8 @@
-// The page of a node. It only asks; whatever users and peers wrote comes in as text, never as HTML.
+// The read-only web page of a node. Content from users and peers is inserted as text, never as HTML.
 const $ = (id) => document.getElementById(id);
 const SILENCE_MILLIS_MAX = 25_000;
 const PAUSE_MILLIS = 2_000;
-// A node with much to look through is asked less often: it is at work a twentieth of the time.
+// A node that responds slowly is polled less often, so that polling uses at most a twentieth of its time.
 const PAUSE_FACTOR = 20;
 const PAGE_DOCUMENTS = 100;
 const ROW = 52;
@@ -13,8 +13,8 @@ const COLOURS = ['#2f8f5b', '#c2570c', '#3b7dd8', '#a855c7', '#b58900', '#0e9aa7
 let token = sessionStorage.getItem('token') ?? '';
 let place = { parts: [] };
 let skip = 0;
-let state = ''; // of the document that is shown
-let commit = null; // the one at which it is shown; null for now
+let state = ''; // the hash of the heads of the displayed document
+let commit = null; // the commit at which the document is displayed, or null for the current version
 let nowText = '';
 const drawn = new Map();
 
@@ -45,7 +45,7 @@ function make(tag, properties, ...children) {
   return element;
 }
 
-// Draws a part of the page only if it has changed, so that selections and focus stay.
+// Renders a part of the page only if its data has changed, which preserves the selection and the focus.
 function draw(id, data, children) {
   const text = JSON.stringify(data);
   if (drawn.get(id) !== text) {
@@ -68,29 +68,29 @@ function line(title, words, className = '') {
 
 const link = (...parts) => '#/' + parts.map(encodeURIComponent).join('/');
 
-// ---- the overview
+// ---- overview
 
 function peerWords(peer) {
   const how = { direct: ['direct'], relayed: ['through a relay'] }[peer.route] ?? [];
   if (peer.sharedScopes === 0) how.push('shares nothing with this node');
   else if (peer.inSync) how.push('in sync');
-  else how.push(peer.behind ? many(peer.behind, 'document') + ' on the way' : 'comparing');
+  else how.push(peer.behind ? many(peer.behind, 'document') + ' to sync' : 'comparing');
   return [...how, 'since ' + time(peer.since)].join(' · ');
 }
 
 function pendingOf(node) {
   const found = [];
-  if (node.pending) found.push([many(node.pending, 'block'), 'waiting for earlier ones that have not come yet']);
-  if (node.queue) found.push([many(node.queue, 'edit'), 'on the way to the disk']);
-  if (node.writesRefused) found.push(['Read-only', 'once a full disk has room again, the node continues by itself: ' + node.writesRefused]);
-  if (node.damaged.length) found.push([many(node.damaged.length, 'document'), 'cannot be read from the disk; they come back from any peer that has them']);
+  if (node.pending) found.push([many(node.pending, 'block'), 'waiting for earlier blocks that have not arrived yet']);
+  if (node.queue) found.push([many(node.queue, 'edit'), 'waiting to be written to the disk']);
+  if (node.writesRefused) found.push(['Read-only', 'when a full disk has free space again, the node resumes automatically: ' + node.writesRefused]);
+  if (node.damaged.length) found.push([many(node.damaged.length, 'document'), 'cannot be read from the disk; any peer that has the documents can repair them']);
   for (const one of node.replicators) {
     const words = [];
     if (one.collections.length) words.push('only ' + one.collections.join(', '));
     if (one.paused) words.push('paused');
     else if (!one.connected) words.push('not connected');
     if (one.behind) words.push(many(one.behind, 'document') + ' behind');
-    if (one.lastError && !one.paused) words.push((one.lastErrorAt ? time(one.lastErrorAt) + ': ' : '') + (one.connected ? 'it shares no collection with this node yet' : one.lastError));
+    if (one.lastError && !one.paused) words.push((one.lastErrorAt ? time(one.lastErrorAt) + ': ' : '') + (one.connected ? 'the peer shares no collection with this node yet' : one.lastError));
     if (one.paused || !one.connected || one.behind || one.lastError) found.push([one.address, words.join(' · ')]);
   }
   for (const pool of node.pools) {
@@ -109,8 +109,8 @@ function size(bytes) {
 function roomOf(room) {
   if (!room) return [];
   const found = room.store === null ? [] : [[size(room.store), 'the store']];
-  found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of it in no document` : '')]);
-  if (room.overLimit) found.push([size(room.limit), 'the limit cannot be kept: documents, and attachments stored here, take more', 'bad']);
+  found.push([size(room.attachments), 'attachments' + (room.unnamed ? `, ${size(room.unnamed)} of which no document references` : '')]);
+  if (room.overLimit) found.push([size(room.limit), 'the limit is exceeded: documents and locally added attachments need more space', 'bad']);
   else if (room.limit !== null) found.push([size(room.limit), 'the limit']);
   return found;
 }
@@ -134,25 +134,25 @@ function showNode(node) {
   draw('room', room, () => room.map((one) => line(...one)));
   draw('collections', node.databases, () => node.databases.length
     ? node.databases.map((database) => listOf(database, node.databases.length > 1))
-    : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” makes a database, “join” joins one.' })]);
+    : [make('p', { className: 'quiet', textContent: 'None. “pleach client database create” creates a database, “join” joins one.' })]);
 }
 
 function listOf(database, isNamed) {
   const list = make('ul', {}, ...database.collections.map(({ name, documents }) => {
     const anchor = make('a', { href: link(database.key, name), textContent: name });
-    return make('li', {}, anchor, make('span', { className: 'quiet', textContent: ' · ' + many(documents, 'document'), title: 'Deleted ones are counted too' }));
+    return make('li', {}, anchor, make('span', { className: 'quiet', textContent: ' · ' + many(documents, 'document'), title: 'Includes deleted documents' }));
   }));
   if (!database.collections.length) list.append(make('li', { className: 'quiet', textContent: 'No collection yet.' }));
   const title = [];
   if (isNamed || database.databaseName) title.push('Database ' + (database.databaseName ?? database.key));
-  if (database.closed) title.push(database.role ? `closed, role of this device: ${database.role}` : 'closed: ' + database.waiting);
+  if (database.closed) title.push(database.role ? `private, role of this device: ${database.role}` : 'private: ' + database.waiting);
   for (const [collection, documents] of Object.entries(database.uncounted ?? {})) {
     title.push(`nobody else accepts the changes of this device in ${many(documents, 'document')} of '${collection}'`);
   }
   return make('div', {}, ...(title.length ? [make('p', { className: 'quiet', textContent: title.join(' · ') })] : []), list);
 }
 
-// ---- a collection
+// ---- collection view
 
 async function showCollection() {
   const [database, collection] = place.parts;
@@ -168,7 +168,7 @@ async function showCollection() {
     make('li', {}, make('a', { href: link(database, collection, id) }, make('b', { textContent: id }), ' ' + text))));
 }
 
-// ---- the graph of a document
+// ---- commit graph of a document
 
 async function showDocument() {
   const [database, collection, id] = place.parts;
@@ -176,7 +176,7 @@ async function showDocument() {
   const found = await ask('history', { database, collection, id, state });
   if (asked !== place || found.state === state) return;
   state = found.state;
-  nowText = found.document || 'It is deleted, or not here yet.';
+  nowText = found.document || 'The document is deleted, or has not arrived yet.';
   $('branches').textContent = found.branches > 1
     ? `${found.branches} branches of concurrent edits: they are shown merged, and the next edit joins them.` : '';
   $('older').textContent = found.older ? many(found.older, 'older commit') + ' not shown.' : '';
@@ -190,7 +190,7 @@ function showText(when, text) {
   $('text').textContent = text;
 }
 
-// Of what a commit names, what another of them stands on already says nothing new.
+// Returns the parents of each commit, without the parents that are ancestors of another parent.
 function directParents(commits) {
   const past = new Map();
   return commits.map((one) => {
@@ -226,7 +226,7 @@ function showGraph(commits) {
   $('commits').replaceChildren(...commits.map((one, i) => row(one, parents[i].length, COLOURS[lane(one)])).reverse());
 }
 
-// Between two lanes a line runs in the gap beside its end, so that it passes through no other commit.
+// An edge between two columns runs in the gap next to its target column, so that the edge crosses no other commit.
 function edge(from, to) {
   if (from.x === to.x || to.y - from.y <= ROW) return `M${from.x} ${from.y}L${to.x} ${to.y}`;
   const gap = to.x + (from.x > to.x ? LANE : -LANE) / 2;
@@ -252,11 +252,11 @@ async function showAt(one) {
   if (asked !== place) return;
   commit = one && one.commit;
   document.querySelectorAll('#commits button').forEach((button) => button.setAttribute('aria-pressed', String(button.dataset.commit === commit)));
-  if (one) showText(`After edit ${one.seq} of ${one.isOurs ? 'this node' : one.author.slice(0, 8)}, without concurrent edits`, found.document || 'It was deleted.');
+  if (one) showText(`After edit ${one.seq} of ${one.isOurs ? 'this node' : one.author.slice(0, 8)}, without concurrent edits`, found.document || 'The document was deleted.');
   else showText('Now', nowText);
 }
 
-// ---- what is shown, and when it is asked for
+// ---- navigation and polling
 
 function go() {
   const parts = location.hash.slice(2).split('/').filter(Boolean).map(decodeURIComponent);
@@ -292,7 +292,7 @@ async function guard(task) {
     $('error').hidden = true;
   } catch (e) {
     const isRefused = e instanceof Refused;
-    if (isRefused && e.shown !== token) return; // another has been entered since
+    if (isRefused && e.shown !== token) return; // the user has entered another token in the meantime
     $('error').textContent = isRefused ? 'Wrong token.' : e instanceof TypeError || e.name === 'TimeoutError' ? 'The node does not answer. Is it running?' : e.message;
     $('error').hidden = isRefused && !token;
     if (isRefused) {
@@ -308,7 +308,7 @@ async function guard(task) {
 
 let timer = 0;
 let run = 0;
-// Asks now and from then on again and again; a later call takes over.
+// Refreshes the page now and then periodically. A later call replaces the earlier polling loop.
 async function follow() {
   clearTimeout(timer);
   const mine = ++run;

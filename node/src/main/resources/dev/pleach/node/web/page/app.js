@@ -1,5 +1,5 @@
-// A todo list whose page is the peer: the list is kept in this browser, and merged with what others
-// write whenever there is a way to them.
+// A todo list whose page is a peer. The list is stored in this browser, and is merged with the edits of
+// other peers whenever those peers are reachable.
 import { open } from './pleach/index.js'
 
 const STATUS_MILLIS = 1000
@@ -10,7 +10,7 @@ function fail (e) {
   console.error(e)
 }
 
-/** The list that the link names, or else the one that is here, or a new one. */
+/** Returns the list of the invite in the link, otherwise a list that is stored locally, otherwise a new list. */
 async function listOf (pleach) {
   const invite = location.hash.slice(1)
   if (invite) {
@@ -46,7 +46,7 @@ function show (todos, rows, list) {
       one.todo = todo
       one.done.checked = todo.done === true
       one.item.classList.toggle('done', todo.done === true)
-      // Whoever types is not disturbed.
+      // Does not overwrite a field that the user is editing.
       if (document.activeElement !== one.title) one.title.value = todo.title ?? ''
     }
     return one.item

@@ -1,4 +1,4 @@
-// Keeps the page's own files, so that it opens without a network. What is served wins where there is one.
+// Caches the files of the page, so that the page opens offline. A timely network response takes precedence over the cache.
 const FILES = 'list'
 const PATIENCE_MILLIS = 2000
 const OWN = ['./', 'app.js', 'settings.json', 'icon.svg', 'manifest.webmanifest']
