@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-file</artifactId>
   <name>Pleach adapters-file</name>
-  <description>Keys as files, and folders as storages that devices share.</description>
+  <description>A file-based key store, and remote storage in a folder that several devices share.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Keys as files, and folders as storages that devices share. */
+/** Provides a file-based key store, and remote storage in a folder that several devices share. */
 @NullMarked
 module dev.pleach.adapter.file {
   requires static transitive org.jspecify;

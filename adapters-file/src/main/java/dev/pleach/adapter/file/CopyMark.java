@@ -11,23 +11,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether a key file is a copy of the one that was made, as in a data directory restored from
- * a backup. A copy must not write on in its original's chain: the same edit of the same state would
- * be the same block, and count once.
+ * Detects whether a key file is a copy of the original file, for example in a data directory that
+ * was restored from a backup. A copy must not continue the author chain of the original, because
+ * the same edit of the same state would produce the same block and take effect only once.
  *
- * <p>The file {@code author.inode} beside the key holds the key file's inode number in decimal.
- * Where that does not last (Windows, FAT, network drives), or a snapshot brings it back, nothing is
- * noticed here; then blocks that come back from others tell.
+ * <p>The marker file {@code author.inode}, next to the key file, contains the inode number of the
+ * key file in decimal. This class does not detect a copy if inode numbers are not stable (Windows,
+ * FAT, network drives) or if a snapshot restores the inode number. In those cases the copy is
+ * detected later, from the blocks that other peers send back.
  */
 final class CopyMark {
   private static final Logger LOG = LoggerFactory.getLogger(CopyMark.class);
 
-  /** File systems on which a file has one inode number as long as it is there. */
+  /**
+   * The file systems on which a file keeps the same inode number for as long as the file exists.
+   */
   private static final Set<String> LASTING =
       Set.of(
           "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlay", "apfs", "hfs");
 
-  /** Android names no file system; what apps keep here is on ext4 or f2fs. */
+  /**
+   * The directory of app data on Android. Android does not report file system types, but this
+   * directory is on ext4 or f2fs.
+   */
   private static final String OF_ANDROID_APPS = "/data";
 
   private final Path mark;
@@ -36,27 +42,34 @@ final class CopyMark {
     this.mark = mark;
   }
 
-  /** Returns the mark beside a key. */
+  /** Returns the detector whose marker file is next to the given key file. */
   static CopyMark of(Path key) {
     return new CopyMark(key.resolveSibling("author.inode"));
   }
 
-  /** True if the file is not the one that was marked; without a mark it gets one. */
+  /**
+   * Returns true if the inode number of the file differs from the recorded number. Creates the
+   * marker file if it is missing.
+   */
   boolean isOfCopy(Path file) throws IOException {
     Optional<String> inode = inode(file);
     if (inode.isEmpty()) {
       return false;
     }
     if (!Files.exists(mark, LinkOption.NOFOLLOW_LINKS)) {
-      writeIfPossible(file); // an earlier release made the key
+      writeIfPossible(file); // An earlier release created the key.
       return false;
     }
     String marked = new String(Files.readAllBytes(mark), StandardCharsets.ISO_8859_1);
-    boolean isWhole = marked.endsWith("\n"); // it may be just being written
+    boolean isWhole =
+        marked.endsWith("\n"); // The marker file may still be in the process of being written.
     return isWhole && !marked.strip().equals(inode.get());
   }
 
-  /** A full disk, or one that is only read, must not keep a sound key from being used. */
+  /**
+   * Writes the marker file and ignores a failure. A full or read-only disk must not prevent the use
+   * of a valid key.
+   */
   private void writeIfPossible(Path file) {
     try {
       write(file);
@@ -65,7 +78,7 @@ final class CopyMark {
     }
   }
 
-  /** Marks a file, which keeps its inode when it gets another name. */
+  /** Records the inode number of a file. The file keeps its inode number when it is renamed. */
   void write(Path file) throws IOException {
     Optional<String> inode = inode(file);
     if (inode.isPresent()) {

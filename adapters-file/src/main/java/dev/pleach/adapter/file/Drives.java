@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What files lie on. */
+/** Looks up the drive that contains a file. */
 final class Drives {
   private Drives() {}
 
-  /** Returns the drive of a file, or empty where nobody may ask, as on Android. */
+  /** Returns the drive of a file, or empty if the platform forbids the query, as Android does. */
   static Optional<FileStore> of(Path file) throws IOException {
     try {
       return Optional.of(Files.getFileStore(file));

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the two keys as files that only their owner can read: {@code DIRECTORY/keys/peer.key} and
- * {@code DIRECTORY/keys/author.key}. The first call makes them, even if several processes make it
- * at once.
+ * Stores the peer key and the author key in files that only their owner can read. The files are
+ * {@code DIRECTORY/keys/peer.key} and {@code DIRECTORY/keys/author.key}. The first call creates
+ * them, and this is safe even if several processes make the first call at the same time.
  *
  * <p>A key file is one line of ASCII:
  *
@@ -20,28 +20,32 @@ import org.jspecify.annotations.Nullable;
  * pleach-key-1 ed25519 ROLE SEED CHECKSUM
  * }</pre>
  *
- * <p>ROLE is {@code peer} or {@code author}, SEED the private key of RFC 8032 as 64 hexadecimal
- * digits, CHECKSUM the CRC32C of all before it but the last space as 8 hexadecimal digits; the line
- * ends with one line feed.
+ * <p>ROLE is {@code peer} or {@code author}. SEED is the RFC 8032 private key as 64 hexadecimal
+ * digits. CHECKSUM is the CRC32C of all preceding characters except the last space, as 8
+ * hexadecimal digits. The line ends with one line feed.
  *
- * <p>With a password there is a third file, {@code store.key}, with a random key that encrypts the
- * other two, and the store ({@link #storeKey}). It is written under the password, so that another
- * password changes this file alone. Then the lines are
+ * <p>With a password there is a third file, {@code store.key}. It contains a random key that
+ * encrypts the other two keys and the store ({@link #storeKey}). The random key is encrypted with
+ * the password, so changing the password rewrites only this file. The lines then have these
+ * formats:
  *
  * <pre>{@code
  * pleach-key-1 argon2id store SALT SEALED CHECKSUM
  * pleach-key-1 encrypted ROLE NONCE SEALED CHECKSUM
  * }</pre>
  *
- * <p>without the space between the two: 16 or 12 bytes, and 48 of ChaCha20-Poly1305 (RFC 8439) with
- * ROLE as associated data. The key of the first is that of Argon2id (RFC 9106) over password and
- * SALT with 64 MiB, 3 passes and 4 lanes, its nonce 0.
+ * <p>There is no space between SALT (16 bytes) or NONCE (12 bytes) and SEALED. SEALED is 48 bytes
+ * of ChaCha20-Poly1305 (RFC 8439) output, with ROLE as associated data. In the first format, the
+ * encryption key is derived from the password and SALT by Argon2id (RFC 9106) with 64 MiB, 3 passes
+ * and 4 lanes, and the nonce is 0.
  *
- * <p>A file that others can read, a symbolic link, one of a wrong length or checksum is refused
- * with a message that names it and the remedy; but in the place of a damaged author key comes a
- * fresh one. On a drive without permissions, such as exFAT, whoever may read it may read the keys;
- * the log says so when they are made. Secrets appear in no message. May be used by several threads
- * at once.
+ * <p>A key file is rejected if other users can read it, if it is a symbolic link, or if its length
+ * or checksum is wrong. The error message names the file and the remedy. As an exception, a corrupt
+ * author key is replaced with a new key. On a drive without permissions, such as exFAT, anyone who
+ * can read the drive can read the keys, and a warning is logged when the keys are created. Messages
+ * never contain secrets.
+ *
+ * <p>Thread-safe.
  */
 public final class FileKeyStore implements KeyStore {
   private final Path directory;
@@ -57,35 +61,41 @@ public final class FileKeyStore implements KeyStore {
   }
 
   /**
-   * Returns the key store of a data directory; nothing is read or made yet.
+   * Returns the key store of a data directory, without reading or creating any file yet.
    *
-   * @param directory the data directory; made, for its owner only, with the first key
+   * @param directory the data directory; it is created together with the first key, and only its
+   *     owner can access it
    */
   public static FileKeyStore in(Path directory) {
     return in(directory, Entropy.system());
   }
 
   /**
-   * As {@link #in(Path)}, with new keys from a given source, such as the seed of a test.
+   * Returns the key store of a data directory that generates new keys from the given source of
+   * randomness, such as a seeded source in a test. Otherwise behaves like {@link #in(Path)}.
    *
-   * @param directory the data directory; made, for its owner only, with the first key
-   * @param entropy where new keys come from
+   * @param directory the data directory; it is created together with the first key, and only its
+   *     owner can access it
+   * @param entropy the source of randomness for new keys
    */
   public static FileKeyStore in(Path directory, Entropy entropy) {
     return new FileKeyStore(directory, new KeyFiles(directory, entropy, SecretForm.PLAIN), null);
   }
 
   /**
-   * Returns the key store of a data directory that is encrypted under a password. If it is not yet,
-   * it is from now on: keys that are there are encrypted when they are first asked for.
+   * Returns the key store of a data directory that is encrypted with a password. If the directory
+   * is not encrypted yet, this call enables encryption, and each existing key is encrypted when it
+   * is first requested.
    *
-   * <p>Takes half a second or so and 64 MiB, which is what a guess costs too. Whoever loses the
-   * password loses what is in the directory.
+   * <p>Takes about half a second and 64 MiB of memory, which is also the cost of each password
+   * guess. If the password is lost, the contents of the directory are lost.
    *
-   * @param directory the data directory; made, for its owner only, if it is not there
-   * @param password any bytes: those of a text in UTF-8, or of a file that serves as a key
-   * @throws WrongPasswordException if it is another one; nothing is changed
-   * @throws StoreException if the file with the key is refused or cannot be made
+   * @param directory the data directory; it is created if it does not exist, and then only its
+   *     owner can access it
+   * @param password any bytes, such as a string in UTF-8 or the contents of a file that serves as a
+   *     key
+   * @throws WrongPasswordException if the password is wrong; nothing is changed in that case
+   * @throws StoreException if the key file is rejected or cannot be created
    */
   public static FileKeyStore in(Path directory, byte[] password) {
     KeyFiles files = underPassword(directory, password);
@@ -103,15 +113,15 @@ public final class FileKeyStore implements KeyStore {
     return new KeyFiles(directory, entropy, new UnderPassword(directory, password, entropy));
   }
 
-  /** Returns true if a data directory is encrypted, so that its password is needed. */
+  /** Returns true if a data directory is encrypted and therefore requires a password. */
   public static boolean isEncrypted(Path directory) {
     return new KeyFiles(directory, Entropy.system(), SecretForm.PLAIN).has(KeyRole.STORE);
   }
 
   /**
-   * Returns the key for the store of this directory.
+   * Returns the key that encrypts the store of this directory.
    *
-   * @throws IllegalStateException if this was opened without a password
+   * @throws IllegalStateException if this key store was opened without a password
    */
   public StoreKey storeKey() {
     if (storeKey == null) {
@@ -121,13 +131,13 @@ public final class FileKeyStore implements KeyStore {
   }
 
   /**
-   * Gives the data directory another password, also while others use it. Nothing else is encrypted
-   * anew, so whoever has a copy of the former {@code store.key} and the former password can still
-   * read.
+   * Changes the password of the data directory. This works even while the directory is in use
+   * elsewhere. No other data is re-encrypted, so anyone who has a copy of the old {@code store.key}
+   * and the old password can still read the data.
    *
-   * @param password as in {@link #in(Path, byte[])}
-   * @throws IllegalStateException if this was opened without a password
-   * @throws StoreException if the file cannot be made; the former password stays
+   * @param password the new password, in the form that {@link #in(Path, byte[])} accepts
+   * @throws IllegalStateException if this key store was opened without a password
+   * @throws StoreException if the key file cannot be written; the old password then remains valid
    */
   public void changePassword(byte[] password) {
     byte[] key = storeKey().bytes();
@@ -137,7 +147,7 @@ public final class FileKeyStore implements KeyStore {
   /**
    * {@inheritDoc}
    *
-   * @throws StoreException if the file is refused or cannot be made
+   * @throws StoreException if the key file is rejected or cannot be created
    */
   @Override
   public synchronized SigningKey peerKey() {
@@ -149,7 +159,7 @@ public final class FileKeyStore implements KeyStore {
   /**
    * {@inheritDoc}
    *
-   * @throws StoreException if the file is refused or cannot be made
+   * @throws StoreException if the key file is rejected or cannot be created
    */
   @Override
   public synchronized SigningKey authorKey() {
@@ -162,7 +172,7 @@ public final class FileKeyStore implements KeyStore {
   /**
    * {@inheritDoc}
    *
-   * @throws StoreException if the file cannot be made
+   * @throws StoreException if the key file cannot be created
    */
   @Override
   public synchronized SigningKey renewAuthorKey() {

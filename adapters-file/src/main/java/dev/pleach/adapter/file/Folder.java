@@ -25,26 +25,30 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A folder that devices share, be it through a tool that carries it from one to the other. It has
- * {@code contents} and {@code records}. A file has its name once it is whole; until then it lies
- * above them, named as such tools name what they leave alone, {@code ~….tmp}.
+ * Reads and writes files in a folder that several devices share, either directly or through a file
+ * sync tool. The folder has the subdirectories {@code contents} and {@code records}. A file gets
+ * its final name only when it is complete. Until then the file is in the root of the folder under
+ * the name {@code ~….tmp}, which sync tools ignore.
  */
 final class Folder {
   private static final Duration UNFINISHED_KEPT = Duration.ofDays(1);
 
-  /** What the longest content and what a file system needs for itself take at most. */
+  /**
+   * An upper bound on the disk space that the largest content needs, including file system
+   * overhead.
+   */
   private static final long ROOM_BYTES = 2L * ContentStore.BYTES_MAX;
 
   private final Path root;
   private final List<Path> drives;
 
-  /** What the folder was on when it was first there. */
+  /** The drive that contained the folder when the folder was first accessed. */
   private Optional<Object> drive = Optional.empty();
 
   /**
-   * Does nothing yet.
+   * Creates the object without accessing the file system.
    *
-   * @param drives where the system shows drives that are plugged in
+   * @param drives the directories under which the operating system mounts removable drives
    */
   Folder(Path root, List<Path> drives) {
     this.root = root;
@@ -60,11 +64,12 @@ final class Folder {
   }
 
   /**
-   * Returns the folders that go by the same path. Where two devices have made a folder of one name
-   * apart, Google Drive keeps both and shows one as {@code name (1)}, and iCloud as {@code name 2}.
+   * Returns a directory and the duplicates of it that sync tools have created. If two devices
+   * concurrently create a directory with the same name, Google Drive keeps both and names one
+   * {@code name (1)}, and iCloud names one {@code name 2}.
    *
-   * @param part {@link #contents} or {@link #records}
-   * @param directory a name in it
+   * @param part the result of {@link #contents} or {@link #records}
+   * @param directory the name of a subdirectory of {@code part}
    */
   List<Path> sameAs(Path part, String directory) {
     return sameAs(root).stream()
@@ -87,25 +92,27 @@ final class Folder {
   }
 
   /**
-   * Returns true for a folder. What OneDrive shares over a network is neither a folder nor a file
-   * to some releases of Java, only something else.
+   * Returns true if the path is a directory. Some Java releases report a directory that OneDrive
+   * shares over a network as neither a directory nor a regular file, so such a path also counts as
+   * a directory.
    */
   private static boolean isFolder(Path path) {
     return Files.isDirectory(path) || Files.exists(path) && !Files.isRegularFile(path);
   }
 
   /**
-   * Returns the folder once it has both parts. Where a drive has gone, they must not be made on the
-   * disk below.
+   * Creates the two subdirectories if necessary and returns the root. If the drive has been
+   * unmounted, the subdirectories must not be created on the disk that contains the mount point.
    */
   private synchronized Path ready() {
     Path contents = root.resolve("contents");
     Path records = root.resolve("records");
     if (!isFolder(contents) || !isFolder(records)) {
       if (drive.isPresent() && !drive.equals(driveOfRoot())) {
-        throw new StorageException("folder '" + root + "' has gone: is its drive plugged in?");
+        throw new StorageException(
+            "folder '" + root + "' no longer exists: is its drive plugged in?");
       }
-      make(contents, records); // for the first time, or since somebody has emptied it
+      make(contents, records); // This is the first use, or someone has emptied the folder.
     }
     if (drive.isEmpty()) {
       drive = driveOfRoot();
@@ -115,8 +122,8 @@ final class Folder {
   }
 
   /**
-   * Returns what the folder itself lies on, or empty if it is not there. Where drives cannot be
-   * told apart, the folder stands for its own.
+   * Returns the drive that contains the folder, or empty if the folder does not exist. If the
+   * platform cannot identify drives, returns the path of the folder in place of a drive.
    */
   private Optional<Object> driveOfRoot() {
     try {
@@ -132,7 +139,11 @@ final class Folder {
     Path there = isFolder(root) ? root : root.getParent();
     if (there == null || !isFolder(there)) {
       throw new StorageException(
-          "there is no folder '" + root + "', nor '" + there + "' to make it in");
+          "there is no folder '"
+              + root
+              + "', and its parent '"
+              + there
+              + "' does not exist either");
     }
     try {
       if (!isFolder(contents) && isWithoutDrive(there)) {
@@ -146,7 +157,7 @@ final class Folder {
       makeDirectory(root, contents);
       makeDirectory(root, records);
     } catch (IOException e) {
-      throw failed("cannot be made", e);
+      throw failed("cannot be created", e);
     }
   }
 
@@ -172,7 +183,10 @@ final class Folder {
     }
   }
 
-  /** Removes what a process that died has left; what is younger may be another's, still writing. */
+  /**
+   * Deletes old temporary files that a crashed process left behind. A recent temporary file may
+   * belong to another process that is still writing.
+   */
   private void removeUnfinished() {
     Instant before = Instant.now().minus(UNFINISHED_KEPT);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root, "~pleach-*.tmp")) {
@@ -182,15 +196,15 @@ final class Folder {
         }
       }
     } catch (IOException e) {
-      return; // the folder can be read all the same
+      return; // The folder is still readable.
     }
   }
 
   /**
-   * Writes a file whole, in the place of what is there. Once this returns, it survives a loss of
-   * power.
+   * Writes a file atomically, replacing any existing file. After this method returns, the file
+   * survives a power failure.
    *
-   * @param file in a folder that is made if it is missing
+   * @param file the file to write; its directory is created if it is missing
    */
   void write(Path file, byte[] bytes) {
     Path target = parent(file);
@@ -224,7 +238,10 @@ final class Folder {
     }
   }
 
-  /** Neither Windows nor some network drives can force a directory; what is in it is there. */
+  /**
+   * Flushes a directory to disk and ignores a failure. Windows and some network drives cannot flush
+   * a directory, but its entries exist nevertheless.
+   */
   private static void force(Path directory) {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -233,7 +250,9 @@ final class Folder {
     }
   }
 
-  /** Returns the bytes of a file, or empty if there is none, or one that is longer than allowed. */
+  /**
+   * Returns the bytes of a file, or empty if the file does not exist or is longer than the limit.
+   */
   Optional<byte[]> read(Path file, int bytesMax) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(bytesMax + 1);
@@ -242,7 +261,8 @@ final class Folder {
       if (isInCloudAlone(file)) {
         throw new StorageException(
             String.format(
-                "'%s' is in iCloud alone: let it keep the folder '%s' on this device", file, root));
+                "'%s' is stored only in iCloud: set iCloud to keep the folder '%s' on this device",
+                file, root));
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -251,7 +271,8 @@ final class Folder {
   }
 
   /**
-   * Returns true if iCloud has taken a file off this device, and left a hidden one that says so.
+   * Returns true if iCloud has evicted the file from this device and left a hidden placeholder
+   * file.
    */
   static boolean isInCloudAlone(Path file) {
     return Files.exists(file.resolveSibling("." + file.getFileName() + ".icloud"));
@@ -279,7 +300,7 @@ final class Folder {
   StorageException failed(String what, Exception cause) {
     String reason =
         cause instanceof AccessDeniedException denied
-            ? "see the permissions of '" + denied.getFile() + "'"
+            ? "check the permissions of '" + denied.getFile() + "'"
             : String.valueOf(cause.getMessage());
     return new StorageException("folder '" + root + "' " + what + ": " + reason, cause);
   }

@@ -5,16 +5,16 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 
-/** Reads the addresses of folders as people type them. */
+/** Parses the folder addresses that users type. */
 final class FolderAddress {
   private static final String SCHEME = "folder:";
 
   private FolderAddress() {}
 
   /**
-   * Returns the folder that an address names, whole.
+   * Returns the absolute path of the folder that an address specifies.
    *
-   * @throws IllegalArgumentException if it names none
+   * @throws IllegalArgumentException if the address does not specify a folder
    */
   static Path path(String address) {
     String path = address.startsWith(SCHEME) ? address.substring(SCHEME.length()).strip() : "";
@@ -22,7 +22,7 @@ final class FolderAddress {
       throw refused(address, "names no folder");
     }
     if (path.matches("~[^/\\\\].*")) {
-      throw refused(address, "names the home of somebody else: write its whole path");
+      throw refused(address, "names the home directory of another user: write the full path");
     }
     try {
       Path folder =
@@ -40,6 +40,6 @@ final class FolderAddress {
 
   private static IllegalArgumentException refused(String address, String why) {
     return new IllegalArgumentException(
-        "'" + address + "' " + why + "; an address is for instance folder:/path/to/folder");
+        "'" + address + "' " + why + "; an example of an address is folder:/path/to/folder");
   }
 }

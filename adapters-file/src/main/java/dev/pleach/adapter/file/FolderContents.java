@@ -9,7 +9,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Contents as files: that of the digest {@code ab12…} is {@code contents/ab/ab12…}. */
+/**
+ * Stores contents as files that are named by their digest. The content with the digest {@code
+ * ab12…} is in the file {@code contents/ab/ab12…}.
+ */
 final class FolderContents implements ContentStore {
   private final Folder folder;
   private volatile boolean isClosed;
@@ -25,7 +28,10 @@ final class FolderContents implements ContentStore {
     return folder.contents().resolve(directory(name)).resolve(name.hex());
   }
 
-  /** Returns where a content lies, if anywhere: where this device puts it, or another did. */
+  /**
+   * Returns the path of a content. The file may be at the standard path or in a duplicate directory
+   * that another device created. Returns the standard path if the file does not exist.
+   */
   private Path find(Digest name) {
     Path file = file(name);
     return Files.exists(file)
@@ -45,7 +51,7 @@ final class FolderContents implements ContentStore {
   public Digest put(byte[] content) {
     if (content.length > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "content has up to " + BYTES_MAX + " bytes, got " + content.length);
+          "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
     Digest name = Digest.sha256(content);
     if (!isWhole(name, find(name), content.length)) {
@@ -54,12 +60,15 @@ final class FolderContents implements ContentStore {
     return name;
   }
 
-  /** Asks for the length first: a tool may have to fetch what it has listed. */
+  /**
+   * Returns true if the file has the expected length and digest. Checks the length first, because a
+   * sync tool may have to download a file that it has only listed.
+   */
   private boolean isWhole(Digest name, Path file, int length) {
     try {
       return Files.size(file) == length && Digest.sha256(Files.readAllBytes(file)).equals(name);
     } catch (IOException e) {
-      return false; // to write it again does no harm
+      return false; // Writing the file again is harmless.
     }
   }
 

@@ -19,21 +19,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Records as files: {@code a/b} is {@code records/a/b}. What other tools have put beside it is a
- * record too, {@code a/b (conflicted copy 2026-01-02)}, unless it is a file that they or the system
- * keep for themselves.
+ * Stores records as files: the record {@code a/b} is the file {@code records/a/b}. A file that
+ * another tool has put in the same directory, such as {@code a/b (conflicted copy 2026-01-02)}, is
+ * also a record, unless it is an internal file of that tool or of the operating system.
  */
 final class FolderRecords implements NameSystem {
   private static final Pattern WORD = Pattern.compile("[a-z0-9-]+");
 
-  /** Hidden and unfinished files, by the names that systems, browsers and sync tools give them. */
+  /**
+   * Matches the names that operating systems, browsers and sync tools give to hidden and incomplete
+   * files.
+   */
   private static final Pattern NO_RECORD =
       Pattern.compile(
           "[.~].*|.*~|.*\\.(tmp|part|partial|drivepart|crdownload|!sync)"
               + "|desktop\\.ini|thumbs\\.db|icon\r",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  /** What iCloud leaves of a file that it has taken off this device. */
+  /** Matches the placeholder that iCloud leaves when it evicts a file from this device. */
   private static final Pattern IN_CLOUD_ALONE = Pattern.compile("\\.(.+)\\.icloud");
 
   private final Folder folder;
@@ -59,7 +62,7 @@ final class FolderRecords implements NameSystem {
     return found;
   }
 
-  /** Returns the files by the names of their records. */
+  /** Returns the files of a record directory, keyed by record name. */
   private SortedMap<String, Path> files(String name) {
     Path records = records();
     SortedMap<String, Path> files = new TreeMap<>();
@@ -105,7 +108,10 @@ final class FolderRecords implements NameSystem {
         .map(bytes -> new Named(bytes, Digest.sha256(bytes).hex()));
   }
 
-  /** Finds a file by what it is called in the list, so that no name leads out of the folder. */
+  /**
+   * Looks up a file by its name in the directory listing, so that no record name can refer to a
+   * path outside the folder.
+   */
   private Optional<Path> find(String name) {
     int slash = name.indexOf('/');
     return Optional.ofNullable(files(name.substring(0, Math.max(slash, 0))).get(name));
@@ -117,8 +123,8 @@ final class FolderRecords implements NameSystem {
   }
 
   /**
-   * Sees what this process writes at the same time, and not what another does in the moment between
-   * reading and writing.
+   * Writes a record if its current version is the expected one. Detects concurrent writes by this
+   * process, but not a write by another process between the version check and the write.
    */
   @Override
   public Optional<String> write(String name, byte[] bytes, Optional<String> last) {

@@ -7,20 +7,21 @@ import java.nio.file.Paths;
 import java.util.List;
 
 /**
- * Folders as storages: on a drive that is carried about, on a server, or one that a tool such as
- * Dropbox, Nextcloud or Syncthing keeps alike on several devices. Addresses are {@code
- * folder:/home/ann/notes}, {@code folder:~/notes}, {@code folder:C:\Users\ann\notes}, or relative
- * to the working directory.
+ * Opens a folder as remote storage. The folder can be on a removable drive or on a server, or a
+ * tool such as Dropbox, Nextcloud or Syncthing can synchronize it between devices. An address looks
+ * like {@code folder:/home/ann/notes}, {@code folder:~/notes} or {@code folder:C:\Users\ann\notes},
+ * or is relative to the working directory.
  *
- * <p>A folder that is missing is made if its parent is there, at the first call; until then and
- * whenever it has gone, calls throw {@link dev.pleach.port.StorageException}.
+ * <p>The first call to the storage creates a missing folder if its parent exists. While the folder
+ * cannot be created, and whenever it has disappeared, calls throw {@link
+ * dev.pleach.port.StorageException}.
  */
 public final class FolderStorageProvider implements RemoteStorageProvider {
   private static final List<Path> DRIVES =
       List.of(
           Paths.get("/media"), Paths.get("/mnt"), Paths.get("/run/media"), Paths.get("/Volumes"));
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public FolderStorageProvider() {}
 
   @Override

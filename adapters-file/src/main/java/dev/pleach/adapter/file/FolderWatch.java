@@ -21,17 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Told by the system when something changes in a folder or right below it, on a thread that sleeps
- * meanwhile.
+ * Watches a folder and its direct subdirectories for changes, using operating system notifications.
+ * A dedicated thread blocks until a notification arrives.
  */
 final class FolderWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FolderWatch.class);
 
-  /** File systems of this machine alone: of others the system does not hear all that happens. */
+  /**
+   * The local file system types. On other file systems the operating system does not report every
+   * change.
+   */
   private static final Set<String> LOCAL =
       Set.of("ext2", "ext3", "ext4", "btrfs", "xfs", "f2fs", "zfs", "tmpfs", "overlay", "ntfs");
 
-  /** Pause after which a folder that has gone is looked for again. */
+  /** The interval at which the watcher checks whether a deleted folder exists again. */
   private static final long AGAIN_SECONDS = 1;
 
   private static final WatchEvent.Kind<?>[] KINDS = {
@@ -50,13 +53,16 @@ final class FolderWatch implements AutoCloseable {
     this.changed = changed;
   }
 
-  /** Begins to watch, or returns nothing if the system does not hear of all changes there. */
+  /**
+   * Starts watching a folder. Returns empty if the operating system does not report every change in
+   * that folder.
+   */
   static Optional<AutoCloseable> begin(Path folder, Runnable changed) {
     try {
       String type = Drives.of(folder).map(FileStore::type).orElse("unknown");
       String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
       if (!LOCAL.contains(type.toLowerCase(Locale.ROOT)) || system.contains("mac")) {
-        return Optional.empty(); // on a Mac the JDK looks again and again, as others can as well
+        return Optional.empty(); // On macOS the JDK polls, which the caller can do equally well.
       }
       FolderWatch watch =
           new FolderWatch(folder, folder.getFileSystem().newWatchService(), changed);
@@ -66,12 +72,12 @@ final class FolderWatch implements AutoCloseable {
       thread.start();
       return Optional.of(watch);
     } catch (IOException | UnsupportedOperationException e) {
-      LOG.debug("folder '{}' is looked at from time to time", folder, e);
+      LOG.debug("folder '{}' cannot be watched and is polled instead", folder, e);
       return Optional.empty();
     }
   }
 
-  /** Watching a folder again does nothing. */
+  /** Registers the folder and its subdirectories. Registering a directory again has no effect. */
   private void register() throws IOException {
     folder.register(service, KINDS);
     try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
@@ -87,7 +93,7 @@ final class FolderWatch implements AutoCloseable {
     try {
       one.register(service, KINDS);
     } catch (NoSuchFileException | NotDirectoryException e) {
-      LOG.debug("'{}' has gone", one);
+      LOG.debug("'{}' no longer exists", one);
     }
   }
 
@@ -103,17 +109,21 @@ final class FolderWatch implements AutoCloseable {
         boolean wasWatched = isWatched;
         isWatched = isRegistered();
         if (isWatched || wasWatched) {
-          changed.run(); // whoever looks finds out what is the matter
+          changed.run(); // The listener reads the folder and discovers any problem itself.
         }
       }
     } catch (ClosedWatchServiceException e) {
-      LOG.debug("folder '{}' is not watched any more", folder);
+      LOG.debug("folder '{}' is no longer watched", folder);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Returns false if the folder has gone; the system forgets it then, also if it comes back. */
+  /**
+   * Registers the folder again and returns false if the folder no longer exists. The operating
+   * system drops the registration of a deleted folder and does not restore it when the folder is
+   * recreated.
+   */
   private boolean isRegistered() {
     try {
       register();

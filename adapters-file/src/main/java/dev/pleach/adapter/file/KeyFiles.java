@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and makes the key files of one data directory. */
+/** Reads and creates the key files of one data directory. */
 final class KeyFiles {
   private static final Logger LOG = LoggerFactory.getLogger(KeyFiles.class);
 
@@ -29,9 +29,10 @@ final class KeyFiles {
   private final SecretForm form;
 
   /**
-   * The key files of a data directory.
+   * Creates an accessor for the key files of a data directory.
    *
-   * @param form in which they are written; a plain one is read too, and written again in this
+   * @param form the encoding in which keys are written; an unencrypted file is also read, and is
+   *     then rewritten in this encoding
    */
   KeyFiles(Path directory, Entropy entropy, SecretForm form) {
     this.form = form;
@@ -40,7 +41,7 @@ final class KeyFiles {
     this.entropy = entropy;
   }
 
-  /** True if there is a key of a role. */
+  /** Returns true if the key file for a role exists. */
   boolean has(KeyRole role) {
     return Files.exists(file(role), LinkOption.NOFOLLOW_LINKS);
   }
@@ -49,7 +50,7 @@ final class KeyFiles {
     return keys.resolve(role.word() + ".key");
   }
 
-  /** Returns the key of a role, made now if there is none. */
+  /** Returns the key for a role, and creates the key first if it does not exist. */
   byte[] readOrMake(KeyRole role) {
     Path file = file(role);
     if (form == SecretForm.PLAIN && has(KeyRole.STORE)) {
@@ -67,13 +68,14 @@ final class KeyFiles {
       return seed;
     } catch (IOException e) {
       throw new StoreException(
-          "key file " + file + " cannot be read or made: " + e.getMessage(), e);
+          "key file " + file + " cannot be read or created: " + e.getMessage(), e);
     }
   }
 
   /**
-   * True if there is a key, and nothing speaks for a new one. An author key may change at any time,
-   * so a damaged one stops nobody, and a copy goes on under one of its own.
+   * Returns true if the key exists and does not need to be replaced. An author key may change at
+   * any time, so a corrupt author key is replaced and causes no failure, and a copied data
+   * directory gets an author key of its own.
    */
   private boolean isFit(KeyRole role, Path file) throws IOException {
     if (role != KeyRole.AUTHOR || !has(role)) {
@@ -87,13 +89,13 @@ final class KeyFiles {
     }
   }
 
-  /** Puts a fresh key in the place of what is there, and returns it. */
+  /** Replaces the key for a role with a newly generated key, and returns the new key. */
   byte[] replace(KeyRole role) {
     Path file = file(role);
     return replace(role, () -> fresh(role, file));
   }
 
-  /** Puts a key in the place of what is there, and returns it. */
+  /** Replaces the key for a role with the supplied key, and returns that key. */
   byte[] replace(KeyRole role, Supplier<byte[]> seed) {
     Path file = file(role);
     try {
@@ -120,26 +122,29 @@ final class KeyFiles {
   }
 
   /**
-   * Writes the key beside, forces it, and gives it its name. Once this returns, the name survives a
-   * loss of power.
+   * Writes the key to a temporary file, flushes the file and renames it to its final name. After
+   * this method returns, the name survives a power failure.
    *
-   * <p>A rename replaces what is there, and a hard link, which does not, is unknown to FAT. So
-   * whoever makes a key has the lock of the file beside; who gets it later finds the other's key.
+   * <p>A rename replaces an existing file. A hard link would not, but FAT does not support hard
+   * links. The process that creates a key therefore locks the temporary file, and a process that
+   * acquires the lock later finds the key that already exists.
    */
   private void make(KeyRole role, Path file, boolean isForced, Supplier<byte[]> seed)
       throws IOException {
     Path beside = keys.resolve(role.word() + ".part");
-    synchronized (KeyFiles.class) { // a process does not wait for its own lock: it fails
+    synchronized (
+        KeyFiles.class) { // A second file lock in the same process would fail instead of waiting.
       try (FileChannel channel = openOwn(beside)) {
-        channel.lock(); // until the channel is closed
+        channel.lock(); // The lock is held until the channel is closed.
         if (!isForced && isFit(role, file)) {
           Files.deleteIfExists(beside);
           return;
         }
-        OwnerAcl.apply(beside); // before the file contains the key
+        OwnerAcl.apply(beside); // Restrict access before the file contains the key.
         writeAndForce(channel, new KeyText(role, form).write(seed.get()));
         if (role == KeyRole.AUTHOR) {
-          CopyMark.of(file).write(beside); // before others can see the key
+          CopyMark.of(file)
+              .write(beside); // Record the inode before other processes can see the key.
         }
         Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
       }
@@ -150,7 +155,7 @@ final class KeyFiles {
 
   private byte[] fresh(KeyRole role, Path file) {
     if (role == KeyRole.AUTHOR && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-      LOG.info("{} goes on under a new author key", directory);
+      LOG.info("{} continues with a new author key", directory);
     }
     byte[] seed = new byte[SecretForm.SEED_BYTES];
     entropy.fill(seed);
@@ -164,7 +169,7 @@ final class KeyFiles {
   }
 
   private static void writeAndForce(FileChannel channel, byte[] bytes) throws IOException {
-    channel.truncate(0); // of one who did not come to the end
+    channel.truncate(0); // Discard the data of an interrupted write.
     ByteBuffer left = ByteBuffer.wrap(bytes);
     while (left.hasRemaining()) {
       channel.write(left);
@@ -174,7 +179,7 @@ final class KeyFiles {
 
   private static void forceDirectory(Path directory) throws IOException {
     if (!Private.isPosix(directory)) {
-      return; // Windows cannot open a directory, and orders its renames itself
+      return; // Windows cannot open a directory, and orders its renames itself.
     }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -188,11 +193,11 @@ final class KeyFiles {
       throw new StoreException(
           "key file "
               + file
-              + " is a symbolic link, which is not followed: put the file itself there");
+              + " is a symbolic link, which is not followed: replace the link with the file itself");
     }
     KeyText text = text(role, file);
     if (!attributes.isRegularFile() || attributes.size() != text.length()) {
-      throw refused(role, file, "it has another length than a key file", null);
+      throw refused(role, file, "its length is wrong for a key file", null);
     }
     Private.checkNobodyElse(file, "600", keys);
     try {
@@ -202,7 +207,10 @@ final class KeyFiles {
     }
   }
 
-  /** A file from before the directory was encrypted is known by its length. */
+  /**
+   * Returns the format of a key file. A file that was written before the directory was encrypted is
+   * recognized by its length.
+   */
   private KeyText text(KeyRole role, Path file) throws IOException {
     KeyText plain = new KeyText(role, SecretForm.PLAIN);
     boolean isPlain = role != KeyRole.STORE && Files.size(file) == plain.length();
@@ -225,12 +233,12 @@ final class KeyFiles {
     String message =
         "key file "
             + file
-            + " is refused: "
+            + " is rejected: "
             + reason
-            + "; restore it from a backup. Without one "
+            + "; restore it from a backup. Without a backup, "
             + (role == KeyRole.STORE
                 ? "nothing in the directory can be read"
-                : "move it away: others then know this device by a new address");
+                : "move the file away: this device then gets a new address");
     return cause == null
         ? new CorruptDataException(message)
         : new CorruptDataException(message, cause);

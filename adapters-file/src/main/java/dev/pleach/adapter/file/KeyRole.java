@@ -3,19 +3,19 @@ package dev.pleach.adapter.file;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** What a key is for. */
+/** The purpose of a key. */
 enum KeyRole {
   PEER,
   AUTHOR,
-  /** Encrypts the store, and the files of the others. */
+  /** The key that encrypts the store and the other key files. */
   STORE;
 
-  /** Returns the word in the file. */
+  /** Returns the name of this role as it appears in a key file. */
   String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns what a sealed key is bound to. */
+  /** Returns the associated data to which an encrypted key is bound. */
   byte[] context() {
     return word().getBytes(StandardCharsets.US_ASCII);
   }

@@ -3,11 +3,11 @@ package dev.pleach.adapter.file;
 import dev.pleach.dag.Hex;
 import java.nio.charset.StandardCharsets;
 
-/** The line of a key file; {@link FileKeyStore} has its layout. */
+/** Encodes and parses the single line of a key file. {@link FileKeyStore} documents the layout. */
 record KeyText(KeyRole role, SecretForm form) {
   private static final String VERSION = "pleach-key-1";
 
-  /** Castagnoli's, its bits reversed (RFC 3720, B.4). */
+  /** The Castagnoli polynomial in reversed bit order (RFC 3720, B.4). */
   private static final int POLYNOMIAL = 0x82f63b78;
 
   /** Returns the length of the file. */
@@ -25,9 +25,10 @@ record KeyText(KeyRole role, SecretForm form) {
   }
 
   /**
-   * Reads a line.
+   * Parses the line and returns the key.
    *
-   * @throws IllegalArgumentException saying what is wrong, and never what is in it
+   * @throws IllegalArgumentException if the line is invalid; the message describes the problem and
+   *     never includes the contents
    */
   byte[] read(byte[] file) {
     String line = new String(file, StandardCharsets.ISO_8859_1);
@@ -40,7 +41,7 @@ record KeyText(KeyRole role, SecretForm form) {
     int from = prefix().length();
     int end = from + 2 * form.bytes();
     if (line.length() != length() || !line.substring(from, end).matches("[0-9a-f]*")) {
-      throw new IllegalArgumentException("it has another length than a key file");
+      throw new IllegalArgumentException("its length is wrong for a key file");
     }
     String text = line.substring(0, end);
     if (!line.substring(end).equals(" " + checksum(text) + "\n")) {
@@ -49,7 +50,7 @@ record KeyText(KeyRole role, SecretForm form) {
     return form.read(role, Hex.parse(line.substring(from, end)));
   }
 
-  /** CRC32C, for which Android 13 has no class. */
+  /** Computes the CRC32C of a string. Android 13 has no class for this checksum. */
   private static String checksum(String text) {
     int crc = -1;
     for (byte one : text.getBytes(StandardCharsets.ISO_8859_1)) {

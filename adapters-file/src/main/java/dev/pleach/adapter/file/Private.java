@@ -12,7 +12,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What belongs to its owner alone, where the file system knows owners. */
+/**
+ * Creates and checks files and directories that only their owner may access, on file systems that
+ * support ownership.
+ */
 final class Private {
   private static final Set<PosixFilePermission> OWNERS =
       EnumSet.of(
@@ -27,7 +30,8 @@ final class Private {
   }
 
   /**
-   * Returns permissions for a file to be made with; changed afterwards, they would come too late.
+   * Returns the attributes that set the permissions when a file is created. Setting the permissions
+   * after creation would leave the file exposed for a moment.
    */
   static FileAttribute<?>[] attributes(Path path, String permissions) {
     return isPosix(path)
@@ -37,7 +41,10 @@ final class Private {
         : new FileAttribute<?>[0];
   }
 
-  /** Makes a directory and returns true, unless it is there; a link to one is not. */
+  /**
+   * Creates a directory and returns true, or returns false if the directory already exists. A
+   * symbolic link to a directory is rejected.
+   */
   static boolean makeDirectory(Path directory) throws IOException {
     try {
       Files.createDirectory(directory, attributes(directory, "rwx------"));
@@ -46,17 +53,18 @@ final class Private {
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
         throw new StoreException(
-            directory + " is a symbolic link or no directory: name the directory itself", e);
+            directory + " is a symbolic link or not a directory: specify the directory itself", e);
       }
       return false;
     }
   }
 
   /**
-   * Refuses what anybody but the owner may read or change, where the file system can forbid it: FAT
-   * and some network drives show everything with the same permissions, and ignore a change.
+   * Rejects a path that anyone other than its owner may read or modify, if the file system enforces
+   * permissions. FAT and some network drives report the same permissions for every file and ignore
+   * permission changes.
    *
-   * @param directory the path itself or the directory it is in
+   * @param directory the path itself or the directory that contains the path
    */
   static void checkNobodyElse(Path path, String mode, Path directory) throws IOException {
     if (!isPosix(path)) {
@@ -67,12 +75,15 @@ final class Private {
     if (!OWNERS.containsAll(permissions) && !ignoresPermissions(directory)) {
       throw new StoreException(
           String.format(
-              "%s is open to others than its owner (%s): run 'chmod %s %s'",
+              "%s is accessible to users other than its owner (%s): run 'chmod %s %s'",
               path, PosixFilePermissions.toString(permissions), mode, path));
     }
   }
 
-  /** Returns true if what is made here for its owner only is open to others all the same. */
+  /**
+   * Returns true if a file that is created in the directory with owner-only permissions is
+   * nevertheless accessible to other users.
+   */
   static boolean ignoresPermissions(Path directory) throws IOException {
     if (!isPosix(directory)) {
       return OwnerAcl.isMissing(directory);

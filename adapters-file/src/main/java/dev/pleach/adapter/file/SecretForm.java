@@ -1,8 +1,8 @@
 package dev.pleach.adapter.file;
 
-/** How the 32 bytes of a key stand in its file: as they are, or encrypted. */
+/** Encodes the 32 bytes of a key for storage in a key file, either unencrypted or encrypted. */
 interface SecretForm {
-  /** As they are. */
+  /** The encoding that stores the key unencrypted. */
   SecretForm PLAIN =
       new SecretForm() {
         @Override
@@ -26,22 +26,23 @@ interface SecretForm {
         }
       };
 
-  /** Length of every key. */
+  /** The length of every key in bytes. */
   int SEED_BYTES = 32;
 
-  /** Returns the word by which a file says that it has this form. */
+  /** Returns the label that identifies this encoding in a key file. */
   String word();
 
-  /** Returns how many bytes {@link #write} gives. */
+  /** Returns the number of bytes that {@link #write} returns. */
   int bytes();
 
-  /** Returns what stands in the file. */
+  /** Encodes a key and returns the bytes to store in the file. */
   byte[] write(KeyRole role, byte[] seed);
 
   /**
-   * Returns the key.
+   * Decodes the stored bytes and returns the key.
    *
-   * @throws IllegalArgumentException saying what is wrong, and never what is in it
+   * @throws IllegalArgumentException if the bytes are invalid; the message describes the problem
+   *     and never includes the contents
    */
   byte[] read(KeyRole role, byte[] written);
 }

@@ -10,11 +10,11 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /**
- * Encrypted under a password: salt(16) ciphertext(32) tag(16). The key is what Argon2id makes of
- * password and salt, with 64 MiB, 3 passes and 4 lanes, as RFC 9106 recommends; the nonce is 0,
- * since each salt is used once.
+ * Encrypts a key with a password, in the layout salt(16) ciphertext(32) tag(16). The encryption key
+ * is derived from the password and the salt by Argon2id with 64 MiB, 3 passes and 4 lanes, as RFC
+ * 9106 recommends. The nonce is 0, because each salt is used only once.
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record UnderPassword(Path directory, byte[] password, Entropy entropy) implements SecretForm {
   private static final int SALT_BYTES = 16;
   private static final int MEMORY_KIB = 1 << 16;
@@ -40,7 +40,10 @@ record UnderPassword(Path directory, byte[] password, Entropy entropy) implement
     return ByteBuffer.allocate(bytes()).put(salt).put(sealed).array();
   }
 
-  /** As in the interface; throws {@link WrongPasswordException} if the password is another. */
+  /**
+   * Decrypts the stored bytes and returns the key. Throws {@link WrongPasswordException} if the
+   * password is wrong.
+   */
   @Override
   public byte[] read(KeyRole role, byte[] written) {
     byte[] salt = Arrays.copyOf(written, SALT_BYTES);

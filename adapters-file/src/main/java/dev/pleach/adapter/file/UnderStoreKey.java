@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Encrypted with the key of the store: nonce(12) ciphertext(32) tag(16). */
+/** Encrypts a key with the store key, in the layout nonce(12) ciphertext(32) tag(16). */
 record UnderStoreKey(StoreKey key, Entropy entropy) implements SecretForm {
   @Override
   public String word() {
@@ -33,6 +33,6 @@ record UnderStoreKey(StoreKey key, Entropy entropy) implements SecretForm {
     byte[] sealed = Arrays.copyOfRange(written, SealingKey.NONCE_BYTES, written.length);
     Optional<byte[]> seed = SealingKey.of(key.bytes()).open(nonce, sealed, role.context());
     return seed.orElseThrow(
-        () -> new IllegalArgumentException("it was encrypted with another key than store.key"));
+        () -> new IllegalArgumentException("it was encrypted with a key other than store.key"));
   }
 }

@@ -1,4 +1,4 @@
-/** Keys as files, and folders as storages that devices share. */
+/** Provides a file-based key store, and remote storage in a folder that several devices share. */
 @NullMarked
 package dev.pleach.adapter.file;
 
