@@ -6,7 +6,9 @@ import dev.pleach.testkit.tck.KeyStoreTck;
 import java.nio.file.Path;
 
 /**
- * Under a key that is there: to make one of a password takes its time, and the suite asks often.
+ * Tests an encrypted {@link FileKeyStore} against the key store contract. The test uses a fixed
+ * store key, because deriving a key from a password is slow and the suite opens the key store
+ * often.
  */
 class EncryptedKeyStoreContractTest extends KeyStoreTck {
   @Override

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys under a password. */
+/** Tests a {@link FileKeyStore} that is encrypted with a password. */
 @Tag("long")
 class EncryptedKeyStoreTest {
   private static final byte[] PASSWORD = "water the hedge".getBytes(StandardCharsets.UTF_8);
@@ -86,7 +86,7 @@ class EncryptedKeyStoreTest {
         .isInstanceOf(WrongPasswordException.class);
   }
 
-  /** A fresh one in its place would leave everything unreadable for ever. */
+  /** A replacement key would leave all data permanently unreadable. */
   @Test
   void damagedStoreKey_isRefused_andNeverReplaced() throws IOException {
     StoreKey key = FileKeyStore.in(directory, PASSWORD).storeKey();

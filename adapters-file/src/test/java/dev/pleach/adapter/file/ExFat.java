@@ -30,13 +30,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A part of the real file system as it looks on an exFAT drive under Linux: no links, everything
- * with the permissions {@code rwxr-xr-x}, and changes of them ignored.
+ * Wraps the real file system to emulate an exFAT drive under Linux. Links are not supported, every
+ * file has the permissions {@code rwxr-xr-x}, and permission changes are ignored.
  */
 final class ExFat extends FileSystem {
   private final Provider provider = new Provider();
 
-  /** Returns a real path as one on such a drive. */
+  /** Returns a view of a real path on the emulated drive. */
   static Path on(Path real) {
     return new ExFat().wrap(real);
   }
@@ -76,7 +76,9 @@ final class ExFat extends FileSystem {
 
   @Override
   public Set<String> supportedFileAttributeViews() {
-    return Set.of("basic", "posix"); // what the system knows, not the drive
+    return Set.of(
+        "basic",
+        "posix"); // The operating system supports these views, although the drive does not.
   }
 
   @Override

@@ -5,7 +5,10 @@ import dev.pleach.testkit.tck.KeyStoreTck;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-/** Keys on a drive without links and permissions, as memory cards and sticks are sold. */
+/**
+ * Tests {@link FileKeyStore} against the key store contract on a drive without links and
+ * permissions, which is how memory cards and USB sticks are sold.
+ */
 class ExFatKeyStoreContractTest extends KeyStoreTck {
   @Override
   protected KeyStore open(Path place) {

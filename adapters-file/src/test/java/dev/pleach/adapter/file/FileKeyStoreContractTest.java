@@ -5,6 +5,7 @@ import dev.pleach.testkit.tck.KeyStoreTck;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
+/** Tests {@link FileKeyStore} against the key store contract. */
 class FileKeyStoreContractTest extends KeyStoreTck {
   @Override
   protected KeyStore open(Path place) {

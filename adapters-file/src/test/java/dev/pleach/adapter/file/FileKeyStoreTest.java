@@ -21,6 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests the file format, the permission checks and the corruption handling of {@link FileKeyStore}.
+ */
 class FileKeyStoreTest {
   private static final String SEED_HEX =
       "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
@@ -42,7 +45,10 @@ class FileKeyStoreTest {
     return FileKeyStore.in(directory, FileKeyStoreTest::count);
   }
 
-  /** Chance that counts, so that a key file can be compared byte by byte. */
+  /**
+   * Fills an array with ascending values in place of random bytes, so that a key file can be
+   * compared byte by byte.
+   */
   private static void count(byte[] bytes) {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) i;
@@ -142,7 +148,7 @@ class FileKeyStoreTest {
     assertRefused(CorruptDataException.class, "checksum");
   }
 
-  /** What was written before and after a copy was made must never be the same block. */
+  /** The original and the copy must never produce the same block. */
   @Test
   void copiedDirectory_takesAFreshAuthorKey_andKeepsItsPeerKey() throws IOException {
     SecureRandom chance = new SecureRandom();
@@ -166,7 +172,7 @@ class FileKeyStoreTest {
     }
     assumeTrue(
         Files.exists(copy.resolve("keys").resolve("author.inode")),
-        "copies are not told apart on this file system");
+        "copies cannot be detected on this file system");
     byte[] fresh = FileKeyStore.in(copy, chance::nextBytes).authorKey().seed();
     assertThat(fresh).isNotEqualTo(author);
     assertThat(FileKeyStore.in(copy, chance::nextBytes).authorKey().seed()).isEqualTo(fresh);
@@ -202,7 +208,9 @@ class FileKeyStoreTest {
     Path beside = peerFile.resolveSibling("peer.part");
     byte[] whole = Files.readAllBytes(peerFile);
     for (int length : new int[] {0, 10, whole.length, 1_000}) {
-      Files.move(peerFile, beside); // for its owner only, as the file beside is
+      Files.move(
+          peerFile,
+          beside); // The moved file has owner-only permissions, like a real temporary file.
       Files.write(beside, new byte[length]);
       assertThat(open().peerKey().seed()).isEqualTo(HexFormat.of().parseHex(SEED_HEX));
       assertThat(Files.readAllBytes(peerFile)).isEqualTo(whole);

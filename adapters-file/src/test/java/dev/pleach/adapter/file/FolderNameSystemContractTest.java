@@ -5,6 +5,7 @@ import dev.pleach.port.RemoteStorageProvider;
 import dev.pleach.testkit.tck.NameSystemTck;
 import java.nio.file.Path;
 
+/** Tests folder storage against the name system contract. */
 class FolderNameSystemContractTest extends NameSystemTck {
   @Override
   protected NameSystem open(Path place) {

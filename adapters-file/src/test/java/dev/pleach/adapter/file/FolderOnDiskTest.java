@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Folders on a disk of their own that is full or write-protected; skipped without root. */
+/**
+ * Tests folder storage on a separate disk that is full or read-only. The tests are skipped without
+ * root privileges.
+ */
 @Tag("integration")
 class FolderOnDiskTest {
   private static final int CONTENT_BYTES = 100_000;

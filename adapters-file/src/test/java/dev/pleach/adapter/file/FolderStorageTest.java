@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Folders as people and their tools treat them. */
+/** Tests how folder storage handles the changes that users and sync tools make to a folder. */
 class FolderStorageTest {
   private static final byte[] CONTENT = "a hedge of hornbeam".getBytes(StandardCharsets.US_ASCII);
 
@@ -64,7 +64,10 @@ class FolderStorageTest {
         .containsExactly("contents/" + hex.substring(0, 2) + "/" + hex, "records/devices/a-1");
   }
 
-  /** Cut off, set aside by a tool that has yet to fetch it, or with a flipped bit. */
+  /**
+   * Covers a placeholder that a sync tool has not downloaded yet, a truncated file, a flipped bit
+   * and extra bytes.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"", "a hedge", "a hedge of Hornbeam", "a hedge of hornbeam and more"})
   void contentThatIsDamaged_isNotThereUntilItIsPutAgain(String damaged) throws IOException {
@@ -91,7 +94,10 @@ class FolderStorageTest {
     assertThat(Files.getLastModifiedTime(file)).isEqualTo(before);
   }
 
-  /** As Syncthing, Dropbox, Nextcloud, OneDrive, Google Drive and iCloud name them. */
+  /**
+   * The names follow the conventions of Syncthing, Dropbox, Nextcloud, OneDrive, Google Drive and
+   * iCloud.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -115,7 +121,10 @@ class FolderStorageTest {
     assertThat(names.list("f")).containsExactly(java.util.Map.entry("f/a1", version));
   }
 
-  /** Two devices have made the folder apart; Google Drive and iCloud show the other's so. */
+  /**
+   * Google Drive and iCloud use these names when two devices have created the same directory
+   * concurrently.
+   */
   @ParameterizedTest
   @CsvSource({
     "shared (1), contents, records, f, 0",
@@ -146,7 +155,7 @@ class FolderStorageTest {
     assertThat(records.resolve("b1")).hasBinaryContent(CONTENT);
   }
 
-  /** As Java sees what OneDrive shares over a network. */
+  /** Emulates how Java sees files that OneDrive shares over a network. */
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no /dev/null")
   void whatIsNoRegularFile_isARecordAllTheSame() throws IOException {
@@ -248,7 +257,7 @@ class FolderStorageTest {
     Digest name = contents.put(CONTENT);
     Path away = Files.move(root, place.resolve("away"));
 
-    assertThatThrownBy(() -> contents.put(CONTENT)).hasMessageContaining("has gone");
+    assertThatThrownBy(() -> contents.put(CONTENT)).hasMessageContaining("no longer exists");
     assertThatThrownBy(() -> contents.get(name)).isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> names.list("f")).isInstanceOf(StorageException.class);
     assertThat(root).doesNotExist();
@@ -256,7 +265,9 @@ class FolderStorageTest {
     assertThat(contents.get(name)).contains(CONTENT);
   }
 
-  /** On the disk on which it was: no drive has gone, somebody has tidied up. */
+  /**
+   * The folder is still on the same disk, so a user has emptied it and no drive has been removed.
+   */
   @Test
   void folderThatSomebodyHasEmptied_isFilledAgain() throws IOException {
     Digest name = contents.put(CONTENT);

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the change notifications of folder storage. */
 class FolderWatchTest {
   @TempDir Path folder;
 
@@ -26,7 +27,7 @@ class FolderWatchTest {
     BlockingQueue<String> told = new LinkedBlockingQueue<>();
     NameSystem here = open();
     Optional<AutoCloseable> watch = here.watch(() -> told.add("changed"));
-    assumeTrue(watch.isPresent(), "skipped: this file system does not tell of changes");
+    assumeTrue(watch.isPresent(), "skipped: this file system does not report changes");
     try (AutoCloseable unused = watch.get()) {
       NameSystem there = open();
       String version = there.write("a/one", new byte[] {1}, Optional.empty()).orElseThrow();
@@ -42,7 +43,7 @@ class FolderWatchTest {
     NameSystem here = open();
     here.write("a/one", new byte[] {1}, Optional.empty());
     Optional<AutoCloseable> watch = here.watch(() -> told.add("changed"));
-    assumeTrue(watch.isPresent(), "skipped: this file system does not tell of changes");
+    assumeTrue(watch.isPresent(), "skipped: this file system does not report changes");
     try (AutoCloseable unused = watch.get()) {
       Path records = folder.resolve("shared/records");
       Files.delete(records.resolve("a/one"));

@@ -17,7 +17,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks the access control lists of key files on an emulated Windows file system. */
+/** Tests the access control lists of key files on an emulated Windows file system. */
 class KeyAclTest {
   private static final UserPrincipal ALL_USERS = () -> "Users";
 

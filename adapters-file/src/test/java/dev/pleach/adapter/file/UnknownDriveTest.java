@@ -16,8 +16,13 @@ import org.junit.jupiter.api.condition.EnabledOnJre;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code Files.getFileStore} throws here what it throws on Android. */
-@EnabledOnJre(value = JRE.JAVA_17, disabledReason = "later ones let nobody set a security manager")
+/**
+ * Tests the file adapters when {@code Files.getFileStore} throws a {@code SecurityException}, as it
+ * does on Android.
+ */
+@EnabledOnJre(
+    value = JRE.JAVA_17,
+    disabledReason = "later releases do not allow setting a security manager")
 @SuppressWarnings("removal")
 class UnknownDriveTest {
   @TempDir Path folder;
@@ -69,6 +74,6 @@ class UnknownDriveTest {
 
     assertThatThrownBy(shared::records)
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("has gone");
+        .hasMessageContaining("no longer exists");
   }
 }
