@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-inmem</artifactId>
   <name>Pleach adapters-inmem</name>
-  <description>Ports in memory.</description>
+  <description>In-memory implementations of the ports.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

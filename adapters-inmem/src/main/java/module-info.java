@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Ports in memory. */
+/** Provides in-memory implementations of the ports. */
 @NullMarked
 module dev.pleach.adapter.inmem {
   requires static transitive org.jspecify;

@@ -16,13 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who listens under which topic of an in-memory network. A message goes from peer to peer over the
- * links there are, and is passed on by those who listen themselves. For many threads.
+ * Tracks the topic subscriptions of an in-memory network and delivers broadcast messages. A message
+ * travels from peer to peer over the existing links, and only peers that subscribe to the topic
+ * forward it. Thread-safe.
  */
 final class InMemBroadcasts {
   private static final Logger LOG = LoggerFactory.getLogger(InMemBroadcasts.class);
 
-  /** Messages that wait for one listener; further ones are lost. */
+  /** The maximum number of messages queued for one listener. Further messages are dropped. */
   private static final int WAITING_MAX = 1_024;
 
   private final InMemNetwork network;
@@ -34,7 +35,7 @@ final class InMemBroadcasts {
     this.executor = executor;
   }
 
-  /** Returns the face of one transport. */
+  /** Returns the broadcaster for one transport. */
   Broadcaster of(InMemTransport transport) {
     return new Broadcaster() {
       @Override
@@ -50,7 +51,7 @@ final class InMemBroadcasts {
       public void publish(Topic topic, byte[] message) {
         if (message.length > MESSAGE_BYTES_MAX) {
           throw new IllegalArgumentException(
-              "a message has up to " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
+              "a message must have at most " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
         }
         send(transport, topic, message.clone());
       }
@@ -86,12 +87,12 @@ final class InMemBroadcasts {
         .toList();
   }
 
-  /** One subscription of one peer. */
+  /** The subscription of one peer to one topic. */
   private final class Ear {
     private final InMemTransport transport;
     private final Topic topic;
     private final Broadcaster.Listener listener;
-    private final Lane lane = new Lane(executor, e -> LOG.error("a listener of a topic failed", e));
+    private final Lane lane = new Lane(executor, e -> LOG.error("a topic listener failed", e));
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean gone;
 

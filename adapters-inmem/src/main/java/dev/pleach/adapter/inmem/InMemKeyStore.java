@@ -6,8 +6,8 @@ import dev.pleach.port.KeyStore;
 import java.util.Optional;
 
 /**
- * Two keys in memory; gone with the object. One that was given its keys keeps its author key for
- * ever.
+ * Stores the peer key and the author key in memory, for the lifetime of this object. A key store
+ * that was created from given keys never renews its author key.
  */
 public final class InMemKeyStore implements KeyStore {
   private static final int SEED_BYTES = 32;
@@ -22,17 +22,23 @@ public final class InMemKeyStore implements KeyStore {
     this.entropy = entropy;
   }
 
-  /** Keeps two given keys. */
+  /** Returns a key store with the two given keys. */
   public static InMemKeyStore of(SigningKey peerKey, SigningKey authorKey) {
     return new InMemKeyStore(peerKey, authorKey, Optional.empty());
   }
 
-  /** Makes two keys, and others when they are asked for. */
+  /**
+   * Returns a key store with two newly generated keys. The key store generates a new author key on
+   * request.
+   */
   public static InMemKeyStore create() {
     return create(Entropy.system());
   }
 
-  /** As {@link #create()}, with keys from a given source, such as the seed of a test. */
+  /**
+   * Returns a key store that generates its keys from the given source of randomness, such as a
+   * seeded source in a test. Otherwise behaves like {@link #create()}.
+   */
   public static InMemKeyStore create(Entropy entropy) {
     return new InMemKeyStore(newKey(entropy), newKey(entropy), Optional.of(entropy));
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who has gathered under which topic of an in-memory network. For many threads. */
+/** Implements topic-based peer discovery for an in-memory network. Thread-safe. */
 final class InMemMeetings {
   private static final Logger LOG = LoggerFactory.getLogger(InMemMeetings.class);
 
@@ -26,7 +26,8 @@ final class InMemMeetings {
       InMemTransport transport, Topic topic, PeerDiscovery.Listener listener) {
     Guest guest = new Guest(transport, topic, listener);
     guest.tell(
-        () -> listener.reachable(isOpen(), isOpen() ? "" : "the meeting point cannot be reached"));
+        () ->
+            listener.reachable(isOpen(), isOpen() ? "" : "the rendezvous point cannot be reached"));
     for (Guest other : others(guest)) {
       meet(guest, other);
     }
@@ -77,7 +78,7 @@ final class InMemMeetings {
       guest.tell(
           () ->
               guest.listener.reachable(
-                  isAllowed, isAllowed ? "" : "the meeting point cannot be reached"));
+                  isAllowed, isAllowed ? "" : "the rendezvous point cannot be reached"));
       for (Guest other : others(guest)) {
         if (isAllowed) {
           guest.finds(other);
@@ -88,13 +89,12 @@ final class InMemMeetings {
     }
   }
 
-  /** One gathering of one peer. */
+  /** The registration of one peer under one topic. */
   private final class Guest {
     private final InMemTransport transport;
     private final Topic topic;
     private final PeerDiscovery.Listener listener;
-    private final Lane lane =
-        new Lane(executor, e -> LOG.error("a listener of a gathering failed", e));
+    private final Lane lane = new Lane(executor, e -> LOG.error("a discovery listener failed", e));
     private final List<InMemTransport> known = new ArrayList<>();
     private volatile boolean gone;
 

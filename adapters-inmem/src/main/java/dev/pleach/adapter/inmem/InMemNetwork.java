@@ -15,22 +15,29 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 
 /**
- * Connects transports inside one process: whole frames, in order, with the back-pressure of a real
- * network and none of its bytes. Peers are taken at their word, since they share a process with us.
+ * Connects transports within one process. The network delivers complete frames in order and applies
+ * back-pressure like a real network, but has no wire format. Peers are not authenticated, because
+ * they run in the same process.
  *
- * <p>Addresses read {@code /memory/NUMBER/p2p/PEER-ID}; each transport has one.
+ * <p>Each transport has one address of the form {@code /memory/NUMBER/p2p/PEER-ID}.
  *
- * <p>What one transport is told of one peer is serial, from the end of an old connection to the
- * beginning of the next; different peers may be heard at once if the executor has several threads.
- * All methods may be called by several threads at once.
+ * <p>The callbacks that one transport receives for one peer run serially, even across the end of
+ * one connection and the start of the next. Callbacks for different peers may run concurrently if
+ * the executor has several threads. Thread-safe.
  *
- * <p>Locks: a link's before the network's, never the other way round.
+ * <p>Lock order: the lock of a link is acquired before the lock of the network, never the reverse.
  */
 public final class InMemNetwork {
-  /** What a sender may have under way to a receiver who has not said {@code consumed}. */
+  /**
+   * The maximum number of bytes in flight to a receiver that has not yet called {@code consumed}
+   * for them.
+   */
   public static final int WINDOW_BYTES = 262_144;
 
-  /** What waits at a sender beyond that; one who goes on sending loses the connection. */
+  /**
+   * The maximum number of bytes queued at a sender beyond the window. A sender that exceeds this
+   * limit loses the connection.
+   */
   public static final int WAITING_BYTES_MAX = 1_048_576;
 
   private final Executor executor;
@@ -49,38 +56,40 @@ public final class InMemNetwork {
     this.broadcasts = new InMemBroadcasts(this, executor);
   }
 
-  /** Returns a network without peers; callbacks run on the JDK's common pool. */
+  /** Returns an empty network whose callbacks run on the common pool of the JDK. */
   public static InMemNetwork create() {
     return on(ForkJoinPool.commonPool());
   }
 
   /**
-   * Returns a network without peers.
+   * Returns an empty network whose callbacks run on the given executor.
    *
-   * @param executor runs all callbacks; it must not run a task inside the call that hands it in. A
-   *     {@link dev.pleach.port.Scheduler} serves as {@code scheduler::run}
+   * @param executor runs all callbacks; it must not run a task inside the call that submits the
+   *     task. To use a {@link dev.pleach.port.Scheduler}, pass {@code scheduler::run}
    */
   public static InMemNetwork on(Executor executor) {
     return new InMemNetwork(executor);
   }
 
   /**
-   * Returns a new transport for the peer that has this key; it can be dialled once started.
+   * Returns a new transport for the peer with the given key. The transport can be dialled once it
+   * is started.
    *
-   * @param identity our key, as {@link dev.pleach.port.KeyStore#peerKey} gives it
+   * @param identity the local peer key, as returned by {@link dev.pleach.port.KeyStore#peerKey}
    */
   public Transport transport(SigningKey identity) {
     return transport(new PeerId(identity.publicKey()));
   }
 
-  /** Returns a new transport for a peer; it can be dialled once started. */
+  /** Returns a new transport for a peer. The transport can be dialled once it is started. */
   public synchronized Transport transport(PeerId self) {
     numbered++;
     return new InMemTransport(this, executor, self, numbered);
   }
 
   /**
-   * Ends the connection of two peers, if there is one, and lets them make no other until mended.
+   * Partitions the network between two peers. Closes their connection, if there is one, and
+   * prevents new connections until {@link #mend} is called.
    */
   public void cut(PeerId one, PeerId other) {
     Pair pair = Pair.of(one, other);
@@ -89,15 +98,15 @@ public final class InMemNetwork {
       cuts.add(pair);
       link = Optional.ofNullable(links.get(pair));
     }
-    link.ifPresent(broken -> broken.breakOff("the network is cut"));
+    link.ifPresent(broken -> broken.breakOff("the network is partitioned"));
   }
 
-  /** Lets two peers connect again. */
+  /** Heals the partition between two peers, so that they can connect again. */
   public synchronized void mend(PeerId one, PeerId other) {
     cuts.remove(Pair.of(one, other));
   }
 
-  /** Lets peers under a topic find each other, or not: links stay as they are. */
+  /** Enables or disables topic-based peer discovery. Existing connections are not affected. */
   public void letMeet(boolean isAllowed) {
     meetings.open(isAllowed);
   }
@@ -110,7 +119,7 @@ public final class InMemNetwork {
     return broadcasts;
   }
 
-  /** Returns whom a transport has a link to. */
+  /** Returns the transports to which a transport has a link. */
   synchronized List<InMemTransport> linked(InMemTransport transport) {
     return links.values().stream()
         .filter(link -> link.joins(transport))
@@ -121,22 +130,23 @@ public final class InMemNetwork {
   synchronized void register(InMemTransport transport) {
     for (InMemTransport other : transports.values()) {
       if (other.self().equals(transport.self())) {
-        throw new TransportException("peer " + other.self() + " listens already in this network");
+        throw new TransportException(
+            "peer " + other.self() + " is already listening in this network");
       }
     }
     transports.put(transport.number(), transport);
   }
 
-  /** Returns what must be closed with a transport. */
+  /** Removes a transport and returns its links, which the caller must close. */
   synchronized List<Link> unregister(InMemTransport transport) {
     transports.remove(transport.number(), transport);
     return links.values().stream().filter(link -> link.joins(transport)).toList();
   }
 
   /**
-   * Returns the link to the peer at an address, a new one if there is none.
+   * Returns the link to the peer at an address, and creates the link if there is none.
    *
-   * @throws TransportException if nobody, or another peer, is there
+   * @throws TransportException if no peer or a different peer listens at the address
    */
   synchronized Link link(InMemTransport from, InMemAddress to) {
     PeerAddress address = to.toPeerAddress();
@@ -145,14 +155,14 @@ public final class InMemNetwork {
       throw new TransportException("nobody listens at " + address);
     }
     if (!target.self().equals(to.peer())) {
-      throw new TransportException("at " + address + " listens peer " + target.self());
+      throw new TransportException("the peer that listens at " + address + " is " + target.self());
     }
     if (target == from) {
       throw new TransportException(address + " is our own address");
     }
     Pair pair = Pair.of(from.self(), target.self());
     if (cuts.contains(pair)) {
-      throw new TransportException("the network to " + address + " is cut");
+      throw new TransportException("a network partition blocks the connection to " + address);
     }
     return links.computeIfAbsent(pair, p -> Link.open(this, from, target));
   }

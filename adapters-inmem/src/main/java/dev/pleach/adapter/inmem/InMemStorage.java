@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A remote storage in memory, for tests: what was written stays while the object is there, whoever
- * closes what {@link #open} gave.
+ * An in-memory remote storage for tests. The data lasts as long as this object, even if the
+ * storages that {@link #open} returned are closed.
  */
 public final class InMemStorage {
   private static final byte[] NONE = {};
@@ -21,7 +21,7 @@ public final class InMemStorage {
   private final Map<Digest, byte[]> contents = new ConcurrentHashMap<>();
   private final SortedMap<String, byte[]> records = new TreeMap<>();
 
-  /** Opens the storage: several may be open at once. */
+  /** Opens the storage. The storage may be opened several times at once. */
   public RemoteStorage open() {
     return new RemoteStorage("memory:", new Contents(), new Names());
   }
@@ -31,7 +31,7 @@ public final class InMemStorage {
 
     void requireOpen() {
       if (isClosed) {
-        throw new StorageException("the storage in memory is closed");
+        throw new StorageException("the in-memory storage is closed");
       }
     }
 
@@ -47,7 +47,7 @@ public final class InMemStorage {
       requireOpen();
       if (content.length > BYTES_MAX) {
         throw new IllegalArgumentException(
-            "content has up to " + BYTES_MAX + " bytes, got " + content.length);
+            "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
       }
       Digest name = Digest.sha256(content);
       contents.put(name, content.clone());
@@ -84,7 +84,7 @@ public final class InMemStorage {
       SortedMap<String, String> found = new TreeMap<>();
       synchronized (records) {
         records
-            .subMap(folder + "/", folder + "0") // 0 follows the slash
+            .subMap(folder + "/", folder + "0") // '0' is the character after '/'.
             .forEach((name, bytes) -> found.put(name, version(bytes)));
       }
       return found;

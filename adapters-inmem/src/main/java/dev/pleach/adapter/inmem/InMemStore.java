@@ -19,14 +19,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A store in memory. It keeps every promise of {@link Store} but durability: what it holds lasts as
- * long as the object. For tests, for experiments and for peers that are meant to forget.
+ * An in-memory store that provides every guarantee of {@link Store} except durability. The data
+ * lasts as long as this object. The store is intended for tests, experiments and peers that should
+ * not persist data.
  *
- * <p>Blocks lie in a concurrent map; heads, index rows and states are one immutable value that a
- * commit replaces as a whole ({@link Tables}), after the blocks. So a read sees one moment without
- * a lock, a visitor may call the store, and no head is seen before its block.
+ * <p>Blocks are in a concurrent map. Heads, index rows and states form one immutable value ({@link
+ * Tables}), which a commit replaces atomically after it has added the blocks. As a result, a read
+ * sees a consistent snapshot without locking, a visitor may call the store, and no head is visible
+ * before its block.
  *
- * <p>Reads never block; commits run one after the other. Memory is bounded by nothing but the heap.
+ * <p>Reads never block, and commits run one at a time. Memory use is limited only by the heap.
  */
 public final class InMemStore implements Store {
   private final Map<Cid, SignedBlock> blocks = new ConcurrentHashMap<>();
@@ -56,7 +58,12 @@ public final class InMemStore implements Store {
       blocks.merge(block.block().cid(), block, InMemStore::keepSignature);
     }
     tables = now.with(batch);
-    batch.dropped().forEach(blocks::remove); // after the rows that hold what they held
+    batch
+        .dropped()
+        .forEach(
+            blocks
+                ::remove); // Remove the blocks only after the rows that now contain their data are
+    // visible.
     return new CommitResult.Committed();
   }
 
@@ -95,7 +102,7 @@ public final class InMemStore implements Store {
     return tableReader.states();
   }
 
-  /** Forgets everything. */
+  /** Closes the store and discards all data. */
   @Override
   public synchronized void close() {
     closed = true;

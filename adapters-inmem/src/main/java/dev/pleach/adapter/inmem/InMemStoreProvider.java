@@ -5,7 +5,8 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreProvider;
 
 /**
- * Stores in memory, by the name {@code memory}; they know no setting, and leave nothing to encrypt.
+ * Provides in-memory stores under the name {@code memory}. These stores have no settings, and
+ * persist nothing that would need encryption.
  */
 public final class InMemStoreProvider implements StoreProvider {
   @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One peer's way into an {@link InMemNetwork}. */
+/** The transport of one peer in an {@link InMemNetwork}. */
 final class InMemTransport implements Transport {
   private static final Logger LOG = LoggerFactory.getLogger(InMemTransport.class);
 
@@ -29,7 +29,10 @@ final class InMemTransport implements Transport {
   private final InMemAddress address;
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
 
-  /** One lane per remote peer, kept over reconnects: closed comes before the next connected. */
+  /**
+   * One serial executor per remote peer. The executor is retained across reconnects, so that {@code
+   * closed} is reported before the next {@code connected}.
+   */
   private final Map<PeerId, Lane> lanes = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -52,12 +55,15 @@ final class InMemTransport implements Transport {
   @Override
   public void start(TransportListener heard) {
     if (!listener.compareAndSet(null, heard)) {
-      throw new IllegalStateException("the transport of " + self() + " was started before");
+      throw new IllegalStateException("the transport of " + self() + " is already started");
     }
     network.register(this);
   }
 
-  /** Returns who is told of connections; only started transports are ever linked. */
+  /**
+   * Returns the listener for new connections. Only started transports are ever linked, so the
+   * listener is set.
+   */
   TransportListener listener() {
     TransportListener heard = listener.get();
     if (heard == null) {
@@ -96,7 +102,11 @@ final class InMemTransport implements Transport {
       PeerId remote = target.get().peer();
       network.link(this, target.get());
       CompletableFuture<PeerId> dialled = new CompletableFuture<>();
-      lane(remote).run(() -> dialled.complete(remote)); // after connected, which is in this lane
+      lane(remote)
+          .run(
+              () ->
+                  dialled.complete(
+                      remote)); // Runs after the connected callback, which uses the same executor.
       return dialled;
     } catch (TransportException e) {
       return CompletableFuture.failedFuture(e);
@@ -122,6 +132,6 @@ final class InMemTransport implements Transport {
     closed = true;
     network.meetings().leave(this);
     network.broadcasts().leave(this);
-    network.unregister(this).forEach(link -> link.end(this).close("the transport closes"));
+    network.unregister(this).forEach(link -> link.end(this).close("the transport is closing"));
   }
 }

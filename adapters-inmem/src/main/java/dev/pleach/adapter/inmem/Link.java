@@ -1,6 +1,9 @@
 package dev.pleach.adapter.inmem;
 
-/** One connection seen from outside: two ends that share a lock. */
+/**
+ * An in-memory connection between two transports. The connection consists of two ends that share
+ * one lock.
+ */
 final class Link {
   private final InMemNetwork network;
   private final InMemTransport dialler;
@@ -18,9 +21,10 @@ final class Link {
   }
 
   /**
-   * Connects two transports and reports it to both. The lock keeps the one that is told of it first
-   * from sending before the other has been told. It is taken inside the network's, against the
-   * order, but nobody can hold the lock of a link that nobody has seen.
+   * Connects two transports and notifies both. The lock prevents the transport that is notified
+   * first from sending before the other transport has been notified. The lock is acquired while the
+   * lock of the network is held. This violates the lock order, but is safe because no other thread
+   * can hold the lock of a link that has not been published.
    */
   static Link open(InMemNetwork network, InMemTransport dialler, InMemTransport acceptor) {
     Link link = new Link(network, dialler, acceptor);
@@ -47,12 +51,12 @@ final class Link {
     return end == diallerEnd ? acceptorEnd : diallerEnd;
   }
 
-  /** Returns true until one side closes; call it under the link's lock. */
+  /** Returns true until either end closes the link. The caller must hold the lock of the link. */
   boolean isOpen() {
     return isOpen;
   }
 
-  /** Ends the connection for both. */
+  /** Closes the connection and reports the reason to both ends. */
   synchronized void breakOff(String reason) {
     if (isOpen) {
       shut();
@@ -61,7 +65,7 @@ final class Link {
     }
   }
 
-  /** Ends the connection at the wish of one end, which hears no frame from here on. */
+  /** Closes the connection at the request of one end. That end receives no further frames. */
   synchronized void closeFrom(LinkEnd end, String reason) {
     if (isOpen) {
       shut();

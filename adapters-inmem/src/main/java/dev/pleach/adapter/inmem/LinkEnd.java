@@ -9,14 +9,16 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * One end of a {@link Link}.
+ * One end of a {@link Link}, which implements flow control for the frames that it sends.
  *
- * <p>Sending: a frame goes into the other end's lane while what is under way there, sent and not
- * yet {@code consumed}, stays within the window; otherwise it waits here and the connection is
- * blocked until nothing waits any more. So a receiver that stops reading holds at most one window
- * of frames, and a sender that does not heed the signal is cut off when too much waits.
+ * <p>A frame is submitted to the serial executor of the other end as long as the bytes in flight
+ * (sent but not yet {@code consumed}) fit in the window. Otherwise the frame is queued here, and
+ * the connection is not writable until the queue is empty. A receiver that stops reading therefore
+ * has at most one window of frames, and a sender that ignores back-pressure is disconnected when
+ * its queue grows too large.
  *
- * <p>Flow fields are guarded by the link; the listener lives in the lane.
+ * <p>The flow control fields are guarded by the lock of the link. The listener is accessed only on
+ * the serial executor.
  */
 final class LinkEnd implements Connection {
   private static final int FRAME_BYTES_MAX = 65_536;
@@ -106,7 +108,7 @@ final class LinkEnd implements Connection {
   public boolean send(byte[] frame) {
     if (frame.length == 0 || frame.length > FRAME_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a frame has 1 to " + FRAME_BYTES_MAX + " bytes, got " + frame.length);
+          "a frame must have 1 to " + FRAME_BYTES_MAX + " bytes, got " + frame.length);
     }
     synchronized (link) {
       if (!link.isOpen()) {
@@ -116,7 +118,8 @@ final class LinkEnd implements Connection {
       waitingBytes += frame.length;
       pump();
       if (waitingBytes > InMemNetwork.WAITING_BYTES_MAX) {
-        link.breakOff("more than " + InMemNetwork.WAITING_BYTES_MAX + " bytes wait to be sent");
+        link.breakOff(
+            "more than " + InMemNetwork.WAITING_BYTES_MAX + " bytes are waiting to be sent");
       }
       return waiting.isEmpty() && link.isOpen();
     }
@@ -151,7 +154,7 @@ final class LinkEnd implements Connection {
   private void credit(int frameBytes) {
     if (frameBytes < 0 || frameBytes > underWayBytes) {
       throw new IllegalArgumentException(
-          "consumed " + frameBytes + " bytes of " + underWayBytes + " that were received");
+          "consumed " + frameBytes + " bytes, but only " + underWayBytes + " were received");
     }
     boolean wasBlocked = !waiting.isEmpty();
     underWayBytes -= frameBytes;

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A scheduler on real threads: one serial lane over an executor that the caller owns. Several
- * schedulers may share one executor; each is serial in itself.
+ * A scheduler that runs tasks one at a time on the threads of an executor that the caller owns.
+ * Several schedulers may share one executor, and each scheduler runs its own tasks serially.
  *
- * <p>A task that throws is reported and the lane goes on. {@link #close} ends the lane and leaves
- * the executor alone.
+ * <p>If a task throws, the exception is reported and the next task runs. {@link #close} stops the
+ * scheduler but does not shut down the executor.
  */
 public final class SerialScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SerialScheduler.class);
@@ -27,7 +27,7 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
   private final ScheduledExecutorService executor;
   private final Lane lane;
 
-  /** Held by the task that runs. */
+  /** The lock that is held while a task runs. */
   private final ReentrantLock running = new ReentrantLock();
 
   private volatile boolean isClosed;
@@ -38,26 +38,29 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
     this.lane = new Lane(whileItLasts(executor), onFailure::accept);
   }
 
-  /** Returns an executor that drops what it is handed once the other has ended. */
+  /**
+   * Returns an executor that delegates to the given executor, and silently drops tasks once that
+   * executor has shut down.
+   */
   static Executor whileItLasts(Executor executor) {
     return task -> {
       try {
         executor.execute(task);
       } catch (RejectedExecutionException e) {
-        LOG.trace("after the end", e);
+        LOG.trace("dropped a task because the executor has shut down", e);
       }
     };
   }
 
-  /** Runs tasks on the executor; what they throw is logged as an error. */
+  /** Returns a scheduler that runs tasks on the executor and logs their exceptions as errors. */
   public static SerialScheduler over(ScheduledExecutorService executor) {
     return over(executor, e -> LOG.error("a task failed", e));
   }
 
   /**
-   * Runs tasks on the executor.
+   * Returns a scheduler that runs tasks on the executor.
    *
-   * @param onFailure is told what a task threw, on the lane
+   * @param onFailure receives the exception of a failed task; it runs serially with the tasks
    */
   public static SerialScheduler over(
       ScheduledExecutorService executor, Consumer<? super Throwable> onFailure) {
@@ -88,7 +91,9 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
             task.run();
           }
         };
-    long nanos = TimeUnit.NANOSECONDS.convert(delay); // saturates, where Duration.toNanos throws
+    long nanos =
+        TimeUnit.NANOSECONDS.convert(
+            delay); // This conversion saturates, whereas Duration.toNanos throws on overflow.
     try {
       Future<?> timer = executor.schedule(() -> run(once), nanos, TimeUnit.NANOSECONDS);
       return () -> {
@@ -96,18 +101,18 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
         timer.cancel(false);
       };
     } catch (RejectedExecutionException e) {
-      return () -> {}; // the executor is shut down: dropped, as the port says
+      return () -> {}; // The executor is shut down, so the task is dropped, as the port specifies.
     }
   }
 
   /**
-   * Ends the scheduler: drops what has not begun and, unless called by a task of its own, waits
-   * until the running task is through. Repeating does nothing.
+   * Stops the scheduler and drops the tasks that have not started. Waits until the running task has
+   * finished, unless that task is the caller. Further calls have no effect.
    */
   @Override
   public void close() {
     isClosed = true;
-    running.lock(); // once the running task is through, unless that is who closes
+    running.lock(); // Waits for the running task, unless that task is the caller.
     running.unlock();
   }
 }

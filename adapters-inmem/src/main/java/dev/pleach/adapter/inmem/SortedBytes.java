@@ -6,13 +6,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from byte string to value, ordered by key, unsigned. A change gives a new map
- * that shares all but a path with the old one, so a reader who took a map sees one moment of it for
- * ever and needs no lock.
+ * An immutable map whose keys are byte strings in unsigned order. An update returns a new map that
+ * shares all nodes except one path with the old map, so a reader always sees a consistent snapshot
+ * and needs no lock.
  *
- * <p>A height-balanced tree (Adelson-Velsky and Landis, 1962), never deeper than 1.44 log2 n,
- * whatever keys strangers choose. Path copying as in Driscoll et al., "Making data structures
- * persistent" (1989).
+ * <p>The map is an AVL tree (Adelson-Velsky and Landis, 1962). Its depth never exceeds 1.44 log2 n,
+ * whichever keys untrusted peers choose. Path copying follows Driscoll et al., "Making data
+ * structures persistent" (1989).
  */
 final class SortedBytes<V> {
   private final @Nullable Node<V> root;
@@ -37,18 +37,22 @@ final class SortedBytes<V> {
     return Optional.empty();
   }
 
-  /** Returns a map with this entry; the key array must not change afterwards. */
+  /**
+   * Returns a map that also contains the given entry. The key array must not be modified
+   * afterwards.
+   */
   SortedBytes<V> with(byte[] key, V value) {
     return new SortedBytes<>(put(root, key, value));
   }
 
-  /** Returns a map without this key. */
+  /** Returns a map without the given key. */
   SortedBytes<V> without(byte[] key) {
     return get(key).isEmpty() ? this : new SortedBytes<>(remove(root, key));
   }
 
   /**
-   * Visits entries from a key on, included, in ascending order, until the visitor returns false.
+   * Visits the entries from the given key (inclusive) in ascending order, until the visitor returns
+   * false.
    */
   void forEachFrom(byte[] from, BiPredicate<? super byte[], ? super V> visitor) {
     walk(root, from, visitor);
@@ -67,7 +71,10 @@ final class SortedBytes<V> {
         && walk(at.right, from, visitor);
   }
 
-  /** Visits entries below a key in descending order, until the visitor returns false. */
+  /**
+   * Visits the entries below the given key (exclusive) in descending order, until the visitor
+   * returns false.
+   */
   void forEachBelow(byte[] before, BiPredicate<? super byte[], ? super V> visitor) {
     walkDown(root, before, visitor);
   }
@@ -124,7 +131,7 @@ final class SortedBytes<V> {
     return least;
   }
 
-  /** Joins an entry and two trees whose heights differ by at most two. */
+  /** Builds a balanced tree from an entry and two subtrees whose heights differ by at most two. */
   private static <V> Node<V> balanced(
       Node<V> entry, @Nullable Node<V> left, @Nullable Node<V> right) {
     int lean = height(left) - height(right);
@@ -163,7 +170,7 @@ final class SortedBytes<V> {
     return node == null ? 0 : node.height;
   }
 
-  /** Returns the height of the tree, for tests of its balance. */
+  /** Returns the height of the tree, so that tests can check the balance. */
   int height() {
     return height(root);
   }

@@ -5,23 +5,23 @@ import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 
 /**
- * The real clocks and the real chance of this machine: {@link Ticker#system}, {@link
- * WallClock#system} and {@link Entropy#system} under their first names.
+ * Provides the system clocks and the system source of randomness. The methods are the original
+ * names of {@link Ticker#system}, {@link WallClock#system} and {@link Entropy#system}.
  */
 public final class SystemPorts {
   private SystemPorts() {}
 
-  /** Returns the machine's monotonic clock. */
+  /** Returns the monotonic clock of the system. */
   public static Ticker ticker() {
     return Ticker.system();
   }
 
-  /** Returns the machine's time of day. */
+  /** Returns the wall clock of the system. */
   public static WallClock wallClock() {
     return WallClock.system();
   }
 
-  /** Returns the machine's cryptographic generator. */
+  /** Returns the cryptographically secure random number generator of the system. */
   public static Entropy entropy() {
     return Entropy.system();
   }

@@ -12,7 +12,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** The read sides over {@link Tables}; each call takes the present tables once. */
+/**
+ * Implements the read interfaces of a store on top of {@link Tables}. Each call fetches the current
+ * tables once.
+ */
 record TableReader(Supplier<Tables> now) {
   HeadStore heads() {
     return new Heads(now);

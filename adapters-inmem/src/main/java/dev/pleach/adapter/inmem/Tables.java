@@ -11,11 +11,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Everything of a store but its blocks, at one moment.
+ * An immutable snapshot of all data of a store except its blocks.
  *
- * @param heads by document id
- * @param indexes by name of the index
- * @param states by the UTF-8 bytes of the name
+ * @param heads the frontiers, keyed by document id
+ * @param indexes the indexes, keyed by name
+ * @param states the state records, keyed by the UTF-8 bytes of their name
  */
 record Tables(
     SortedBytes<Frontier> heads,
@@ -35,7 +35,10 @@ record Tables(
     return name.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns these tables after a batch whose expected heads were checked. */
+  /**
+   * Returns the tables that result from applying a batch. The caller has already checked the
+   * expected heads of the batch.
+   */
   Tables with(Batch batch) {
     return new Tables(withHeads(batch), withIndexes(batch), withStates(batch));
   }

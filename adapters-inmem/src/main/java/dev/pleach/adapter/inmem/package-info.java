@@ -1,5 +1,5 @@
 /**
- * Ports in memory: a store, a key store, a network inside one process, a scheduler over the JDK's
- * executors, and the machine's clocks and chance.
+ * Provides in-memory implementations of the ports: a store, a key store, an in-process network, a
+ * scheduler on top of JDK executors, and the system clocks and source of randomness.
  */
 package dev.pleach.adapter.inmem;
