@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 
+/** Tests {@link InMemNetwork} against the broadcaster contract. */
 class InMemBroadcasterContractTest extends BroadcasterTck {
   private static final ExecutorService THREADS = Executors.newFixedThreadPool(4);
 

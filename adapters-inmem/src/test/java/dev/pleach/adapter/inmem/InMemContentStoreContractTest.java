@@ -4,6 +4,7 @@ import dev.pleach.port.ContentStore;
 import dev.pleach.testkit.tck.ContentStoreTck;
 import java.nio.file.Path;
 
+/** Tests {@link InMemStorage} against the content store contract. */
 class InMemContentStoreContractTest extends ContentStoreTck {
   private final InMemStorage storage = new InMemStorage();
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 
+/** Tests {@link InMemNetwork} against the peer discovery contract. */
 class InMemDiscoveryContractTest extends DiscoveryTck {
   private static final ExecutorService THREADS = Executors.newFixedThreadPool(4);
 

@@ -4,6 +4,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.testkit.tck.KeyStoreTck;
 import java.nio.file.Path;
 
+/** Tests {@link InMemKeyStore} against the key store contract. */
 class InMemKeyStoreContractTest extends KeyStoreTck {
   @Override
   protected KeyStore open(Path place) {

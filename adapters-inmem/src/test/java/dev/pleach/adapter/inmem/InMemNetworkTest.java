@@ -14,7 +14,10 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** What is this network's own; its contract as a transport is checked by the suite. */
+/**
+ * Tests the behaviour that is specific to {@link InMemNetwork}. The contract suite covers the
+ * general transport contract.
+ */
 class InMemNetworkTest {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Executor executor = tasks::add;
@@ -64,7 +67,8 @@ class InMemNetworkTest {
     assertThat(alice.heard).isEmpty();
     connection.send(new byte[1]);
     drain();
-    assertThat(alice.heard).containsExactly("closed more than 1048576 bytes wait to be sent");
+    assertThat(alice.heard)
+        .containsExactly("closed more than 1048576 bytes are waiting to be sent");
   }
 
   @Test
@@ -72,8 +76,8 @@ class InMemNetworkTest {
     connect();
     network.cut(bob.id, alice.id);
     drain();
-    assertThat(alice.heard).containsExactly("closed the network is cut");
-    assertThat(bob.heard).containsExactly("closed the network is cut");
+    assertThat(alice.heard).containsExactly("closed the network is partitioned");
+    assertThat(bob.heard).containsExactly("closed the network is partitioned");
     assertThat(alice.dial(bob).toCompletableFuture()).isCompletedExceptionally();
     network.mend(alice.id, bob.id);
     var again = alice.dial(bob);

@@ -15,12 +15,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Connections whose two ends are told by different threads. */
+/** Tests in-memory connections whose two ends are notified on different threads. */
 class LinkRaceTest {
   private static final Set<Thread.State> HALTED =
       EnumSet.of(Thread.State.BLOCKED, Thread.State.TERMINATED);
 
-  /** A thread for each turn, which gets as far as it can before the caller goes on. */
+  /** Runs a task on a new thread, and returns once that thread has blocked or finished. */
   private static void runAhead(Runnable turn) {
     Thread thread = new Thread(turn, "turn");
     thread.start();

@@ -6,6 +6,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 
+/** Tests {@link SerialScheduler} against the scheduler contract. */
 class SerialSchedulerContractTest extends SchedulerTck {
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);
 

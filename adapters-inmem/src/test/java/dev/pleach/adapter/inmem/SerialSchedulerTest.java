@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the ordering, cancellation and shutdown of tasks in {@link SerialScheduler}. */
 @Timeout(60)
 class SerialSchedulerTest {
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);

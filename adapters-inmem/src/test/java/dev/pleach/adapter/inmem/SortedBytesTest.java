@@ -14,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
+/** Tests the updates, iteration and balance of {@link SortedBytes}. */
 class SortedBytesTest {
   private record Change(byte[] key, int value, boolean isRemoval) {}
 
@@ -56,7 +57,7 @@ class SortedBytesTest {
     for (int i = 0; i < 10_000; i++) {
       map = map.with(new byte[] {(byte) (i >> 8), (byte) i}, i);
     }
-    assertThat(map.height()).isLessThanOrEqualTo(20); // 1.44 log2 10,000 = 19.1
+    assertThat(map.height()).isLessThanOrEqualTo(20); // 1.44 * log2(10,000) = 19.1
     for (int i = 0; i < 10_000; i += 2) {
       map = map.without(new byte[] {(byte) (i >> 8), (byte) i});
     }

@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** The testkit's wrappers, around the adapters in memory. */
+/**
+ * Tests the asserting and fault-injecting wrappers of the testkit, using the in-memory adapters.
+ */
 class WrappersTest {
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[1]).bytes());
@@ -153,7 +155,7 @@ class WrappersTest {
     }
     var unused = alice.dial(bob.listenAddresses().get(0));
     drain(tasks);
-    Connection connection = connections.get(1); // the dialler hears second
+    Connection connection = connections.get(1); // The dialler is notified second.
     assertThat(connection.isDialler()).isTrue();
     assertThatThrownBy(() -> connection.send(new byte[0])).isInstanceOf(AssertionError.class);
     assertThatThrownBy(() -> connection.consumed(1)).isInstanceOf(AssertionError.class);
