@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-ipfs</artifactId>
   <name>Pleach adapters-ipfs</name>
-  <description>IPFS as a storage that devices share, each through a node of Kubo.</description>
+  <description>Remote storage in IPFS, which each device accesses through a Kubo node.</description>
 
   <properties>
     <pleach.coverage.includes>dev.pleach.adapter.ipfs.*</pleach.coverage.includes>

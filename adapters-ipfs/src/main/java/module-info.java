@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** IPFS as a storage that devices share, each through a node of Kubo. */
+/** Provides remote storage in IPFS, which each device accesses through a Kubo node. */
 @NullMarked
 module dev.pleach.adapter.ipfs {
   requires static transitive org.jspecify;

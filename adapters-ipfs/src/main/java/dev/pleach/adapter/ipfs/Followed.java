@@ -7,7 +7,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What another device has published: its newest folder, as far as it can be found. */
+/**
+ * Resolves the IPNS name of another device and lists the latest folder of that device that can be
+ * found.
+ */
 final class Followed {
   private static final Logger LOG = LoggerFactory.getLogger(Followed.class);
   private static final String TIMEOUT = "30s";
@@ -32,8 +35,9 @@ final class Followed {
   }
 
   /**
-   * Returns the CIDs of the files in a folder, by their names. Whoever is away has none, and is not
-   * asked again for a while: each question would wait for an answer.
+   * Returns the CIDs of the files in a folder, keyed by file name. If the device is unreachable,
+   * returns an empty map and does not query the device again for a while, because each query would
+   * wait for a timeout.
    */
   synchronized Map<String, String> files(String folder) {
     if (!hasLooked || System.nanoTime() - lookedAt >= lookAgainNanos) {
@@ -64,7 +68,7 @@ final class Followed {
     Kubo.Answer answer = node.ask("name/resolve", "arg", name, "timeout", TIMEOUT);
     lookedAt = System.nanoTime();
     hasLooked = true;
-    if (!answer.isGood()) { // a name that is none is looked for, too
+    if (!answer.isGood()) { // The node also searches for a name that is invalid.
       away(answer);
       return;
     }
@@ -79,7 +83,8 @@ final class Followed {
   private void away(Kubo.Answer answer) {
     if (!isAway) {
       LOG.warn(
-          "{} cannot be found in IPFS ({}): its node is away, or the name is not the one it logs",
+          "{} cannot be found in IPFS ({}): its node is offline, or the name differs from"
+              + " the name that the device logs",
           name,
           answer.message());
     }

@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an address says.
+ * A parsed {@code ipfs:} storage address.
  *
  * @param followed the IPNS names of other devices
- * @param api where the node of this device takes orders
- * @param key under which the node keeps the key of the device's own IPNS name
+ * @param api the URL of the RPC API of this device's node
+ * @param key the name under which the node stores the key for this device's own IPNS name
  */
 record IpfsAddress(List<String> followed, URI api, String key) {
   private static final String API = "http://127.0.0.1:5001";
@@ -22,9 +22,9 @@ record IpfsAddress(List<String> followed, URI api, String key) {
       Pattern.compile("ipfs:/*([A-Za-z0-9.,/: -]*?)(?:/?\\?([^#]*))?");
 
   /**
-   * Reads an address.
+   * Parses an address.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the address is invalid
    */
   static IpfsAddress parse(String address) {
     Matcher parts = FORM.matcher(address.strip());
@@ -35,7 +35,7 @@ record IpfsAddress(List<String> followed, URI api, String key) {
     for (String name : parts.group(1).split("[, ]+", -1)) {
       String plain = name.replaceFirst("^(ipns:)?/*(ipns/)?", "").replaceFirst("/+$", "");
       if (!plain.matches("[A-Za-z0-9.-]*")) {
-        throw refused(address, "has '" + name + "', which is no IPNS name");
+        throw refused(address, "has '" + name + "', which is not an IPNS name");
       }
       if (!plain.isEmpty()) {
         followed.add(plain);
@@ -54,13 +54,13 @@ record IpfsAddress(List<String> followed, URI api, String key) {
             address,
             "has the option '"
                 + option
-                + "', known are api=http://… and key=, a word in lower case");
+                + "', but the known options are api=http://… and key= with a word in lower case");
       }
     }
     return new IpfsAddress(List.copyOf(followed), api, key);
   }
 
-  /** Returns an address of the same place, whoever is read there. */
+  /** Returns the address of the same storage without the list of followed devices. */
   String withoutFollowed() {
     List<String> options = new ArrayList<>();
     if (!api.toString().equals(API)) {
@@ -74,9 +74,8 @@ record IpfsAddress(List<String> followed, URI api, String key) {
 
   private static IllegalArgumentException refused(String address, String why) {
     return new IllegalArgumentException(
-        ("'%s' %s; an address is for instance ipfs:k51…,k51… with the names that other"
-                + " devices log, and"
-                + " ipfs: for the first one")
+        ("'%s' %s; an example of an address is ipfs:k51…,k51… with the names that other"
+                + " devices log, or ipfs: for the first device")
             .formatted(address, why));
   }
 }

@@ -7,10 +7,11 @@ import dev.pleach.port.StorageException;
 import java.util.Optional;
 
 /**
- * Contents as raw blocks, whose names in IPFS are their SHA-256; the node pins what it is given.
+ * Stores contents as raw IPFS blocks that are addressed by their SHA-256 digest. The node pins
+ * every block that is stored.
  */
 final class IpfsContents implements ContentStore {
-  /** How long the node looks for a block among others. */
+  /** The maximum time for which the node searches other nodes for a block. */
   private static final String TIMEOUT = "30s";
 
   private final Kubo node;
@@ -35,7 +36,7 @@ final class IpfsContents implements ContentStore {
     requireOpen();
     if (content.length > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "content has up to " + BYTES_MAX + " bytes, got " + content.length);
+          "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
     node.put(content, "cid-codec", "raw", "mhtype", "sha2-256", "pin", "true");
     return Digest.sha256(content);
@@ -53,8 +54,9 @@ final class IpfsContents implements ContentStore {
   }
 
   /**
-   * Nodes keep blocks whole or not at all. Only this one is asked: it would search the whole
-   * network for what is new.
+   * Returns true if the local node has the block. The length is not checked, because a node stores
+   * a block completely or not at all. Only the local node is queried, because it would otherwise
+   * search the entire network for every new block.
    */
   @Override
   public boolean has(Digest name, int length) {
@@ -63,7 +65,7 @@ final class IpfsContents implements ContentStore {
     return !answer.isMissing() && node.good("block/stat", answer).isGood();
   }
 
-  /** Lets the node forget it when it makes room. */
+  /** Unpins the block, so that the garbage collector of the node may delete it. */
   @Override
   public void drop(Digest name) {
     requireOpen();

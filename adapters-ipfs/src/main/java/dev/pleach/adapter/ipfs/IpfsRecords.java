@@ -16,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records as files in a folder that the node keeps for this device and publishes under its IPNS
- * name; those of others are read from what they publish. The version of a record is its CID.
+ * Stores records as files in a folder of the IPFS node, and publishes the folder under the IPNS
+ * name of this device. The records of other devices are read from the folders that those devices
+ * publish. The version of a record is its CID.
  *
- * <p>A device writes and deletes its own records only. If another has published one of the same
- * name, it is there under a name of its own.
+ * <p>A device writes and deletes only its own records. If another device has published a record
+ * with the same name, that record is listed under a distinct name.
  */
 final class IpfsRecords implements NameSystem {
   private static final Logger LOG = LoggerFactory.getLogger(IpfsRecords.class);
@@ -32,7 +33,7 @@ final class IpfsRecords implements NameSystem {
   private final Publisher publisher;
   private final List<Followed> followed;
 
-  /** The CIDs of others' records, as they were listed last. */
+  /** The CIDs of the records of other devices, as of the most recent listing. */
   private final Map<String, String> seen = new ConcurrentHashMap<>();
 
   private Optional<String> ownName = Optional.empty();
@@ -45,7 +46,7 @@ final class IpfsRecords implements NameSystem {
     this.followed = followed.stream().map(name -> new Followed(node, name, lookAgain)).toList();
   }
 
-  /** Returns the IPNS name of this device, which is made at the first call. */
+  /** Returns the IPNS name of this device. The first call creates the name if necessary. */
   private synchronized String start() {
     if (isClosed) {
       throw new StorageException(node + " is closed");
@@ -57,13 +58,18 @@ final class IpfsRecords implements NameSystem {
 
   private String makeName() {
     if (findKey().isEmpty()) {
-      node.ask("key/gen", "arg", key, "type", "ed25519"); // or another does so at this moment
+      node.ask(
+          "key/gen", "arg", key, "type",
+          "ed25519"); // May fail if another client creates the key at the same time.
     }
     String name =
-        findKey().orElseThrow(() -> new StorageException(node + " makes no key '" + key + "'"));
+        findKey()
+            .orElseThrow(() -> new StorageException(node + " cannot create the key '" + key + "'"));
     node.order("files/mkdir", "arg", "/" + key, "parents", "true");
     LOG.info(
-        "this device publishes in IPFS as {}: others read it with the address ipfs:{}", name, name);
+        "this device publishes in IPFS as {}: other devices read it with the address ipfs:{}",
+        name,
+        name);
     return name;
   }
 
@@ -78,7 +84,7 @@ final class IpfsRecords implements NameSystem {
     return "/" + key + "/" + name;
   }
 
-  /** Returns the CIDs of this device's records in a folder, by their whole names. */
+  /** Returns the CIDs of this device's records in a folder, keyed by full record name. */
   private Map<String, String> own(String folder) {
     Kubo.Answer answer = node.ask("files/ls", "arg", path(folder), "long", "true");
     Map<String, String> found = new HashMap<>();
@@ -144,7 +150,7 @@ final class IpfsRecords implements NameSystem {
   public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
     start();
     NameSystem.requireWritable(name, bytes);
-    synchronized (IpfsRecords.class) { // the node does not compare
+    synchronized (IpfsRecords.class) { // The node has no compare-and-set operation.
       if (!ownVersion(name).equals(last)) {
         return Optional.empty();
       }
@@ -166,7 +172,7 @@ final class IpfsRecords implements NameSystem {
     }
   }
 
-  /** Waits until the last changes are published, up to a minute. */
+  /** Waits up to one minute until the latest changes are published. */
   @Override
   public void close() {
     isClosed = true;

@@ -5,17 +5,18 @@ import dev.pleach.port.RemoteStorageProvider;
 import java.time.Duration;
 
 /**
- * IPFS as a storage, through a node of Kubo (0.36 or newer) that belongs to the device or to
- * several. Addresses name the other devices to be read, {@code ipfs:k51…,k51…}; where the node is
- * not at {@code http://127.0.0.1:5001}, with {@code ?api=http://…}.
+ * Opens IPFS as remote storage, through a Kubo node (0.36 or newer) that serves one device or
+ * several. An address lists the other devices to read from, as in {@code ipfs:k51…,k51…}. Add
+ * {@code ?api=http://…} if the node is not at {@code http://127.0.0.1:5001}.
  *
- * <p>Each device publishes its records under an IPNS name of its own, which is logged at the first
- * call: the others need it. Devices that share a node take names apart with {@code ?key=laptop}.
+ * <p>Each device publishes its records under its own IPNS name. The first call logs this name,
+ * which the other devices need. Devices that share a node select different names with an option
+ * such as {@code ?key=laptop}.
  */
 public final class IpfsStorageProvider implements RemoteStorageProvider {
   private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public IpfsStorageProvider() {}
 
   @Override
@@ -26,8 +27,8 @@ public final class IpfsStorageProvider implements RemoteStorageProvider {
   /**
    * {@inheritDoc}
    *
-   * <p>The address of the storage lacks the devices that are read, so that it stays when one more
-   * is added.
+   * <p>The address of the returned storage omits the followed devices, so that the address stays
+   * the same when a device is added.
    */
   @Override
   public RemoteStorage open(String address) {

@@ -26,15 +26,18 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** Gives orders to a node of Kubo, over its RPC interface. */
+/** Sends commands to a Kubo IPFS node through its HTTP RPC API. */
 final class Kubo {
   private static final int ANSWER_BYTES_MAX = 4 << 20;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Longer than the node is given for any order. */
+  /** The response timeout, which is longer than the timeout that the node gets for any command. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
 
-  /** How the node says that there is nothing, or that nobody has given it in time. */
+  /**
+   * Matches the error messages with which the node reports that an item does not exist or was not
+   * found in time.
+   */
   private static final Pattern MISSING =
       Pattern.compile(
           "not found|could not find|not exist|no link|deadline exceeded|timed out|not pinned"
@@ -48,7 +51,7 @@ final class Kubo {
           .connectTimeout(CONNECT_TIMEOUT)
           .build();
 
-  /** An answer: JSON, or the bytes that were asked for. */
+  /** A response, whose body is either JSON or the requested bytes. */
   record Answer(int status, byte[] body) {
     boolean isGood() {
       return status == 200;
@@ -66,7 +69,10 @@ final class Kubo {
           .orElse("status " + status);
     }
 
-    /** Returns the objects in it, inner ones first, each with its texts and numbers. */
+    /**
+     * Returns the JSON objects in the body, inner objects first, each as a map of its scalar
+     * fields.
+     */
     List<Map<String, String>> objects() {
       List<Map<String, String>> found = new ArrayList<>();
       Deque<Map<String, String>> open = new ArrayDeque<>();
@@ -81,7 +87,7 @@ final class Kubo {
           }
         }
       } catch (IOException e) {
-        return List.of(); // the answer of something else than a node
+        return List.of(); // The response comes from something other than an IPFS node.
       }
       return found;
     }
@@ -92,20 +98,20 @@ final class Kubo {
   }
 
   /**
-   * Gives an order.
+   * Sends a command and returns the response, whatever its status.
    *
-   * @param options names and values in turns; {@code arg} may be there several times
+   * @param options alternating names and values; {@code arg} may occur several times
    */
   Answer ask(String order, String... options) {
     return send(order, BodyPublishers.noBody(), "", options);
   }
 
-  /** Gives an order that must be carried out. */
+  /** Sends a command and throws if the command fails. */
   Answer order(String order, String... options) {
     return good(order, ask(order, options));
   }
 
-  /** Hands in a block. */
+  /** Uploads a block to the node. */
   Answer put(byte[] block, String... options) {
     String boundary = "pleach-" + UUID.randomUUID();
     ByteArrayOutputStream form = new ByteArrayOutputStream(block.length + 256);
@@ -126,10 +132,10 @@ final class Kubo {
             options));
   }
 
-  /** Returns an answer, unless the order was refused. */
+  /** Returns the response, or throws if the node rejected the command. */
   Answer good(String order, Answer answer) {
     if (!answer.isGood()) {
-      throw new StorageException(this + " refuses " + order + ": " + answer.message());
+      throw new StorageException(this + " rejected " + order + ": " + answer.message());
     }
     return answer;
   }
@@ -157,7 +163,7 @@ final class Kubo {
           this + " cannot be reached: " + e + "; is it running ('ipfs daemon')?", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StorageException(this + " was not asked to the end: interrupted", e);
+      throw new StorageException(this + " did not complete the request: interrupted", e);
     }
   }
 

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a folder of the node under an IPNS name. That takes up to some minutes, so it happens
- * beside, one time after the other, and what has changed meanwhile is published at once.
+ * Publishes a folder of the IPFS node under an IPNS name. Publishing can take several minutes, so
+ * it runs on a worker thread, one operation at a time. All changes that are made during one
+ * operation are published together by the next operation.
  */
 final class Publisher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
@@ -23,7 +24,7 @@ final class Publisher implements AutoCloseable {
   private final String key;
   private final JoinableThreads threads = new JoinableThreads("pleach-ipfs");
 
-  /** One that is under way and one that waits for it are enough. */
+  /** Runs one operation and queues at most one more, which is sufficient. */
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
           1,
@@ -38,9 +39,9 @@ final class Publisher implements AutoCloseable {
   private Optional<String> trouble = Optional.empty();
 
   /**
-   * Does nothing yet.
+   * Creates the publisher without contacting the node.
    *
-   * @param key names the folder of the node as well as the key
+   * @param key the name of both the IPNS key and the folder in the node
    */
   Publisher(Kubo node, String key) {
     this.node = node;
@@ -48,7 +49,7 @@ final class Publisher implements AutoCloseable {
     thread.allowCoreThreadTimeOut(true);
   }
 
-  /** Sees to it that what is in the folder now will be published. */
+  /** Schedules the publication of the current contents of the folder. */
   void publish() {
     thread.execute(this::publishNow);
   }
@@ -66,7 +67,9 @@ final class Publisher implements AutoCloseable {
       trouble = Optional.empty();
     } catch (StorageException e) {
       if (!trouble.equals(Optional.ofNullable(e.getMessage()))) {
-        LOG.warn("others do not see the newest changes yet: {}; it is tried again", e.getMessage());
+        LOG.warn(
+            "other devices cannot see the latest changes yet: {}; publishing will be retried",
+            e.getMessage());
       }
       trouble = Optional.ofNullable(e.getMessage());
     }
@@ -87,7 +90,7 @@ final class Publisher implements AutoCloseable {
         TIMEOUT);
   }
 
-  /** Waits until the last changes are published, up to a minute. */
+  /** Waits up to one minute until the latest changes are published. */
   @Override
   public void close() {
     thread.shutdown();

@@ -1,4 +1,4 @@
-/** IPFS as a storage that devices share, each through a node of Kubo. */
+/** Provides remote storage in IPFS, which each device accesses through a Kubo node. */
 @NullMarked
 package dev.pleach.adapter.ipfs;
 
