@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsing of {@code ipfs:} addresses. */
 class IpfsAddressTest {
   private static final URI API = URI.create("http://127.0.0.1:5001");
 

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
-/** Devices that share a node and its key. */
+/**
+ * Tests IPFS storage against the name system contract, with devices that share a node and a key.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class IpfsNameSystemContractTest extends NameSystemTck {

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A stand-in for a node of Kubo, on loopback. The system property {@code pleach.ipfs} names a real
- * one to be taken instead, {@code http://127.0.0.1:5001}.
+ * Provides an IPFS node for tests, by default a fake Kubo server on loopback. Set the system
+ * property {@code pleach.ipfs} to the URL of a real node, such as {@code http://127.0.0.1:5001}, to
+ * use that node instead.
  */
 final class IpfsNode implements AutoCloseable {
   private static final String REAL = System.getProperty("pleach.ipfs", "");
 
-  /** Keys outlive a run in a real node. */
+  /** A unique prefix for key names, because keys in a real node outlive a test run. */
   private final String run = UUID.randomUUID() + "-";
 
   private final StandIn standIn = new StandIn();
@@ -25,14 +26,14 @@ final class IpfsNode implements AutoCloseable {
     return REAL.isEmpty() ? standIn.api() : REAL;
   }
 
-  /** Opens the storage of one device, which reads others by their names. */
+  /** Opens the storage of one device, which follows other devices by their IPNS names. */
   RemoteStorage open(String key, String... followed) {
     return IpfsStorageProvider.open(
         "ipfs:" + String.join(",", List.of(followed)) + "?api=" + api() + "&key=" + run + key,
         Duration.ZERO);
   }
 
-  /** Returns the IPNS name that a device has published. */
+  /** Returns the IPNS name under which a device publishes. */
   String nameOf(String key) {
     return new Kubo(URI.create(api()))
         .order("key/list", "ipns-base", "base36").objects().stream()

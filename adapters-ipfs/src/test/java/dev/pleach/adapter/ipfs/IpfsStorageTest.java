@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Devices that read each other by their names. */
+/** Tests IPFS storage with devices that read each other's records through IPNS names. */
 @Tag("integration")
 class IpfsStorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
@@ -32,7 +32,7 @@ class IpfsStorageTest {
     node.close();
   }
 
-  /** Writes a record; it is published when this returns. */
+  /** Writes a record, and returns after the record is published. */
   private static String write(String key, byte[] record, Optional<String> last) {
     try (RemoteStorage device = node.open(key)) {
       return device.names().write("f/a", record, last).orElseThrow();
@@ -55,7 +55,7 @@ class IpfsStorageTest {
     assertThat(bob.names().read("f/a").orElseThrow().bytes()).isEqualTo(new byte[1]);
   }
 
-  /** As a device and its copy from a backup have it. */
+  /** This happens with a device and its copy that was restored from a backup. */
   @Test
   void recordOfAnotherWithTheSameName_isThereBesideOurs() {
     write("carol", BYTES, Optional.empty());

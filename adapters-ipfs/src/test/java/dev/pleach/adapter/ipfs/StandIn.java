@@ -20,9 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Answers the orders that the adapter gives as Kubo 0.43 does, word by word. What it lacks it
- * searches in a network where nobody has it until its time is up, unless it is asked offline; here
- * that takes no time.
+ * A fake Kubo server that answers the commands of the adapter with the same wording as Kubo 0.43.
+ * Unless a request is offline, a missing block triggers a simulated network search that times out.
+ * The simulated timeout is immediate.
  */
 final class StandIn implements AutoCloseable {
   private final HttpServer server;
@@ -30,10 +30,13 @@ final class StandIn implements AutoCloseable {
   private final Map<String, Boolean> pins = new HashMap<>();
   private final Map<String, String> keys = new TreeMap<>();
 
-  /** The CIDs of files by their paths, such as {@code /key/folder/name}. */
+  /** The CIDs of files, keyed by path, such as {@code /key/folder/name}. */
   private final SortedMap<String, String> files = new TreeMap<>();
 
-  /** Folders by their CIDs: files by what follows the folder in their paths. */
+  /**
+   * The folder snapshots, keyed by CID. Each snapshot maps paths relative to the folder to file
+   * CIDs.
+   */
   private final Map<String, SortedMap<String, String>> folders = new HashMap<>();
 
   private final Map<String, String> published = new HashMap<>();
@@ -47,7 +50,7 @@ final class StandIn implements AutoCloseable {
     }
   }
 
-  /** An order: its arguments, its other options, and the form that came with it. */
+  /** A command with its arguments, its other options and its multipart form body. */
   private record Order(List<String> args, Map<String, String> options, byte[] form) {
     String arg() {
       return args.get(0);
@@ -73,7 +76,8 @@ final class StandIn implements AutoCloseable {
           Map.entry("ls", this::listFolder));
 
   StandIn() throws IOException {
-    System.setProperty("sun.net.httpserver.nodelay", "true"); // else each answer takes 40 ms
+    System.setProperty(
+        "sun.net.httpserver.nodelay", "true"); // Without this setting, each response takes 40 ms.
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/api/v0/", this::answer);
     server.start();
@@ -136,7 +140,7 @@ final class StandIn implements AutoCloseable {
     return block;
   }
 
-  /** How often the network was searched for a block. */
+  /** Returns the number of network searches for a block. */
   int searches() {
     return searches.get();
   }
@@ -183,7 +187,7 @@ final class StandIn implements AutoCloseable {
     return json("{" + listKeys() + "}");
   }
 
-  /** Keeps a folder as it is at this moment, and returns its CID. */
+  /** Stores a snapshot of a folder and returns its CID. */
   private String folder(String path) {
     SortedMap<String, String> present = new TreeMap<>();
     files
@@ -245,7 +249,7 @@ final class StandIn implements AutoCloseable {
   }
 
   private byte[] listFolder(Order order) {
-    String[] path = order.arg().split("/", 4); // "", ipfs, the CID, the folder
+    String[] path = order.arg().split("/", 4); // The parts are "", ipfs, the CID and the folder.
     String links = list(folders.get(path[2]), path[3], 2);
     if (links.isEmpty()) {
       throw new Refusal("no link named \\\"" + path[3] + "\\\" under " + path[2]);
