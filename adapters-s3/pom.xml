@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-s3</artifactId>
   <name>Pleach adapters-s3</name>
-  <description>Buckets of S3 and of what speaks its protocol, as storages that devices share.</description>
+  <description>Remote storage in buckets of Amazon S3 and S3-compatible services.</description>
 
   <properties>
     <pleach.coverage.includes>dev.pleach.adapter.s3.*</pleach.coverage.includes>
@@ -32,7 +32,7 @@
       <artifactId>pleach-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A server of S3 in memory, and what it needs for that. -->
+    <!-- An in-memory S3 server and its dependencies. -->
     <dependency>
       <groupId>org.gaul</groupId>
       <artifactId>s3proxy</artifactId>

@@ -1,8 +1,8 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Buckets of S3 and of what speaks its protocol, as storages that devices share. */
+/** Provides remote storage in buckets of Amazon S3 and S3-compatible services. */
 @NullMarked
-@SuppressWarnings("module") // the service is called so
+@SuppressWarnings("module") // The module name ends in a digit because the service is named S3.
 module dev.pleach.adapter.s3 {
   requires static transitive org.jspecify;
   requires transitive dev.pleach.dag;

@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings that the tools of S3 share: the environment first, then a profile in the files below
- * {@code ~/.aws}. Nothing is asked over the network.
+ * Reads the standard AWS settings, first from the environment and then from a profile in the files
+ * under {@code ~/.aws}. Makes no network requests.
  */
 final class AwsSettings {
   private final Map<String, String> environment;
   private final Path home;
 
-  /** Who asks; the token is there for credentials that end soon. */
+  /** The credentials that sign requests. The token is present for temporary credentials. */
   record Credentials(String id, String secret, Optional<String> token) {}
 
   AwsSettings(Map<String, String> environment, Path home) {
@@ -35,8 +35,7 @@ final class AwsSettings {
       return new Credentials(id.get(), secret.get(), variable("AWS_SESSION_TOKEN"));
     }
     if (id.isPresent() || secret.isPresent()) {
-      throw new StorageException(
-          "of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY one is set and the other is not");
+      throw new StorageException("only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set");
     }
     Map<String, String> profile = profile();
     if (profile.containsKey("aws_access_key_id") && profile.containsKey("aws_secret_access_key")) {
@@ -50,10 +49,8 @@ final class AwsSettings {
             + " 'aws configure'"
             + (profile.isEmpty()
                 ? ""
-                : ("; profile '%s' has none of its own, so take what 'aws configure"
-                        + " export-credentials --format"
-                        + " env --profile %s'"
-                        + " prints")
+                : ("; profile '%s' has no credentials of its own, so use the output of 'aws"
+                        + " configure export-credentials --format env --profile %s'")
                     .formatted(profileName(), profileName())));
   }
 
@@ -64,7 +61,7 @@ final class AwsSettings {
         .orElse("us-east-1");
   }
 
-  /** Returns where the server is, if it is not one of Amazon's. */
+  /** Returns the configured endpoint of a server other than Amazon's, or empty if there is none. */
   Optional<URI> endpoint() {
     return variable("AWS_ENDPOINT_URL_S3")
         .or(() -> variable("AWS_ENDPOINT_URL"))
@@ -82,7 +79,10 @@ final class AwsSettings {
     return variable("AWS_PROFILE").orElse("default");
   }
 
-  /** What the file of credentials says counts more than what the other one says. */
+  /**
+   * Returns the settings of the selected profile. Values in the credentials file override values in
+   * the config file.
+   */
   private Map<String, String> profile() {
     String name = profileName();
     Map<String, String> profile = new HashMap<>();
@@ -111,7 +111,10 @@ final class AwsSettings {
     return found;
   }
 
-  /** Editors on Windows begin files with a mark, some in UTF-16. */
+  /**
+   * Reads a text file. Editors on Windows start files with a byte order mark, and some of them
+   * write UTF-16.
+   */
   private static String text(Path file) {
     try {
       byte[] bytes = Files.readAllBytes(file);

@@ -27,21 +27,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Speaks with the server of one bucket, about the keys below one prefix. */
+/** Sends signed HTTP requests for the keys under one prefix of an S3 bucket. */
 final class Bucket {
-  /** Longest answer that is read: 1,000 names of 1,024 characters and what is said of each. */
+  /**
+   * The maximum size of a response. This is enough for 1,000 keys of 1,024 characters with their
+   * metadata.
+   */
   private static final int ANSWER_BYTES_MAX = 4 << 20;
 
   private static final int TRIES = 3;
   private static final long PAUSE_MILLIS = 200;
 
-  /** Too much at once, or a fault over there; 409 says that somebody else was writing. */
+  /**
+   * The status codes of transient failures: throttling, server errors, and 409 for a concurrent
+   * write.
+   */
   private static final Set<Integer> PASSING = Set.of(409, 429, 500, 502, 503, 504);
 
-  /** Servers take requests whose time is wrong by up to 15 minutes. */
+  /**
+   * The clock skew above which the request time is corrected. Servers accept a skew of up to 15
+   * minutes.
+   */
   private static final Duration CLOCK_ERROR_MAX = Duration.ofMinutes(5);
 
-  /** Codes by which servers ask for the bucket in their name, each in its own way. */
+  /**
+   * Matches the error codes with which different servers demand the bucket name in the host name.
+   */
   private static final Pattern WANTS_HOST =
       Pattern.compile("SecondLevelDomainForbidden|VirtualHost|PathStyle");
 
@@ -54,18 +65,20 @@ final class Bucket {
   private final Clock clock;
   private final Duration timeout;
 
-  /** What the server's clock is ahead of this device's, which may be wrong by years. */
+  /** The offset of the server's clock from the local clock, which may be wrong by years. */
   private volatile Duration serverAhead = Duration.ZERO;
 
-  /** Whether the server wants the bucket in its own name, as those of Alibaba and Huawei do. */
+  /**
+   * True if the server requires the bucket name in the host name, as Alibaba and Huawei servers do.
+   */
   private volatile boolean isInHost;
 
   /**
-   * An answer.
+   * An HTTP response of the server.
    *
-   * @param length of the object, if that was asked for
-   * @param date what the server takes the time for
-   * @param isRepeated the same was asked before, without an answer that says whether it was done
+   * @param length the length of the object, if the request asked for it
+   * @param date the current time according to the server
+   * @param isRepeated true if an earlier attempt of the same request had an unknown outcome
    */
   record Answer(
       int status,
@@ -79,7 +92,7 @@ final class Bucket {
       return status / 100 == 2;
     }
 
-    /** Returns whether there is no such key, and not no such bucket. */
+    /** Returns true if the key does not exist. Returns false if the bucket does not exist. */
     boolean isMissing() {
       return status == 404 && !code().equals("NoSuchBucket");
     }
@@ -90,9 +103,10 @@ final class Bucket {
   }
 
   /**
-   * Asks nothing yet.
+   * Creates the client without sending a request.
    *
-   * @param timeout until an answer begins, and again until it ends
+   * @param timeout the maximum wait for the start of a response, and again for the end of the
+   *     response
    */
   Bucket(S3Address address, AwsSettings settings, HttpClient http, Clock clock, Duration timeout) {
     this.address = address;
@@ -117,13 +131,13 @@ final class Bucket {
   /**
    * Writes an object.
    *
-   * @param conditions headers such as {@code If-Match}
+   * @param conditions conditional headers such as {@code If-Match}
    */
   Answer put(String key, byte[] body, Map<String, String> conditions) {
     return send("PUT", address.prefix() + key, Map.of(), conditions, body);
   }
 
-  /** Deletes an object, if there is one. */
+  /** Deletes an object if it exists. */
   void delete(String key) {
     Answer answer = send("DELETE", address.prefix() + key, Map.of(), Map.of(), new byte[0]);
     if (!answer.isGood() && !answer.isMissing()) {
@@ -131,7 +145,7 @@ final class Bucket {
     }
   }
 
-  /** Asks the bucket itself. */
+  /** Sends a GET request with the given query to the bucket itself. */
   Answer query(Map<String, String> query) {
     Answer answer = send("GET", "", query, Map.of(), new byte[0]);
     if (!answer.isGood()) {
@@ -151,7 +165,7 @@ final class Bucket {
       try {
         Answer answer = sendOnce(request(method, key, query, headers, body), isRepeated);
         if (answer.status() == 403
-            && tries <= TRIES // what the last one teaches is worth one more
+            && tries <= TRIES // A correction from the last attempt justifies one more attempt.
             && (isClockCorrected(answer) || isHostCorrected(answer))) {
           continue;
         }
@@ -167,12 +181,15 @@ final class Bucket {
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new StorageException(address + " was not asked to the end: interrupted", e);
+        throw new StorageException(address + " did not complete the request: interrupted", e);
       }
     }
   }
 
-  /** Servers refuse requests that are signed at another time than theirs. */
+  /**
+   * Updates the clock offset from the date of a response, and returns true if the offset changed.
+   * Servers reject requests whose signing time differs too much from their own time.
+   */
   private boolean isClockCorrected(Answer answer) {
     Duration ahead =
         answer.date().map(date -> Duration.between(clock.instant(), date)).orElse(serverAhead);
@@ -210,7 +227,10 @@ final class Bucket {
     }
   }
 
-  /** Servers differ in whether they quote, and proxies in whether they call it weak. */
+  /**
+   * Normalizes an ETag. Servers differ in whether they quote an ETag, and proxies differ in whether
+   * they mark it as weak.
+   */
   static String version(String etag) {
     return etag.replaceAll("^(W/)?\"|\"$", "");
   }
@@ -237,7 +257,7 @@ final class Bucket {
                 method.equals("PUT") ? BodyPublishers.ofByteArray(body) : BodyPublishers.noBody());
     signed.forEach(request::header);
     headers.forEach(request::header);
-    signed.put("host", base.getRawAuthority()); // which the client sends by itself
+    signed.put("host", base.getRawAuthority()); // The HTTP client sends this header automatically.
     return request
         .header("Authorization", Signature.of(credentials, region(), method, path, options, signed))
         .build();
@@ -247,11 +267,11 @@ final class Bucket {
     return address.region().orElseGet(settings::region);
   }
 
-  /** Returns the address of the bucket: below that of the server, or with the server's name. */
+  /** Returns the URL of the bucket, with the bucket name either in the path or in the host name. */
   URI base() {
     String bucket = address.bucket();
     Optional<URI> given = address.endpoint().or(settings::endpoint);
-    if (given.isEmpty()) { // dots in the name would spoil the certificate
+    if (given.isEmpty()) { // Dots in the host name would not match the TLS certificate.
       String domain = region().startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com";
       return URI.create(
           bucket.contains(".")
@@ -281,7 +301,7 @@ final class Bucket {
             .collect(Collectors.joining("&"));
   }
 
-  /** Says why the server has not done what was asked. */
+  /** Returns an exception that explains why the server rejected a request. */
   StorageException refused(Answer answer) {
     String why =
         answer.code()
@@ -297,9 +317,12 @@ final class Bucket {
             .map(region -> ": add region=" + region + " to the address")
             .orElse(
                 answer.code().equals("NoSuchBucket")
-                    ? ": make the bucket first"
-                    : answer.status() == 403 ? ": see the credentials and what they allow" : "");
-    return new StorageException(address + " at " + base() + " refuses: " + why.strip() + remedy);
+                    ? ": create the bucket first"
+                    : answer.status() == 403
+                        ? ": check the credentials and their permissions"
+                        : "");
+    return new StorageException(
+        address + " at " + base() + " rejected the request: " + why.strip() + remedy);
   }
 
   @Override

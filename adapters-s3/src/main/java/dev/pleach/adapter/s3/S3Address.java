@@ -10,18 +10,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an address says.
+ * A parsed {@code s3://} storage address.
  *
- * @param prefix of all keys: empty, or it ends with a slash
+ * @param prefix the prefix of all keys; it is empty or ends with a slash
  */
 record S3Address(String bucket, String prefix, Optional<String> region, Optional<URI> endpoint) {
   private static final Pattern FORM =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^?#]*))?(?:\\?([^#]*))?");
 
   /**
-   * Reads an address.
+   * Parses an address.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the address is invalid
    */
   static S3Address parse(String address) {
     requireNoCredentials(address);
@@ -35,7 +35,9 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
       if (pair.length == 2 && pair[0].matches("region|endpoint") && !pair[1].isEmpty()) {
         options.put(pair[0], URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
       } else if (!option.isEmpty()) {
-        throw refused(address, "has the option '" + option + "', known are region and endpoint");
+        throw refused(
+            address,
+            "has the option '" + option + "', but the known options are region and endpoint");
       }
     }
     String prefix = Optional.ofNullable(parts.group(2)).orElse("").replaceAll("^/+|/+$", "");
@@ -47,9 +49,9 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
   }
 
   /**
-   * Reads where a server is.
+   * Parses the URL of a server.
    *
-   * @throws IllegalArgumentException if that is no address on the web
+   * @throws IllegalArgumentException if the string is not an HTTP or HTTPS URL
    */
   static URI endpoint(String text) {
     requireNoCredentials(text);
@@ -64,7 +66,7 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
         : server;
   }
 
-  /** Returns an address of the same place, whether or not a region is said. */
+  /** Returns the address of the same storage without the region. */
   String withoutRegion() {
     return this + endpoint.map(server -> "?endpoint=" + server).orElse("");
   }
@@ -72,7 +74,7 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
   private static void requireNoCredentials(String address) {
     if (address.matches(".*//[^/?]*@.*")) {
       throw new IllegalArgumentException(
-          "an address of S3 has no credentials in it, since others get to see it: set"
+          "an S3 address must not contain credentials, because others can see it: set"
               + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead");
     }
   }
@@ -83,8 +85,8 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
             + address
             + "' "
             + why
-            + "; an address is for instance s3://bucket/prefix?region=eu-west-1, and for others than"
-            + " Amazon's &endpoint=https://…");
+            + "; an example of an address is s3://bucket/prefix?region=eu-west-1, with"
+            + " &endpoint=https://… for a service other than Amazon's");
   }
 
   @Override

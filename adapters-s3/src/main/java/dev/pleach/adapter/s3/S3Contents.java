@@ -6,7 +6,10 @@ import dev.pleach.port.StorageException;
 import java.util.Map;
 import java.util.Optional;
 
-/** Contents as objects, under the keys that they have as files in a folder. */
+/**
+ * Stores contents as S3 objects. The key of an object equals the path that the content has in
+ * folder storage.
+ */
 final class S3Contents implements ContentStore {
   private final Bucket bucket;
   private volatile boolean isClosed;
@@ -26,7 +29,7 @@ final class S3Contents implements ContentStore {
   public Digest put(byte[] content) {
     if (content.length > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "content has up to " + BYTES_MAX + " bytes, got " + content.length);
+          "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
     Digest name = Digest.sha256(content);
     Bucket.Answer answer = bucket.put(key(name), content, Map.of());

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import javax.xml.stream.XMLStreamException;
 
 /**
- * Records as objects; their version is the ETag. Servers compare it when they write, and where one
- * does not know how, it is compared before.
+ * Stores records as S3 objects, with the ETag as the version. The server compares the ETag in a
+ * conditional write. If the server does not support conditional writes, this class compares the
+ * ETag before writing.
  */
 final class S3Records implements NameSystem {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]+/(?!\\.{1,2}$)[^/]+");
@@ -60,7 +61,7 @@ final class S3Records implements NameSystem {
       return Xml.groups(answer.body(), "Contents");
     } catch (XMLStreamException e) {
       throw new StorageException(
-          bucket + " answers with something that is not a list: " + e.getMessage(), e);
+          bucket + " sent a response that is not a list: " + e.getMessage(), e);
     }
   }
 
@@ -95,7 +96,7 @@ final class S3Records implements NameSystem {
         last.map(version -> Map.of("If-Match", "\"" + version + "\""))
             .orElse(Map.of("If-None-Match", "*"));
     Bucket.Answer answer = bucket.put(key(name), bytes, condition);
-    if (answer.status() == 501) { // the server knows no such conditions
+    if (answer.status() == 501) { // The server does not support conditional writes.
       if (!read(name).map(Named::version).equals(last)) {
         return Optional.empty();
       }
@@ -110,7 +111,10 @@ final class S3Records implements NameSystem {
     throw bucket.refused(answer);
   }
 
-  /** Finds what an earlier try has written, whose answer was lost. */
+  /**
+   * Returns the version that an earlier attempt wrote, in case the response to that attempt was
+   * lost.
+   */
   private Optional<String> whatWasWritten(String name, byte[] bytes) {
     return read(name).filter(record -> Arrays.equals(record.bytes(), bytes)).map(Named::version);
   }

@@ -9,19 +9,20 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Buckets as storages: of Amazon S3, MinIO, Cloudflare R2, Garage and others with its protocol.
- * Addresses are {@code s3://bucket/prefix?region=eu-west-1}, for others than Amazon's with {@code
- * &endpoint=https://…}.
+ * Opens a bucket of Amazon S3, MinIO, Cloudflare R2, Garage or another S3-compatible service as
+ * remote storage. An address looks like {@code s3://bucket/prefix?region=eu-west-1}. Add {@code
+ * &endpoint=https://…} for a service other than Amazon's.
  *
- * <p>Credentials come from where the tools of S3 have them, never from the address: the environment
- * ({@code AWS_ACCESS_KEY_ID}, {@code AWS_SECRET_ACCESS_KEY}, {@code AWS_SESSION_TOKEN}), then the
- * profile {@code AWS_PROFILE} in {@code ~/.aws}. They are read again for each call.
+ * <p>Credentials come from the standard AWS locations and never from the address: first the
+ * environment ({@code AWS_ACCESS_KEY_ID}, {@code AWS_SECRET_ACCESS_KEY}, {@code
+ * AWS_SESSION_TOKEN}), then the profile {@code AWS_PROFILE} in {@code ~/.aws}. The credentials are
+ * read again for each call.
  */
 public final class S3StorageProvider implements RemoteStorageProvider {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public S3StorageProvider() {}
 
   @Override
@@ -32,7 +33,8 @@ public final class S3StorageProvider implements RemoteStorageProvider {
   /**
    * {@inheritDoc}
    *
-   * <p>The address of the storage lacks the region, so that it stays when one is added.
+   * <p>The address of the returned storage omits the region, so that the address stays the same
+   * when a region is added.
    *
    * @throws dev.pleach.port.StorageException if there are no credentials
    */
@@ -45,7 +47,7 @@ public final class S3StorageProvider implements RemoteStorageProvider {
     S3Address parsed = S3Address.parse(address);
     AwsSettings settings = new AwsSettings(environment, home);
     settings.credentials();
-    // Plain HTTP/1.1: an offer to change to HTTP/2 confuses some servers.
+    // Use plain HTTP/1.1, because an upgrade request for HTTP/2 confuses some servers.
     HttpClient http =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)

@@ -8,19 +8,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Signs requests: AWS Signature Version 4, in the header {@code Authorization}. */
+/** Computes the {@code Authorization} header of a request according to AWS Signature Version 4. */
 final class Signature {
   private static final String METHOD = "AWS4-HMAC-SHA256";
 
   private Signature() {}
 
   /**
-   * Returns the value of the header.
+   * Returns the value of the {@code Authorization} header.
    *
-   * @param path as it is sent, with what is escaped
-   * @param query as it is sent, in order
-   * @param signed the headers that are signed, by their names in lower case: {@code host}, {@code
-   *     x-amz-date}, {@code x-amz-content-sha256} and others that begin with {@code x-amz-}
+   * @param path the percent-encoded path, exactly as it is sent
+   * @param query the sorted query string, exactly as it is sent
+   * @param signed the headers to sign, keyed by lower-case name: {@code host}, {@code x-amz-date},
+   *     {@code x-amz-content-sha256} and any other header that starts with {@code x-amz-}
    */
   static String of(
       AwsSettings.Credentials credentials,
@@ -50,7 +50,10 @@ final class Signature {
             METHOD, credentials.id(), scope, names, HexFormat.of().formatHex(hmac(key, text)));
   }
 
-  /** Escapes all but letters, digits and {@code -._~}, which is what is signed. */
+  /**
+   * Percent-encodes every character except letters, digits and {@code -._~}, as the signature
+   * requires.
+   */
   static String escape(String text) {
     StringBuilder escaped = new StringBuilder();
     for (byte b : utf8(text)) {

@@ -11,11 +11,16 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** Reads what servers answer: elements that hold text, some of them in groups. */
+/**
+ * Parses the XML responses of S3 servers, which consist of text elements, some of them in groups.
+ */
 final class Xml {
   private Xml() {}
 
-  /** Returns the text of the first element of a name; empty if there is none, or no XML. */
+  /**
+   * Returns the text of the first element with the given name, or empty if there is no such element
+   * or the input is not XML.
+   */
   static Optional<String> text(byte[] xml, String name) {
     try {
       return Optional.ofNullable(groups(xml, "").get(0).get(name));
@@ -25,10 +30,10 @@ final class Xml {
   }
 
   /**
-   * Returns the texts of elements by their names: first of those that are in no group, then of each
-   * group.
+   * Returns maps from element name to text. The first map has the elements outside any group, and
+   * each further map has the elements of one group.
    *
-   * @param group the name of the element that is around a group
+   * @param group the name of the element that encloses a group
    */
   static List<Map<String, String>> groups(byte[] xml, String group) throws XMLStreamException {
     XMLInputFactory factory = XMLInputFactory.newDefaultFactory();

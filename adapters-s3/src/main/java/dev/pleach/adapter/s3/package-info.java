@@ -1,4 +1,4 @@
-/** Buckets of S3 and of what speaks its protocol, as storages that devices share. */
+/** Provides remote storage in buckets of Amazon S3 and S3-compatible services. */
 @NullMarked
 package dev.pleach.adapter.s3;
 
