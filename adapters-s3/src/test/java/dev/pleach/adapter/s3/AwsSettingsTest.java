@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how {@link AwsSettings} reads the environment and the AWS profile files. */
 class AwsSettingsTest {
   private static final String CREDENTIALS =
       """
@@ -94,7 +95,7 @@ class AwsSettingsTest {
         .hasMessageContaining("AWS_ACCESS_KEY_ID")
         .hasMessageEndingWith("'aws configure'");
     assertThatThrownBy(settings(Map.of("AWS_ACCESS_KEY_ID", "id"))::credentials)
-        .hasMessageContaining("one is set and the other is not");
+        .hasMessageContaining("only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set");
     write(StandardCharsets.UTF_8, "", "\n");
     assertThatThrownBy(settings(Map.of("AWS_PROFILE", "login"))::credentials)
         .hasMessageContaining("export-credentials --format env --profile login");

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the parsing of {@code s3://} addresses. */
 class S3AddressTest {
   @Test
   void addressesAreReadAsPeopleTypeThem() {

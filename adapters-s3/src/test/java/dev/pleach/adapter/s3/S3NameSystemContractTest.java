@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
+/** Tests S3 storage against the name system contract. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class S3NameSystemContractTest extends NameSystemTck {
@@ -31,7 +32,10 @@ class S3NameSystemContractTest extends NameSystemTck {
     return S3Server.ELSEWHERE.isEmpty() ? new InTurns(names, server) : names;
   }
 
-  /** The server in memory compares first and writes then, as servers of S3 do not. */
+  /**
+   * Serializes writes. Unlike a real S3 server, the in-memory server does not compare and write
+   * atomically.
+   */
   private record InTurns(NameSystem names, Object lock) implements NameSystem {
     @Override
     public SortedMap<String, String> list(String folder) {

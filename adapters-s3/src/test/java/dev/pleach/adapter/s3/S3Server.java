@@ -10,9 +10,9 @@ import org.gaul.s3proxy.blobstore.options.CreateContainerOptions;
 import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
 
 /**
- * A server of S3 in memory, on loopback, that checks signatures. The system property {@code
- * pleach.s3} names a bucket elsewhere to be taken instead, {@code s3://bucket?endpoint=…}, with the
- * credentials of the environment.
+ * Runs an in-memory S3 server on loopback that verifies signatures. Set the system property {@code
+ * pleach.s3} to {@code s3://bucket?endpoint=…} to use an external bucket instead, with the
+ * credentials from the environment.
  */
 final class S3Server implements AutoCloseable {
   static final String ELSEWHERE = System.getProperty("pleach.s3", "");
@@ -38,7 +38,7 @@ final class S3Server implements AutoCloseable {
     return "http://127.0.0.1:" + proxy.getPort();
   }
 
-  /** Opens the storage below a prefix. */
+  /** Opens the storage under a key prefix. */
   RemoteStorage open(String prefix) {
     if (!ELSEWHERE.isEmpty()) {
       return new S3StorageProvider().open(ELSEWHERE.replaceFirst("/?(?=\\?|$)", "/test-" + prefix));

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Buckets as servers and other tools treat them. */
+/** Tests how S3 storage handles the behaviour of servers and the objects that other tools write. */
 @Tag("integration")
 class S3StorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
@@ -98,7 +98,7 @@ class S3StorageTest {
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("s3://hedge/")
           .hasMessageContaining("SignatureDoesNotMatch")
-          .hasMessageContaining("see the credentials")
+          .hasMessageContaining("check the credentials")
           .message()
           .doesNotContain("wrong-one");
 
@@ -114,7 +114,7 @@ class S3StorageTest {
               () -> missing.names().write("f/a", BYTES, Optional.of("x")))) {
         assertThatThrownBy(call::run)
             .isInstanceOf(StorageException.class)
-            .hasMessageContaining("make the bucket first");
+            .hasMessageContaining("create the bucket first");
       }
     }
   }
@@ -140,7 +140,7 @@ class S3StorageTest {
     }
   }
 
-  /** As that of a device whose battery was empty. */
+  /** This happens on a device whose battery has run out. */
   @Test
   void clockThatIsWrong_doesNoHarm() throws Exception {
     try (S3Server server = new S3Server()) {
@@ -166,7 +166,7 @@ class S3StorageTest {
     }
   }
 
-  /** Whether the name with the bucket in it can be reached here does not matter. */
+  /** The test does not depend on whether the host name that contains the bucket is reachable. */
   @Test
   void serverThatWantsTheBucketInItsName_isAskedSo() throws Exception {
     for (String code : List.of("SecondLevelDomainForbidden", "VirtualHostDomainRequired")) {
@@ -205,7 +205,7 @@ class S3StorageTest {
     }
   }
 
-  /** As a connection that was lost while the device slept. */
+  /** This happens when a connection is lost while the device sleeps. */
   @Test
   void answerThatDoesNotEnd_isGivenUp() throws Exception {
     Reply stalled = new Reply(200, Map.of(), "horn", false);
@@ -216,7 +216,10 @@ class S3StorageTest {
     }
   }
 
-  /** The first try has written; the second, sent since no answer came, meets what it wrote. */
+  /**
+   * The first attempt wrote the record but got no response. The retry then conflicts with that
+   * record.
+   */
   @Test
   void recordWhoseAnswerWasLost_isWritten() throws Exception {
     try (ScriptedServer server =
@@ -231,7 +234,7 @@ class S3StorageTest {
     }
   }
 
-  /** A 409 says that nothing was written, whatever is there. */
+  /** Status 409 means that nothing was written, whatever the record now contains. */
   @Test
   void recordThatAnotherWritesAtTheSameTime_isNotTakenForOurs() throws Exception {
     try (ScriptedServer server =

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Answers requests with what a test has laid down, in order. */
+/** An HTTP server that answers requests with a predefined sequence of replies. */
 final class ScriptedServer implements AutoCloseable {
   private final HttpServer server;
   private final Queue<Reply> replies = new ArrayDeque<>();
 
-  /** What was asked, as {@code PUT /hedge/key If-Match}. */
+  /** The received requests, in the form {@code PUT /hedge/key If-Match}. */
   final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
   /**
-   * An answer.
+   * A scripted reply.
    *
-   * @param status 0 for none: the connection ends
-   * @param isWhole false to promise more, and let the connection stand
+   * @param status the HTTP status, or 0 to close the connection without a response
+   * @param isWhole false to declare a longer body than is sent and leave the connection open
    */
   record Reply(int status, Map<String, String> headers, String body, boolean isWhole) {
     Reply(int status, Map<String, String> headers, String body) {

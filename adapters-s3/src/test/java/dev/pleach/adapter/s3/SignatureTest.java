@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Against the examples of "Authenticating Requests: Using the Authorization Header". */
+/**
+ * Tests request signing against the examples in the AWS document "Authenticating Requests: Using
+ * the Authorization Header".
+ */
 class SignatureTest {
   private static final AwsSettings.Credentials CREDENTIALS =
       new AwsSettings.Credentials(
