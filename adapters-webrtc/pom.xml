@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-webrtc</artifactId>
   <name>Pleach adapters-webrtc</name>
-  <description>The WebRTC transport: data channels between peers that meet in rooms of a signalling server.</description>
+  <description>A WebRTC transport that connects peers over data channels, using the rooms of a signalling server for discovery.</description>
 
   <properties>
     <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>

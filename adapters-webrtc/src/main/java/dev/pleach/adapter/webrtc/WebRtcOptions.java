@@ -14,19 +14,20 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What can be chosen about the WebRTC transport.
+ * The configuration of the WebRTC transport.
  *
- * @param servers signalling servers, {@code ws://} or {@code wss://}; all of them are used at once,
- *     so that any one may fail
- * @param trusted certificates, or those of authorities, that {@code wss://} servers must show;
- *     empty for the authorities that the JDK knows
- * @param tokens what lets us into rooms that want it; each names its room
- * @param listen rooms to be in from the start, as {@code /pleach-room/<room>}
- * @param iceServers STUN and TURN servers, beside those that a signalling server names
- * @param relayOnly whether only TURN relays are used, so that peers do not learn our address
- * @param ports local ports to use, empty for any
- * @param isPeerValid says of a proven peer whether we want to talk to it; must return at once
- * @param limits limits that differ from their defaults
+ * @param servers the signalling servers, as {@code ws://} or {@code wss://} URLs; all are used at
+ *     the same time, so that any one of them may fail
+ * @param trusted the server or CA certificates that are trusted for {@code wss://} servers; empty
+ *     to use the trust store of the JDK
+ * @param tokens the join tokens for rooms that require one; each token contains the name of its
+ *     room
+ * @param listen the rooms to join at startup, as {@code /pleach-room/<room>}
+ * @param iceServers STUN and TURN servers, in addition to those that a signalling server announces
+ * @param relayOnly whether to use only TURN relays, so that peers do not learn the local address
+ * @param ports the local ports to use, or empty for any port
+ * @param isPeerValid decides whether to accept an authenticated peer; must return immediately
+ * @param limits the limits that differ from their defaults
  */
 public record WebRtcOptions(
     List<URI> servers,
@@ -39,60 +40,84 @@ public record WebRtcOptions(
     Predicate<PeerId> isPeerValid,
     Map<Limit, Integer> limits) {
 
-  /** Limits on what strangers can make us do; the unit ends the name. */
+  /**
+   * The limits on the resources that untrusted peers can make this node use. The name of each limit
+   * includes its unit.
+   */
   public enum Limit {
-    /** Length of one message on the channel that we send; peers take up to 65,536. */
+    /**
+     * The maximum length of one message that this node sends on the data channel. Peers accept up
+     * to 65,536 bytes.
+     */
     MESSAGE_BYTES_MAX(16_384),
-    /** For a peer to be found in a room. */
+    /** The maximum time to find a peer in a room. */
     FIND_MILLIS_MAX(3_000),
-    /** For an answer, before the offer is made again by another way, if there is one. */
+    /**
+     * The maximum wait for an answer, after which the offer is repeated over another signalling
+     * route if there is one.
+     */
     ANSWER_MILLIS_MAX(3_000),
-    /** From the offer to the proven peer. */
+    /** The maximum time from the offer until the peer is authenticated. */
     SET_UP_MILLIS_MAX(15_000),
-    /** Attempts to connect under way, ours and those of others. */
+    /** The maximum number of connection attempts in progress, both outgoing and incoming. */
     ATTEMPTS_MAX(64),
     /**
-     * Attempts that others begin in a minute, and as many that we begin. The native library frees
-     * no connection before the process ends: each of them costs some 70 KiB for good.
+     * The maximum number of incoming connection attempts per minute, and separately of outgoing
+     * attempts. The native library does not free a connection before the process ends, so each
+     * attempt permanently costs about 70 KiB.
      */
     OFFERS_PER_MINUTE_MAX(120),
-    /** The same of and with one member of a room, under whatever keys. */
+    /**
+     * The maximum number of connection attempts per minute from one member of a room, and
+     * separately to that member, whichever keys the member uses.
+     */
     OFFERS_PER_MEMBER_MAX(20),
-    /** Connections with proven peers. */
+    /** The maximum number of connections to authenticated peers. */
     CONNECTIONS_MAX(256),
-    /** Candidates of a peer in one attempt. */
+    /** The maximum number of ICE candidates that are accepted from a peer in one attempt. */
     CANDIDATES_MAX(128),
-    /** Rooms that we are in. */
+    /** The maximum number of rooms that this node joins. */
     ROOMS_MAX(64),
-    /** Members of a room that we take note of. */
+    /** The maximum number of members that are tracked in one room. */
     MEMBERS_MAX(256),
-    /** Silence of a connection before it is given a new path. */
+    /** The time for which a connection may be silent before an ICE restart looks for a new path. */
     SILENCE_MILLIS_MAX(3_000),
-    /** First wait before that new path is offered again; doubled each time. */
+    /** The initial wait before an ICE restart is offered again. The wait doubles each time. */
     RESTART_OFFER_MILLIS_FIRST(1_000),
-    /** For finding that new path. */
+    /** The maximum time for an ICE restart to find a new path. */
     RESTART_MILLIS_MAX(15_000),
-    /** Buffered in the native channel, at which sending stops. */
+    /** The number of bytes buffered in the native channel at which sending pauses. */
     BUFFERED_BYTES_HIGH(1_048_576),
-    /** The same, at which it goes on. */
+    /** The number of bytes buffered in the native channel at which sending resumes. */
     BUFFERED_BYTES_LOW(262_144),
-    /** Between two looks at what is buffered, while sending has stopped. */
+    /** The interval at which the buffered amount is polled while sending is paused. */
     BUFFER_POLL_MILLIS(2),
-    /** Received frames that were not consumed, with 64 bytes counted for each frame besides. */
+    /**
+     * The maximum size of the frames that were received but not consumed. Each frame counts as its
+     * length plus 64 bytes.
+     */
     UNCONSUMED_BYTES_MAX(4_194_304),
-    /** Frames taken for sending, from which on a connection says it is blocked. */
+    /**
+     * The size of the frames queued for sending at which a connection reports that it is blocked.
+     */
     FRAMES_UNSENT_BYTES_HIGH(1_048_576),
-    /** The same, at which a caller that does not wait is cut off. */
+    /**
+     * The size of the frames queued for sending at which a caller that ignores back-pressure is
+     * disconnected.
+     */
     FRAMES_UNSENT_BYTES_MAX(8_388_608),
-    /** For what was sent to leave before a closed connection is torn down. */
+    /** The maximum wait for sent data to leave before a closed connection is torn down. */
     LINGER_MILLIS_MAX(500),
-    /** First wait before a signalling server is dialled again; doubled each time. */
+    /** The initial wait before reconnecting to a signalling server. The wait doubles each time. */
     SIGNAL_REDIAL_MILLIS_FIRST(500),
-    /** Longest such wait. */
+    /** The maximum wait before reconnecting to a signalling server. */
     SIGNAL_REDIAL_MILLIS_MAX(15_000),
-    /** For a signalling server to accept us. */
+    /** The maximum time for a signalling server to accept the connection. */
     SIGNAL_SET_UP_MILLIS_MAX(10_000),
-    /** Between two pings to a signalling server; silence twice as long ends the connection. */
+    /**
+     * The interval between pings to a signalling server. The connection is closed if the server is
+     * silent for twice this interval.
+     */
     SIGNAL_PING_MILLIS(50_000);
 
     private final int preset;
@@ -101,7 +126,7 @@ public record WebRtcOptions(
       this.preset = preset;
     }
 
-    /** Returns the default. */
+    /** Returns the default value of this limit. */
     public int preset() {
       return preset;
     }
@@ -110,11 +135,11 @@ public record WebRtcOptions(
   /**
    * A STUN or TURN server.
    *
-   * @param urls such as {@code stun:host:3478} or {@code turn:host:3478?transport=udp}
-   * @param username empty for STUN
-   * @param credential empty for STUN
-   * @param validFor how long the credential serves, from the making of these options; empty for
-   *     ever
+   * @param urls URLs such as {@code stun:host:3478} or {@code turn:host:3478?transport=udp}
+   * @param username the user name; empty for STUN
+   * @param credential the password; empty for STUN
+   * @param validFor the lifetime of the credential, measured from the creation of these options;
+   *     empty if the credential does not expire
    */
   public record IceServer(
       List<String> urls, String username, String credential, Optional<Duration> validFor) {
@@ -126,7 +151,7 @@ public record WebRtcOptions(
         Pattern.compile("turns?:" + PLACE + "(\\?transport=(udp|tcp))?");
     private static final int USERNAME_BYTES_MAX = 509;
 
-    /** Copies the list, and refuses what would make the native library end the process. */
+    /** Copies the list, and rejects values that would make the native library abort the process. */
     public IceServer {
       urls = List.copyOf(urls);
       if (urls.isEmpty()) {
@@ -155,7 +180,7 @@ public record WebRtcOptions(
       return new IceServer(List.of(url), "", "", Optional.empty());
     }
 
-    /** Leaves the credential out. */
+    /** Returns a description that omits the credential. */
     @Override
     public String toString() {
       return "IceServer" + urls;
@@ -163,17 +188,17 @@ public record WebRtcOptions(
   }
 
   /**
-   * Local ports.
+   * A range of local ports.
    *
-   * @param first the lowest, from 1
-   * @param last the highest, up to 65,535
+   * @param first the lowest port, at least 1
+   * @param last the highest port, at most 65,535
    */
   public record PortRange(int first, int last) {
-    /** Checks the order. */
+    /** Validates the bounds of the range and their order. */
     public PortRange {
       if (first < 1 || last < first || last > 65_535) {
         throw new IllegalArgumentException(
-            "ports are 1 to 65535, the lower first, got " + first + "-" + last);
+            "ports must be 1 to 65535, the lower first, got " + first + "-" + last);
       }
     }
   }
@@ -181,7 +206,7 @@ public record WebRtcOptions(
   private static final int MESSAGE_BYTES_LEAST = 1_024;
   private static final int MESSAGE_BYTES_MOST = 65_536;
 
-  /** Checks and copies. */
+  /** Validates the options and copies the collections. */
   public WebRtcOptions {
     servers = List.copyOf(servers);
     trusted = List.copyOf(trusted);
@@ -207,11 +232,14 @@ public record WebRtcOptions(
         });
     int message = limits.getOrDefault(Limit.MESSAGE_BYTES_MAX, Limit.MESSAGE_BYTES_MAX.preset);
     if (message < MESSAGE_BYTES_LEAST || message > MESSAGE_BYTES_MOST) {
-      throw new IllegalArgumentException("MESSAGE_BYTES_MAX is 1024 to 65536, got " + message);
+      throw new IllegalArgumentException("MESSAGE_BYTES_MAX must be 1024 to 65536, got " + message);
     }
   }
 
-  /** No server, no room, every peer welcome, every limit at its default. */
+  /**
+   * Returns options that have no servers and no rooms, accept every peer and use the default of
+   * every limit.
+   */
   public static WebRtcOptions defaults() {
     return new WebRtcOptions(
         List.of(),
@@ -225,7 +253,7 @@ public record WebRtcOptions(
         Map.of());
   }
 
-  /** These options with other signalling servers. */
+  /** Returns a copy of these options with the given signalling servers. */
   public WebRtcOptions withServers(URI... others) {
     return new WebRtcOptions(
         List.of(others),
@@ -239,7 +267,7 @@ public record WebRtcOptions(
         limits);
   }
 
-  /** These options with other certificates that signalling servers must show. */
+  /** Returns a copy of these options with the given trusted certificates for signalling servers. */
   public WebRtcOptions withTrusted(X509Certificate... others) {
     return new WebRtcOptions(
         servers,
@@ -253,7 +281,7 @@ public record WebRtcOptions(
         limits);
   }
 
-  /** These options with other tokens. */
+  /** Returns a copy of these options with the given join tokens. */
   public WebRtcOptions withTokens(String... others) {
     return new WebRtcOptions(
         servers,
@@ -267,7 +295,7 @@ public record WebRtcOptions(
         limits);
   }
 
-  /** These options with other rooms to be in from the start. */
+  /** Returns a copy of these options with the given rooms to join at startup. */
   public WebRtcOptions withListen(PeerAddress... rooms) {
     return new WebRtcOptions(
         servers,
@@ -281,19 +309,19 @@ public record WebRtcOptions(
         limits);
   }
 
-  /** These options with other STUN and TURN servers. */
+  /** Returns a copy of these options with the given STUN and TURN servers. */
   public WebRtcOptions withIceServers(IceServer... others) {
     return new WebRtcOptions(
         servers, trusted, tokens, listen, List.of(others), relayOnly, ports, isPeerValid, limits);
   }
 
-  /** These options with relays only, or not. */
+  /** Returns a copy of these options with relay-only mode enabled or disabled. */
   public WebRtcOptions withRelayOnly(boolean only) {
     return new WebRtcOptions(
         servers, trusted, tokens, listen, iceServers, only, ports, isPeerValid, limits);
   }
 
-  /** These options with a range of local ports. */
+  /** Returns a copy of these options with the given range of local ports. */
   public WebRtcOptions withPorts(PortRange range) {
     return new WebRtcOptions(
         servers,
@@ -307,13 +335,15 @@ public record WebRtcOptions(
         limits);
   }
 
-  /** These options with another word on who is welcome. */
+  /**
+   * Returns a copy of these options with the given predicate that decides which peers are accepted.
+   */
   public WebRtcOptions withPeers(Predicate<PeerId> isWelcome) {
     return new WebRtcOptions(
         servers, trusted, tokens, listen, iceServers, relayOnly, ports, isWelcome, limits);
   }
 
-  /** These options with one limit changed. */
+  /** Returns a copy of these options with one limit changed. */
   public WebRtcOptions withLimit(Limit limit, int value) {
     Map<Limit, Integer> changed = new EnumMap<>(Limit.class);
     changed.putAll(limits);

@@ -27,15 +27,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The WebRTC transport, by the name {@code webrtc}. Settings, lists parted by a bar:
+ * Provides the WebRTC transport under the name {@code webrtc}. The provider accepts the following
+ * settings, in which list items are separated by a vertical bar:
  *
  * <ul>
  *   <li>{@code SIGNAL}: signalling servers, {@code wss://one|wss://two}
- *   <li>{@code TRUST}: PEM files with the certificates that {@code wss://} servers must show
+ *   <li>{@code TRUST}: PEM files with the certificates that are trusted for {@code wss://} servers
  *   <li>{@code TOKEN}: join tokens
  *   <li>{@code STUN}: {@code stun:host:port}
  *   <li>{@code TURN}: {@code user:password@turn:host:port}
- *   <li>{@code RELAY_ONLY}: {@code true} to use TURN alone
+ *   <li>{@code RELAY_ONLY}: {@code true} to use only TURN
  *   <li>{@code PORTS}: {@code 40000-40100}
  *   <li>each {@link WebRtcOptions.Limit} by its name
  * </ul>
@@ -130,7 +131,7 @@ public final class WebRtcTransportProvider implements TransportProvider {
   private static PortRange ports(String text) {
     Matcher matcher = PORTS.matcher(text);
     if (!matcher.matches()) {
-      throw new IllegalArgumentException("PORTS is like 40000-40100, got '" + text + "'");
+      throw new IllegalArgumentException("PORTS must look like 40000-40100, got '" + text + "'");
     }
     return new PortRange(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)));
   }

@@ -13,30 +13,31 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes transports over WebRTC data channels. */
+/** Creates transports that use WebRTC data channels. */
 public final class WebRtcTransports {
   private static final Logger LOG = LoggerFactory.getLogger(WebRtcTransports.class);
 
   private WebRtcTransports() {}
 
   /**
-   * Makes a transport whose peers meet in rooms of signalling servers. It owns its threads; {@link
-   * Transport#close} ends them and waits for it. Not to be closed from inside a listener's call.
-   * The native library is loaded when the first transport is started, and stays; its threads end
-   * with the last transport.
+   * Creates a transport whose peers find each other in the rooms of signalling servers. The
+   * transport owns its threads, and {@link Transport#close} stops them and waits for them to end.
+   * Do not close the transport from a listener callback. The native library is loaded when the
+   * first transport starts and is never unloaded, but its threads end with the last transport.
    *
-   * @param identity our key; its public half is our PeerId
+   * @param identity the local peer key, whose public key is the local peer id
    */
   public static Transport create(SigningKey identity, WebRtcOptions options) {
     return create(identity, options, Entropy.system(), Ticker.system());
   }
 
   /**
-   * As {@link #create(SigningKey, WebRtcOptions)}, with a given clock and source of chance.
+   * Creates a transport with the given clock and source of randomness. Otherwise behaves like
+   * {@link #create(SigningKey, WebRtcOptions)}.
    *
-   * @param identity our key; its public half is our PeerId
-   * @param entropy gives ids and nonces; must be unpredictable
-   * @param ticker measures how old credentials are
+   * @param identity the local peer key, whose public key is the local peer id
+   * @param entropy the source of ids and nonces; must be unpredictable
+   * @param ticker measures the age of credentials
    */
   public static Transport create(
       SigningKey identity, WebRtcOptions options, Entropy entropy, Ticker ticker) {
@@ -53,8 +54,8 @@ public final class WebRtcTransports {
   }
 
   /**
-   * Returns why WebRTC does not work on this machine, such as a system library that is missing;
-   * empty if it does. Loads the native library.
+   * Returns the reason why WebRTC is unavailable on this system, such as a missing system library,
+   * or empty if WebRTC is available. Loads the native library.
    */
   public static Optional<String> missing() {
     return Natives.missing();

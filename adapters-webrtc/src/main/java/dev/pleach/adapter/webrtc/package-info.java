@@ -1,15 +1,17 @@
 /**
- * WebRTC data channels behind the {@link dev.pleach.port.Transport} port. Peers meet in the rooms
- * of a signalling server (docs/SIGNALLING.md), which carries their offers and sees no data.
+ * Implements the {@link dev.pleach.port.Transport} port with WebRTC data channels. Peers find each
+ * other in the rooms of a signalling server (docs/SIGNALLING.md), which relays their offers and
+ * sees no application data.
  *
- * <p>Everything about a transport, its rooms, its attempts to connect and its table of connections,
- * lives on one thread, its {@code Loop}; only frames take a shorter way, described at {@code
- * DataConnection}.
+ * <p>All state of a transport (its rooms, connection attempts and connection table) is confined to
+ * one thread, its {@code EventLoop}. Only frames bypass that thread, as {@code DataConnection}
+ * describes.
  *
- * <p>Below {@code internal}, {@code room} is where peers meet and where the transport itself lives;
- * {@code channel} holds one connection, {@code signal} talks to signalling servers, {@code lane} is
- * the loop, {@code address} how rooms are written. All that runs in a web page too, which brings
- * its own {@code Loop}, {@code PeerConnections} and {@code Sockets}; those of a JVM, with its
+ * <p>Under {@code internal}, the package {@code room} contains the transport itself and peer
+ * discovery, {@code channel} implements one connection, {@code signal} communicates with signalling
+ * servers, {@code lane} contains the event loop, and {@code address} defines the format of room
+ * addresses. All of this code also runs in a web page, which supplies its own {@code EventLoop},
+ * {@code PeerConnectionProvider} and {@code WebSocketFactory}. The JVM implementations, which use
  * threads and the native library, are in {@code jvm}.
  */
 @NullMarked
