@@ -11,11 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code /pleach-room/<room>}, or with {@code /p2p/<peer id>} a peer in it. The servers on which
- * the room is are no part of it: they are settings, and may change while the address is kept.
+ * The address of a signalling room, {@code /pleach-room/<room>}, or of a peer in that room if
+ * {@code /p2p/<peer id>} follows. The address does not include the servers that host the room.
+ * Those servers are settings, and may change while the address stays the same.
  *
- * @param room 6 to 99 characters of {@code A-Z a-z 0-9 _ -}
- * @param peer who, or empty for the room as such
+ * @param room 6 to 99 characters from {@code A-Z a-z 0-9 _ -}
+ * @param peer the peer, or empty for the address of the room itself
  */
 public record RoomAddress(String room, Optional<PeerId> peer) {
   private static final Pattern FORM =
@@ -43,8 +44,8 @@ public record RoomAddress(String room, Optional<PeerId> peer) {
   }
 
   /**
-   * Returns the room of a topic: base64url of HMAC-SHA256 with the topic as the key, so that the
-   * server cannot tell the topic.
+   * Returns the room name for a topic. The name is the base64url encoding of an HMAC-SHA256 with
+   * the topic as the key, so that the server cannot determine the topic.
    */
   public static String roomOf(Topic topic) {
     byte[] key = topic.text().getBytes(StandardCharsets.UTF_8);

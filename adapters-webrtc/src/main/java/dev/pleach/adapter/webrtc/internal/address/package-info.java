@@ -1,4 +1,4 @@
-/** How a room and a peer in it are written as an address. */
+/** Defines the address format for a signalling room and for a peer in a room. */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.address;
 
