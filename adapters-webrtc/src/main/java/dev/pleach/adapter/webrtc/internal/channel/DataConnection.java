@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port's connection over one data channel.
+ * Implements the {@link Connection} port over one WebRTC data channel, with framing and flow
+ * control.
  *
  * <p>Every message begins with its type:
  *
@@ -34,20 +35,21 @@ import org.jspecify.annotations.Nullable;
  * 05 close     nothing follows
  * </pre>
  *
- * <p>A data channel hands over whatever comes and has no way to be slowed down, so the receiver
- * grants credit: its window at first, then what was consumed. A frame costs its length and 64 bytes
- * for itself, so that tiny frames do not fill the memory either.
+ * <p>A data channel delivers everything that arrives and has no back-pressure, so the receiver
+ * grants credit: first its window, and then the bytes that it has consumed. A frame costs its
+ * length plus 64 bytes, so that tiny frames cannot exhaust memory either.
  *
- * <p>Threads, if there are several. Messages come on a thread of their own; frames are put together
- * there and go to the peer's lane, in which the listener is called. Frames are sent by whoever is
- * at hand: the caller of {@link #send}, or the loop when credit came or a buffer drained; one at a
- * time, the others leave their frames. No lock is held while a listener is called.
+ * <p>On a platform with several threads, messages arrive on a dedicated thread. Frames are
+ * reassembled on that thread and passed to the serial executor of the peer, which calls the
+ * listener. Frames are sent by the caller of {@link #send}, or by the event loop when credit
+ * arrives or the buffer drains. Only one thread sends at a time, and other threads only enqueue
+ * their frames. No lock is held while a listener is called.
  */
 public final class DataConnection implements Connection {
-  /** Longest message that is taken, its type included. */
+  /** The maximum length of a received message, including its type byte. */
   public static final int MESSAGE_BYTES_MAX = 65_536;
 
-  /** Four messages of the usual length. */
+  /** The maximum length of a frame, which is the payload of four messages of the default length. */
   public static final int FRAME_BYTES_MAX = 4 * 16_383;
 
   static final int PROOF = 1;
@@ -58,12 +60,14 @@ public final class DataConnection implements Connection {
 
   private static final int FRAME_COST = 64;
 
-  /** What this connection asks of its meeting; calls come from any thread. */
+  /** The operations that a connection needs from its peer session. Any thread may call them. */
   public interface Owner {
-    /** Judges the proof of the other end and returns its window. */
+    /**
+     * Verifies the identity proof of the remote peer and returns the receive window of that peer.
+     */
     int judge(byte[] proof) throws SignalFault;
 
-    /** The other end is proven. */
+    /** Reports that the remote peer is authenticated. */
     void proven();
 
     /** Sends one message. */
@@ -73,10 +77,13 @@ public final class DataConnection implements Connection {
 
     Loop loop();
 
-    /** The connection is over; what was sent may still leave, and a last word be said. */
+    /**
+     * Reports that the connection has ended. Data that was already sent may still leave, and a
+     * close message may still be sent.
+     */
     void over(boolean sayGoodbye);
 
-    /** The other end broke the rules. */
+    /** Reports a protocol violation by the remote peer. */
     void fault(String reason);
   }
 
@@ -99,24 +106,27 @@ public final class DataConnection implements Connection {
 
   private final AtomicBoolean ended = new AtomicBoolean();
 
-  /** Touched by {@link #message} only, as is what follows. */
+  /** This field and the next three fields are accessed only by {@link #message}. */
   private boolean deaf;
 
   private boolean proven;
   private byte[] partial = {};
   private int partialBytes;
 
-  /** What was heard and not consumed; guards itself. */
+  /** The frames that were received but not consumed. This object synchronizes on itself. */
   private final Unconsumed unconsumed = new Unconsumed();
 
   private final AtomicLong owed = new AtomicLong();
 
-  /** Waits until the connection is reported; guards itself. */
+  /**
+   * The callbacks that wait until the connection is reported to the listener. Guarded by the list
+   * itself.
+   */
   private final List<Runnable> unreported = new ArrayList<>();
 
   private volatile boolean reported;
 
-  /** Touched in the lane only. */
+  /** Accessed only on the serial executor. */
   private Optional<ConnectionListener> listener = Optional.empty();
 
   public DataConnection(
@@ -138,7 +148,7 @@ public final class DataConnection implements Connection {
             options.limit(Limit.FRAMES_UNSENT_BYTES_MAX));
   }
 
-  // ---- the port
+  // ---- the Connection port
 
   @Override
   public PeerId remote() {
@@ -180,8 +190,9 @@ public final class DataConnection implements Connection {
   }
 
   /**
-   * Ends the connection for the listener; repeating does nothing. When it returns, whoever called
-   * it, the end is in the lane: what takes the place of this connection is heard of after it.
+   * Ends the connection and notifies the listener. Further calls have no effect. When any call
+   * returns, the close notification is already queued on the serial executor, so a connection that
+   * replaces this one is reported after the close.
    */
   public void finish(String reason, boolean sayGoodbye) {
     synchronized (ended) {
@@ -200,7 +211,10 @@ public final class DataConnection implements Connection {
     last.ifPresent(heard -> heard.closed(reason));
   }
 
-  /** Reports the connection; what was heard since the proof follows. */
+  /**
+   * Reports the connection to the listener, and then delivers everything that was received since
+   * the proof.
+   */
   public void report(TransportListener heard, Runnable then) {
     synchronized (unreported) {
       lane.run(
@@ -220,7 +234,7 @@ public final class DataConnection implements Connection {
     }
   }
 
-  /** Nobody will ever be told of this connection. */
+  /** Discards the pending callbacks of a connection that will never be reported. */
   public void forget() {
     synchronized (unreported) {
       unreported.clear();
@@ -245,7 +259,10 @@ public final class DataConnection implements Connection {
     return (long) frameBytes + FRAME_COST;
   }
 
-  /** Sends what may be sent; returns at once if another thread is at it, which then looks again. */
+  /**
+   * Sends as much as flow control allows. Returns immediately if another thread is sending, and
+   * that thread then checks the queue again.
+   */
   void pump() {
     if (pumping.getAndIncrement() != 0) {
       return;
@@ -269,7 +286,7 @@ public final class DataConnection implements Connection {
       }
       credit.addAndGet(-cost(frame.get().length));
       if (!sendPieces(frame.get())) {
-        finish("the channel takes nothing any more", false);
+        finish("the channel no longer accepts messages", false);
       }
     }
   }
@@ -297,7 +314,10 @@ public final class DataConnection implements Connection {
     return true;
   }
 
-  /** The channel closes silently when too much is buffered, and tells nobody when it drains. */
+  /**
+   * Returns true if sending must pause. The channel closes silently when it buffers too much, and
+   * sends no notification when its buffer drains.
+   */
   private boolean isStalled() {
     if (!stalled && sentSinceLook >= bufferedLow) {
       sentSinceLook = owner.buffered();
@@ -321,7 +341,7 @@ public final class DataConnection implements Connection {
     }
   }
 
-  /** Returns our proof message. */
+  /** Returns the identity proof message of the local peer. */
   public static byte[] proof(byte[] key, byte[] signature, int window) {
     return ByteBuffer.allocate(101)
         .put((byte) PROOF)
@@ -331,7 +351,7 @@ public final class DataConnection implements Connection {
         .array();
   }
 
-  // ---- receiving, on the thread that brings messages
+  // ---- receiving, on the thread that delivers messages
 
   public void message(byte[] message) {
     if (deaf) {
@@ -351,7 +371,7 @@ public final class DataConnection implements Connection {
     }
     if (!proven) {
       if (message[0] != PROOF) {
-        throw new SignalFault("something before the proof");
+        throw new SignalFault("a message before the proof");
       }
       credit.set(owner.judge(message));
       proven = true;
@@ -372,7 +392,7 @@ public final class DataConnection implements Connection {
   private void piece(byte[] message) throws SignalFault {
     int length = message.length - 1;
     if (length == 0 || partialBytes + length > FRAME_BYTES_MAX) {
-      throw new SignalFault("a frame of no or too many bytes");
+      throw new SignalFault("a frame that is empty or too long");
     }
     if (message[0] == LAST && partialBytes == 0) {
       whole(Arrays.copyOfRange(message, 1, message.length));
@@ -407,9 +427,9 @@ public final class DataConnection implements Connection {
     }
     long granted = ByteBuffer.wrap(message).getInt(1);
     if (granted < 0 || credit.addAndGet(granted) > Integer.MAX_VALUE) {
-      throw new SignalFault("a credit beyond all bounds");
+      throw new SignalFault("a credit that is out of range");
     }
-    if (pumpDue.compareAndSet(false, true)) { // however many credits come
+    if (pumpDue.compareAndSet(false, true)) { // Schedule one task, however many credits arrive.
       owner
           .loop()
           .execute(
@@ -420,14 +440,14 @@ public final class DataConnection implements Connection {
     }
   }
 
-  /** The lengths of frames that were heard and not consumed, first come first. */
+  /** Tracks the lengths of the frames that were received but not consumed, in arrival order. */
   private static final class Unconsumed {
     private final ArrayDeque<Integer> lengths = new ArrayDeque<>();
     private long cost;
     private long bytes;
     private long begun;
 
-    /** Adds a frame, if there is room for it. */
+    /** Adds a frame and returns true, or returns false if the frame does not fit in the window. */
     synchronized boolean add(int length, int window) {
       if (cost + cost(length) > window) {
         return false;
@@ -438,7 +458,9 @@ public final class DataConnection implements Connection {
       return true;
     }
 
-    /** Takes bytes off and returns the cost of the frames that are wholly consumed by that. */
+    /**
+     * Records consumed bytes and returns the cost of the frames that are now completely consumed.
+     */
     synchronized long consume(int consumed) {
       if (consumed < 0 || consumed > bytes) {
         throw new IllegalArgumentException("consumed more than was received: " + consumed);

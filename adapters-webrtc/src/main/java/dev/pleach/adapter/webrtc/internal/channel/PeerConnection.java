@@ -4,116 +4,124 @@ import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.util.function.Consumer;
 
 /**
- * One peer connection with its one data channel: in a browser an {@code RTCPeerConnection} and an
- * {@code RTCDataChannel}.
+ * A WebRTC peer connection with a single data channel. In a browser this corresponds to an {@code
+ * RTCPeerConnection} and an {@code RTCDataChannel}.
  *
- * <p>The side that offers makes the channel, with the label {@value #LABEL} and the options {@code
- * {ordered: true, protocol: "pleach/1"}}, so that it is reliable. The other side takes the first
- * channel that comes, if it has this label and protocol. Messages are binary ({@code binaryType} is
- * {@code arraybuffer}).
+ * <p>The offering side creates the channel with the label {@value #LABEL} and the options {@code
+ * {ordered: true, protocol: "pleach/1"}}, which make the channel reliable. The other side accepts
+ * the first channel that arrives if it has this label and protocol. Messages are binary ({@code
+ * binaryType} is {@code arraybuffer}).
  *
- * <p>Threads. All methods return at once and are called on the loop, but for {@link #send} and
- * {@link #buffered}, which any thread may call. The listener and all that is handed to a method are
- * called on the loop too, but for {@link Listener#message}; and never while a method runs. Where
- * there is one thread that means: in a task of their own.
+ * <p>All methods return immediately and are called on the event loop, except {@link #send} and
+ * {@link #buffered}, which any thread may call. The listener and all callbacks that are passed to a
+ * method are also called on the event loop, except {@link Listener#message}. They are never called
+ * while a method is running. On a single-threaded platform, they must therefore run in a separate
+ * task.
  */
 public interface PeerConnection {
   String LABEL = "pleach";
   String PROTOCOL = "pleach/1";
 
-  /** Told what happens. After {@link #close} nothing is told, and nothing handed over is run. */
+  /**
+   * Receives the events of a peer connection. After {@link #close}, no event is reported and no
+   * callback is run.
+   */
   interface Listener {
     /**
-     * This side has found a candidate ({@code onicecandidate}), which the other is to be told. Told
-     * after the description that it belongs to was handed over.
+     * Reports a local ICE candidate ({@code onicecandidate}), which must be sent to the other side.
+     * Called after the description that the candidate belongs to was passed to its callback.
      *
-     * @param mid {@code sdpMid} of the {@code RTCIceCandidate}
-     * @param line its {@code sdpMLineIndex}
-     * @param text its {@code candidate}, as in {@code candidate:1 1 udp 2122260223 192.168.1.5
-     *     50000 typ host}; the end of candidates, which is null or empty in browsers, is not told
+     * @param mid the {@code sdpMid} of the {@code RTCIceCandidate}
+     * @param line the {@code sdpMLineIndex} of the candidate
+     * @param text the {@code candidate} string, such as {@code candidate:1 1 udp 2122260223
+     *     192.168.1.5 50000 typ host}; the end-of-candidates marker, which is null or empty in
+     *     browsers, is not reported
      */
     void candidate(String mid, int line, String text);
 
-    /** There is a path: {@code connectionState} has become {@code connected}. */
+    /** Reports that a network path exists: {@code connectionState} has become {@code connected}. */
     void connected();
 
     /**
-     * There is no path for now: {@code connectionState} has become {@code disconnected} or {@code
-     * failed}. That is no end: another path may be offered.
+     * Reports that there is currently no network path: {@code connectionState} has become {@code
+     * disconnected} or {@code failed}. The connection has not ended, because an ICE restart may
+     * find another path.
      */
     void disconnected();
 
-    /** The channel is open; told once, before the first message. */
+    /** Reports that the channel is open. Called once, before the first message. */
     void channelOpen();
 
     /**
-     * A message came, whole and in order; the array is the listener's. Told on the loop, or on
-     * another thread, then always on the same one.
+     * Delivers a complete message, in order. The listener owns the array. Called either on the
+     * event loop or always on the same other thread.
      */
     void message(byte[] message);
 
     /**
-     * There will be nothing more: the channel or the connection has closed, another channel came
-     * than is to come, or a description could not be made or taken. {@link #close} follows.
+     * Reports that no more events will follow. The channel or the connection has closed, an
+     * unexpected channel has arrived, or a description could not be created or applied. A call of
+     * {@link #close} follows.
      *
-     * @param reason a few words for a person
+     * @param reason a short, human-readable reason
      */
     void ended(String reason);
   }
 
   /**
-   * Makes an offer and sets it as the local description. It takes the place of an offer that was
-   * not answered.
+   * Creates an offer and sets it as the local description. The new offer replaces any unanswered
+   * offer.
    *
-   * @param restart whether to look for a new path: {@code iceRestart}
-   * @param made given the offer, as SDP, once it is set
+   * @param restart whether to search for a new path ({@code iceRestart})
+   * @param made receives the offer as SDP once it is set
    */
   void offer(boolean restart, Consumer<String> made);
 
   /**
-   * Takes an offer of the other side, makes an answer and sets that as the local description. The
-   * next offer comes when the answer was made.
+   * Applies an offer from the other side, creates an answer and sets the answer as the local
+   * description. The next offer is passed only after the answer has been created.
    *
-   * @param offer SDP
-   * @param made given the answer, as SDP, once it is set
-   * @throws SignalFault if the offer cannot be read. Where that is found out later, {@link
-   *     Listener#ended} is told instead.
+   * @param offer the offer as SDP
+   * @param made receives the answer as SDP once it is set
+   * @throws SignalFault if the offer cannot be parsed. If the problem is detected later, {@link
+   *     Listener#ended} is called instead.
    */
   void answer(String offer, Consumer<String> made) throws SignalFault;
 
   /**
-   * Takes the other side's answer to the last offer.
+   * Applies the answer of the other side to the latest offer.
    *
-   * @param answer SDP
-   * @param taken run once it is set
-   * @throws SignalFault if it cannot be read, as with {@link #answer}
+   * @param answer the answer as SDP
+   * @param taken runs once the answer is set
+   * @throws SignalFault if the answer cannot be parsed, under the same conditions as in {@link
+   *     #answer}
    */
   void accept(String answer, Runnable taken) throws SignalFault;
 
   /**
-   * Takes a candidate of the other side, in the form that {@link Listener#candidate} has. Called
-   * when both descriptions are set, never before. One that cannot be used is passed over.
+   * Adds an ICE candidate of the other side, in the format of {@link Listener#candidate}. Called
+   * only after both descriptions are set. An unusable candidate is ignored.
    */
   void candidate(String mid, int line, String text);
 
   /**
-   * Sends a message of 1 to 65,536 bytes. The array is not changed afterwards.
+   * Sends a message of 1 to 65,536 bytes. The array is not modified afterwards.
    *
-   * @return false if the channel is not open, as far as is known here, and does not take it
+   * @return false if the channel is known not to be open and does not accept the message
    */
   boolean send(byte[] message);
 
   /**
-   * Returns how many bytes of messages wait in the channel to be sent, {@code bufferedAmount}; 0
-   * after {@link #close}. Sending stops while there are many, and this is asked every few
-   * milliseconds. Where the channel cannot be asked, it is what was sent and is not known to have
-   * left.
+   * Returns the number of bytes that are waiting in the channel to be sent ({@code
+   * bufferedAmount}), or 0 after {@link #close}. While the number is high, sending pauses and this
+   * method is polled every few milliseconds. If the channel cannot be queried, returns the number
+   * of bytes that were sent and are not known to have left.
    */
   long buffered();
 
   /**
-   * Closes the channel and the connection, and frees them; what waits to be sent may be lost.
-   * Repeating does nothing.
+   * Closes and frees the channel and the connection. Data that is waiting to be sent may be lost.
+   * Further calls have no effect.
    */
   void close();
 }

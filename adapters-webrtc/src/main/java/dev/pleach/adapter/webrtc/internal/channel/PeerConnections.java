@@ -3,29 +3,34 @@ package dev.pleach.adapter.webrtc.internal.channel;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import java.util.List;
 
-/** Makes the peer connections of one transport. */
+/** Creates the peer connections of one transport. */
 public interface PeerConnections {
   /**
-   * Called when the transport is started, by whoever does that and on that thread.
+   * Prepares the provider. Called on the thread that starts the transport.
    *
-   * @throws dev.pleach.port.TransportException if there is no WebRTC here; says why
+   * @throws dev.pleach.port.TransportException if WebRTC is unavailable; the message gives the
+   *     reason
    */
   default void start() {}
 
   /**
-   * Makes a connection and returns at once. Called on the loop.
+   * Creates a connection and returns immediately. Called on the event loop.
    *
-   * @param servers STUN and TURN servers to use, and no others: {@code iceServers} of an {@code
-   *     RTCConfiguration}. A user name and credential that are empty are left out there.
-   * @param relayOnly whether TURN relays alone may be used, so that the other side does not learn
-   *     our address: {@code iceTransportPolicy} is {@code relay} then, or else {@code all}
-   * @param offers whether this side will offer: then it makes the data channel, here and now; or
-   *     else it takes the one that comes
-   * @throws RuntimeException if none can be made; says why
+   * @param servers the only STUN and TURN servers to use ({@code iceServers} of an {@code
+   *     RTCConfiguration}); an empty user name and an empty credential are omitted there
+   * @param relayOnly whether to use only TURN relays, so that the other side does not learn the
+   *     local address; {@code iceTransportPolicy} is {@code relay} if true and {@code all}
+   *     otherwise
+   * @param offers whether this side makes the offer; if true, this call creates the data channel,
+   *     and otherwise the connection accepts the incoming channel
+   * @throws RuntimeException if the connection cannot be created; the message gives the reason
    */
   PeerConnection connect(
       List<IceServer> servers, boolean relayOnly, boolean offers, PeerConnection.Listener listener);
 
-  /** Called on the loop, once all connections are closed and no other will be made. */
+  /**
+   * Releases the provider. Called on the event loop, after all connections are closed and no more
+   * will be created.
+   */
   default void close() {}
 }

@@ -1,4 +1,7 @@
-/** The native library, and the one connection over a data channel. */
+/**
+ * Contains the interface to a WebRTC implementation, and the connection that runs over one data
+ * channel.
+ */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.channel;
 
