@@ -4,14 +4,16 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what lanes have to do: on a pool of threads, but for the first task that a thread hands over
- * within {@link #here}, which runs on this thread. A change of threads costs as much as all else
- * that happens to a small frame.
+ * Runs the tasks of serial executors either on a thread pool or inline on the thread that delivers
+ * messages. The first task that a thread submits within {@link #here} runs inline, and all other
+ * tasks run on the pool. Inline execution avoids a thread switch, which costs as much as all other
+ * processing of a small frame.
  *
- * <p>One thread at a time may be in {@link #here}: the native one that brings messages, for all
- * connections of the process. So a lane that has kept it for more than a moment is run on the pool
- * for {@value #REST_FACTOR} times as long: a listener that is slow slows its own peer, and takes no
- * more than a twentieth of the others' thread.
+ * <p>Only one thread at a time may be in {@link #here}: the native thread that delivers messages
+ * for all connections of the process. If a serial executor occupies that thread for more than a
+ * millisecond, its tasks run on the pool for {@value #REST_FACTOR} times that duration. A slow
+ * listener therefore delays its own peer, and uses at most a twentieth of the time of the shared
+ * thread.
  */
 final class Handover {
   private static final long SLOW_NANOS = 1_000_000;
@@ -24,7 +26,9 @@ final class Handover {
     this.pool = pool;
   }
 
-  /** Runs a task; the first that this hands over runs here too. Not with a lock held. */
+  /**
+   * Runs a task, and runs inline the first task that it submits. The caller must not hold a lock.
+   */
   void here(Runnable task) {
     willing = Thread.currentThread();
     try {
@@ -34,13 +38,13 @@ final class Handover {
     }
   }
 
-  /** Returns what the tasks of one lane are handed to. */
+  /** Returns the underlying executor for the tasks of one serial executor. */
   Executor forLane() {
     return new Turns();
   }
 
   private final class Turns implements Executor {
-    /** Of one lane, so never written by two threads at a time. */
+    /** Belongs to one serial executor, so two threads never write this field at the same time. */
     private volatile long restsUntilNanos = System.nanoTime();
 
     @Override
@@ -54,7 +58,8 @@ final class Handover {
         pool.execute(task);
         return;
       }
-      willing = null; // what the task itself hands over is another lane's, and may hold locks
+      willing = null; // Tasks that this task submits belong to another serial executor, and may be
+      // submitted with locks held.
       task.run();
       long now = System.nanoTime();
       if (now - from > SLOW_NANOS) {

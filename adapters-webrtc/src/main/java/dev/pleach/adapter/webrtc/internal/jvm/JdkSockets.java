@@ -16,7 +16,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** WebSockets of the JDK. What they say comes from the client's threads, and goes to the loop. */
+/**
+ * Opens WebSockets with the HTTP client of the JDK. Events arrive on the threads of the client and
+ * are forwarded to the event loop.
+ */
 public final class JdkSockets implements Sockets {
   private static final int END_MILLIS_MAX = 1_000;
 
@@ -43,7 +46,10 @@ public final class JdkSockets implements Sockets {
     private final StringBuilder partial = new StringBuilder();
     private CompletableFuture<WebSocket> opening = new CompletableFuture<>();
 
-    /** Written before {@link #closed} is read, and the other way round: one of both closes it. */
+    /**
+     * {@code onOpen} writes this field and then reads {@link #closed}, and {@code close} does the
+     * reverse, so at least one of them closes the socket.
+     */
     private volatile @Nullable WebSocket open;
 
     private volatile boolean closed;
@@ -82,7 +88,7 @@ public final class JdkSockets implements Sockets {
     public void send(String text, Runnable sent) {
       WebSocket held = open;
       if (held == null) {
-        throw new IllegalStateException("nothing was heard of " + server + " yet");
+        throw new IllegalStateException("nothing has been received from " + server + " yet");
       }
       var unused =
           held.sendText(text, true)
@@ -96,12 +102,13 @@ public final class JdkSockets implements Sockets {
                   });
     }
 
-    /** Says so if that can still be said, and closes in any case. */
+    /** Sends a close frame if that is still possible, and closes the socket in any case. */
     @Override
     public void close() {
       closed = true;
       WebSocket held = open;
-      opening.cancel(true); // or an answer that never ends would keep its socket
+      opening.cancel(
+          true); // Otherwise a handshake response that never ends would keep its socket open.
       if (held != null) {
         var unused =
             held.sendClose(WebSocket.NORMAL_CLOSURE, "")
@@ -126,7 +133,7 @@ public final class JdkSockets implements Sockets {
     private void heard(String text, WebSocket from) {
       listener.text(text);
       if (!closed) {
-        from.request(1); // a server is not heard faster than it is understood
+        from.request(1); // Read from the server no faster than its messages are processed.
       }
     }
 
@@ -138,17 +145,20 @@ public final class JdkSockets implements Sockets {
 
     @Override
     public void onError(WebSocket from, Throwable failure) {
-      end(server + " is lost: " + root(failure));
+      end(server + " is disconnected: " + root(failure));
     }
   }
 
-  /** The innermost words; a refused connection comes without any. */
+  /**
+   * Returns the innermost message of an exception chain. A refused connection has no message, so
+   * this method supplies one.
+   */
   private static String root(Throwable failure) {
     String words = "";
     Throwable last = failure;
     for (Throwable one = failure; one != null; one = one.getCause()) {
       boolean isRefused = one instanceof ConnectException && one.getMessage() == null;
-      String message = isRefused ? "nobody listens there" : one.getMessage();
+      String message = isRefused ? "connection refused" : one.getMessage();
       boolean isWrapped = one instanceof CompletionException;
       words = message == null || isWrapped ? words : message;
       last = one;

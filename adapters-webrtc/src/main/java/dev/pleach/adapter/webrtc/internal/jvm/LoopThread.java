@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which a transport lives, and the threads that call its listeners. What is handed in
- * after the end is dropped: native threads may be late, and must not be thrown at.
+ * Runs the event loop of a transport on one thread, and owns the threads that call its listeners.
+ * Tasks that are submitted after shutdown are dropped, because native threads may submit tasks late
+ * and must not receive exceptions.
  */
 public final class LoopThread implements Loop {
   private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
@@ -37,7 +38,7 @@ public final class LoopThread implements Loop {
     return handover.forLane();
   }
 
-  /** As {@link Handover#here}. */
+  /** Runs a task through {@link Handover#here}, which may run one listener callback inline. */
   void here(Runnable task) {
     handover.here(task);
   }
@@ -47,7 +48,7 @@ public final class LoopThread implements Loop {
     try {
       loop.execute(guarded(task));
     } catch (RejectedExecutionException closed) {
-      LOG.trace("after the end", closed);
+      LOG.trace("dropped a task because the event loop has shut down", closed);
     }
   }
 
@@ -56,7 +57,7 @@ public final class LoopThread implements Loop {
     try {
       var unused = loop.schedule(guarded(task), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
-      LOG.trace("after the end", closed);
+      LOG.trace("dropped a task because the event loop has shut down", closed);
     }
   }
 
@@ -79,7 +80,7 @@ public final class LoopThread implements Loop {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | ExecutionException e) {
-      LOG.debug("ended before the transport was through", e);
+      LOG.debug("the event loop stopped before the transport had finished closing", e);
     }
     loop.shutdown();
     threads.join(CLOSE_SECONDS_MAX);

@@ -21,7 +21,10 @@ record NativeJar(String classifier) {
     return of(System.getProperty("os.name", ""), System.getProperty("os.arch", ""));
   }
 
-  /** Takes the values of the system properties {@code os.name} and {@code os.arch}. */
+  /**
+   * Returns the jar for the given values of the system properties {@code os.name} and {@code
+   * os.arch}.
+   */
   static NativeJar of(String system, String processor) {
     String family = system.toLowerCase(Locale.ROOT).replace("mac os", "macos");
     String architecture =

@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One native peer connection with its one data channel.
+ * Implements a peer connection and its single data channel with the native WebRTC library.
  *
- * <p>Threads. All methods but {@link #send} and {@link #buffered} are for the loop; those two are
- * for anybody. Events come to the loop, messages stay on the native thread that brings them, which
- * must be given back soon. The library has one such thread, its signalling thread, for all
- * connections of the process, and another for the network. Sending waits for the network thread
- * alone, which never waits for Java: so one may send from anywhere, also while a message is heard.
- * All other calls may wait for the signalling thread: the loop makes them, without holding the lock
- * that those who send want.
+ * <p>Any thread may call {@link #send} and {@link #buffered}. All other methods must be called on
+ * the event loop. Events are forwarded to the event loop, but messages are handled on the native
+ * thread that delivers them, which must not be blocked for long. The library has one such thread,
+ * its signalling thread, for all connections of the process, and a second thread for the network.
+ * Sending waits only for the network thread, which never waits for Java code, so any thread may
+ * send, even while it handles a message. All other native calls may wait for the signalling thread.
+ * The event loop makes those calls without holding the lock that senders need.
  */
 public final class NativePeer implements PeerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(NativePeer.class);
@@ -54,19 +54,21 @@ public final class NativePeer implements PeerConnection {
   private boolean open;
   private boolean closed;
 
-  /** The side that offers makes the only channel; guarded by {@link #lock}. */
+  /**
+   * True once the only channel, which the offering side creates, exists. Guarded by {@link #lock}.
+   */
   private boolean hasChannel;
 
   /**
-   * Channels of the other side's that nobody wants; guarded by {@link #lock} until it is closed,
-   * then for whoever closed it.
+   * The unwanted channels that the other side created. Guarded by {@link #lock} until the
+   * connection is closed, and then owned by the thread that closed it.
    */
   private final List<RTCDataChannel> refused = new ArrayList<>();
 
   /**
-   * Makes the connection; whoever offers makes the channel.
+   * Creates the connection, and also the channel if this side makes the offer.
    *
-   * @param messages runs, at once, what hands a message to the listener
+   * @param messages immediately runs each task that passes a message to the listener
    */
   public NativePeer(
       RTCConfiguration configuration,
@@ -117,7 +119,10 @@ public final class NativePeer implements PeerConnection {
     }
   }
 
-  /** The library throws a plain error where it cannot read what strangers say. */
+  /**
+   * Converts a parse failure to an exception. The library throws a plain {@link Error} when it
+   * cannot parse input from an untrusted peer.
+   */
   private static SignalFault unreadable(String what, Error e) {
     if (e.getClass() != Error.class) {
       throw e;
@@ -125,19 +130,22 @@ public final class NativePeer implements PeerConnection {
     return new SignalFault(what + " that cannot be read: " + e.getMessage());
   }
 
-  /** One that cannot be read is one path less. */
+  /**
+   * Adds a remote candidate. A candidate that cannot be parsed is ignored, which only removes one
+   * possible path.
+   */
   @Override
   public void candidate(String mid, int line, String text) {
     try {
       connection.addIceCandidate(new RTCIceCandidate(mid, line, text));
     } catch (RuntimeException e) {
-      LOG.debug("a candidate is refused", e);
+      LOG.debug("a candidate was rejected", e);
     } catch (Error e) {
-      LOG.debug("passed over", unreadable("a candidate", e));
+      LOG.debug("a candidate was ignored", unreadable("a candidate", e));
     }
   }
 
-  /** A description of ours was made: it is set, then handed on. */
+  /** Sets a newly created local description and then passes it to a callback. */
   private final class Made implements CreateSessionDescriptionObserver {
     private final Consumer<String> then;
 
@@ -153,14 +161,14 @@ public final class NativePeer implements PeerConnection {
     private void set(RTCSessionDescription description) {
       try {
         connection.setLocalDescription(description, new Done(() -> then.accept(description.sdp)));
-      } catch (Error e) { // an odd offer makes an odd answer
-        listener.ended(unreadable("a description of ours", e).reason());
+      } catch (Error e) { // An unusual offer can produce an invalid answer.
+        listener.ended(unreadable("a local description", e).reason());
       }
     }
 
     @Override
     public void onFailure(String error) {
-      post(() -> listener.ended("no description could be made: " + error));
+      post(() -> listener.ended("no description could be created: " + error));
     }
   }
 
@@ -178,7 +186,7 @@ public final class NativePeer implements PeerConnection {
 
     @Override
     public void onFailure(String error) {
-      post(() -> listener.ended("the description does not fit: " + error));
+      post(() -> listener.ended("the description cannot be applied: " + error));
     }
   }
 
@@ -192,13 +200,15 @@ public final class NativePeer implements PeerConnection {
       }
       channel = made;
     }
-    made.registerObserver(new ChannelObserver(made)); // once: each registration costs for good
+    made.registerObserver(
+        new ChannelObserver(
+            made)); // Register only once, because each registration leaks memory permanently.
     if (made.getState() == RTCDataChannelState.OPEN) {
       post(this::opened);
     }
   }
 
-  /** The other side made a channel. */
+  /** Handles a data channel that the other side created. */
   public void offered(RTCDataChannel made) {
     boolean isOurs = LABEL.equals(made.getLabel()) && PROTOCOL.equals(made.getProtocol());
     boolean isFirst;
@@ -212,11 +222,19 @@ public final class NativePeer implements PeerConnection {
       refuse(made);
       post(
           () ->
-              listener.ended("a channel that is not the one '" + LABEL + "', '" + PROTOCOL + "'"));
+              listener.ended(
+                  "a channel other than the single expected channel '"
+                      + LABEL
+                      + "', '"
+                      + PROTOCOL
+                      + "'"));
     }
   }
 
-  /** It is freed with the rest, or at once if the rest is being freed or was. */
+  /**
+   * Rejects a channel. The channel is freed when the connection closes, or immediately if the
+   * connection is already closing or closed.
+   */
   private void refuse(RTCDataChannel made) {
     synchronized (lock) {
       if (!closed) {
@@ -241,7 +259,8 @@ public final class NativePeer implements PeerConnection {
         return false;
       }
       try {
-        // The library sends the whole array behind a buffer, so it gets one of the exact length.
+        // The library sends the entire backing array of a buffer, so the array has the exact
+        // length.
         channel.send(new RTCDataChannelBuffer(ByteBuffer.wrap(message), true));
         return channel.getState() == RTCDataChannelState.OPEN;
       } catch (Exception e) {
@@ -258,8 +277,8 @@ public final class NativePeer implements PeerConnection {
   }
 
   /**
-   * Says by which kinds of candidates the two ends are connected, ours first, such as {@code
-   * host-host} or {@code relay-srflx}; empty if they are not.
+   * Reports the types of the selected candidate pair with the local type first, such as {@code
+   * host-host} or {@code relay-srflx}. Reports an empty string if the ends are not connected.
    */
   public void path(Consumer<String> then) {
     connection.getStats(report -> post(() -> then.accept(path(report.getStats()))));
@@ -289,7 +308,7 @@ public final class NativePeer implements PeerConnection {
         .flatMap(id -> Optional.ofNullable(all.get(String.valueOf(id))));
   }
 
-  /** In the order that the library wants. */
+  /** Closes and frees the native objects in the order that the library requires. */
   @Override
   public void close() {
     RTCDataChannel held;
@@ -301,7 +320,7 @@ public final class NativePeer implements PeerConnection {
       held = channel;
       channel = null;
     }
-    // Whoever was sending is through, and nobody else finds the channel any more.
+    // Any send in progress has finished, and no other thread can obtain the channel now.
     if (held != null) {
       held.unregisterObserver();
       held.close();
@@ -310,12 +329,15 @@ public final class NativePeer implements PeerConnection {
     if (held != null) {
       dispose(held);
     }
-    refused.forEach(NativePeer::dispose); // to which nothing is added any more
+    refused.forEach(NativePeer::dispose); // Nothing is added to this list any more.
     refused.clear();
     Natives.letGo();
   }
 
-  /** The library throws an error while its own threads still hold the channel: then it stays. */
+  /**
+   * Frees a channel. The library throws an error if its own threads still reference the channel,
+   * and the channel then leaks.
+   */
   private static void dispose(RTCDataChannel channel) {
     try {
       channel.dispose();
@@ -345,7 +367,8 @@ public final class NativePeer implements PeerConnection {
     }
 
     @Override
-    public void onBufferedAmountChange(long previous) {} // never called in this release
+    public void onBufferedAmountChange(
+        long previous) {} // This release of the library never calls this method.
 
     @Override
     public void onStateChange() {
@@ -359,7 +382,8 @@ public final class NativePeer implements PeerConnection {
 
     @Override
     public void onMessage(RTCDataChannelBuffer buffer) {
-      byte[] copy = new byte[buffer.data.remaining()]; // freed when this returns
+      byte[] copy =
+          new byte[buffer.data.remaining()]; // The buffer is freed when this method returns.
       buffer.data.get(copy);
       messages.execute(() -> listener.message(copy));
     }

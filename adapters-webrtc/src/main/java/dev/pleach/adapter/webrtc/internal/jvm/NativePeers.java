@@ -11,7 +11,7 @@ import dev.pleach.adapter.webrtc.internal.channel.PeerConnections;
 import java.util.List;
 import java.util.Optional;
 
-/** Peer connections of the native library. */
+/** Creates peer connections with the native WebRTC library. */
 public final class NativePeers implements PeerConnections {
   private final Optional<PortRange> ports;
   private final LoopThread loop;
@@ -19,9 +19,9 @@ public final class NativePeers implements PeerConnections {
   private boolean isClosed;
 
   /**
-   * Peer connections of one transport.
+   * Creates the provider for one transport.
    *
-   * @param ports local ports to use, empty for any
+   * @param ports the local ports to use, or empty for any port
    */
   public NativePeers(Optional<PortRange> ports, LoopThread loop) {
     this.ports = ports;
@@ -34,7 +34,7 @@ public final class NativePeers implements PeerConnections {
     loop.execute(
         () -> {
           if (!isHolding && !isClosed) {
-            Natives.hold(); // or each connection would make threads of its own
+            Natives.hold(); // Otherwise each connection would create its own native threads.
             isHolding = true;
           }
         });

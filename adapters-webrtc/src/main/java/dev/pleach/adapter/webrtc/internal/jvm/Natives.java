@@ -9,17 +9,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The native library: loaded when it is first used, once for the process. Its factory, with three
- * threads, lives as long as somebody holds it.
+ * Loads the native WebRTC library once per process, on first use, and manages its shared factory.
+ * The factory has three threads and is reference-counted.
  */
 public final class Natives {
   /**
-   * The loader names the library that loads with its folder, one that is missing without. What it
-   * says of it is in the system's language.
+   * Matches the name of a missing library in a loader error. The loader prints the library that is
+   * being loaded with its directory, and the missing library without one. The rest of the error
+   * message is in the language of the system.
    */
   private static final Pattern LIBRARY = Pattern.compile("(?<=: )(lib[^\\s:/]+\\.so[.\\d]*): ");
 
-  /** One for the process, as the library is. */
+  /** The only instance, because the library is loaded once per process. */
   private static final Natives SHARED = new Natives();
 
   private @Nullable Made made;
@@ -27,7 +28,7 @@ public final class Natives {
 
   private Natives() {}
 
-  /** Found out on first use by whoever asks first; others wait. */
+  /** Loads the library on first use. Other threads wait until loading has finished. */
   private static final class Holder {
     static final String MISSING = load();
   }
@@ -44,13 +45,14 @@ public final class Natives {
   private record Made(PeerConnectionFactory factory, HeadlessAudioDeviceModule audio) {
     void end() {
       factory.dispose();
-      audio.dispose(); // has a thread of its own
+      audio.dispose(); // The audio module has its own thread.
     }
   }
 
   private static Made make() throws ClassNotFoundException {
-    // The class loads the library, which the audio module needs. Without such a module the
-    // factory would look for a sound card, and end the process on a machine that has none.
+    // Initializing the class loads the library, which the audio module needs. Without a headless
+    // audio module, the factory would look for a sound card and abort the process on a machine that
+    // has none.
     Class.forName(PeerConnectionFactory.class.getName());
     HeadlessAudioDeviceModule audio = new HeadlessAudioDeviceModule();
     return new Made(new PeerConnectionFactory(audio), audio);
@@ -71,15 +73,17 @@ public final class Natives {
     return "the native library cannot be loaded: " + chain;
   }
 
-  /** Returns what keeps WebRTC from working on this machine. */
+  /**
+   * Returns the reason why WebRTC is unavailable on this system, or empty if WebRTC is available.
+   */
   public static Optional<String> missing() {
     return Optional.of(Holder.MISSING).filter(reason -> !reason.isEmpty());
   }
 
   /**
-   * Does nothing if WebRTC works on this machine.
+   * Checks that WebRTC is available on this system.
    *
-   * @throws TransportException if not
+   * @throws TransportException if WebRTC is unavailable
    */
   public static void orThrow() {
     if (missing().isPresent()) {
@@ -88,9 +92,10 @@ public final class Natives {
   }
 
   /**
-   * Makes the factory unless somebody holds it, and keeps it until {@link #letGo}.
+   * Returns the shared factory, and creates it if it is not in use. The factory stays alive until
+   * the matching call of {@link #letGo}.
    *
-   * @throws TransportException if WebRTC does not work on this machine
+   * @throws TransportException if WebRTC is unavailable on this system
    */
   public static PeerConnectionFactory hold() {
     orThrow();
@@ -98,9 +103,10 @@ public final class Natives {
   }
 
   /**
-   * Ends the factory if nobody else holds it. Its threads belong to the JVM as soon as they have
-   * called Java code, and a program whose {@code main} returns would not end while they run. All
-   * connections made with it must have been closed.
+   * Releases one reference, and disposes of the factory if that reference was the last. The threads
+   * of the factory are attached to the JVM once they have called Java code, and would keep a
+   * program alive after {@code main} returns. All connections that were created with the factory
+   * must be closed first.
    */
   public static void letGo() {
     SHARED.release();
@@ -111,7 +117,7 @@ public final class Natives {
       try {
         made = make();
       } catch (ClassNotFoundException e) {
-        throw new AssertionError("it was there before", e);
+        throw new AssertionError("the class was loaded before", e);
       }
     }
     holders++;

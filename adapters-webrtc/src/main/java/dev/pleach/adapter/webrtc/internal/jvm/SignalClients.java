@@ -16,9 +16,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * What WebSockets to signalling servers are opened with. Before JDK 21 the threads of a client end
- * only when nobody holds it any more: so there is one for the process, and another only for those
- * who trust other certificates than the JDK does.
+ * Provides the HTTP clients that open WebSockets to signalling servers. Before JDK 21, the threads
+ * of a client end only when the client is no longer referenced. The process therefore shares one
+ * client, and a separate client is created only for a custom set of trusted certificates.
  */
 final class SignalClients {
   private static final HttpClient SHARED = builder().build();
@@ -43,7 +43,8 @@ final class SignalClients {
   }
 
   /**
-   * Returns a client that trusts these certificates alone, or those of the JDK if there are none.
+   * Returns a client that trusts only the given certificates, or the trust store of the JDK if the
+   * list is empty.
    */
   static HttpClient trusting(List<X509Certificate> certificates) {
     return certificates.isEmpty() ? SHARED : builder().sslContext(context(certificates)).build();

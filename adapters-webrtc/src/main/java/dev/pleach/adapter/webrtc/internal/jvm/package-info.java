@@ -1,4 +1,6 @@
-/** What only a JVM has: threads, the native library, and WebSockets of the JDK. */
+/**
+ * Contains the JVM-specific parts of the transport: threads, the native library and JDK WebSockets.
+ */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.jvm;
 
