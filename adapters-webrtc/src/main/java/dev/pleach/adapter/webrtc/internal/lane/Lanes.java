@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One lane for each peer that something is under way with, so that a listener hears the end of a
- * connection before the next one. For the loop alone.
+ * Manages one reference-counted serial executor for each active peer, so that a listener is
+ * notified of the end of one connection before the start of the next. Confined to the event loop.
  */
 public final class Lanes {
   private final Loop loop;
@@ -22,7 +22,9 @@ public final class Lanes {
     this.faults = faults;
   }
 
-  /** Returns the lane of a peer; to be given up by {@link #leave}, once for each time. */
+  /**
+   * Returns the serial executor of a peer. Each call must be matched by one call of {@link #leave}.
+   */
   public Lane enter(PeerId peer) {
     users.merge(peer, 1, Integer::sum);
     return lanes.computeIfAbsent(
@@ -36,7 +38,7 @@ public final class Lanes {
     return Optional.ofNullable(lanes.get(peer));
   }
 
-  /** The lane is given up behind what it still has to do. */
+  /** Releases the serial executor of a peer after its queued tasks have run. */
   public void leave(PeerId peer) {
     find(peer).ifPresent(lane -> lane.run(() -> loop.execute(() -> left(peer))));
   }

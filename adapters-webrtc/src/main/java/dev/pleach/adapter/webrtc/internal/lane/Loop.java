@@ -4,33 +4,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The one lane on which a transport lives, and its timers. Where there is one thread, as in a web
- * page, the two methods without a body are all that is needed. Any thread may call either.
+ * The single-threaded executor, with timers, that runs all logic of a transport. A single-threaded
+ * platform, such as a web page, only needs to implement the two abstract methods. Any thread may
+ * call those methods.
  */
 public interface Loop extends Executor {
   /**
-   * Runs a task behind those that were handed in before, and never before this returns. What a task
-   * throws is logged, and costs no other task.
+   * Runs a task after all previously submitted tasks, and never before this method returns. An
+   * exception from a task is logged and does not affect other tasks.
    */
   @Override
   void execute(Runnable task);
 
-  /** Runs a task as {@link #execute} does, once so many milliseconds have passed. */
+  /** Runs a task in the same way as {@link #execute}, after the given number of milliseconds. */
   void after(int millis, Runnable task);
 
   /**
-   * Returns what runs the calls to one listener, which come one at a time; by default this loop.
+   * Returns the executor for the callbacks of one listener, which are submitted one at a time. The
+   * default is this event loop.
    */
   default Executor listeners() {
     return this;
   }
 
   /**
-   * Ends the threads of the loop and waits for that; by default does nothing, as a page's thread
-   * does not end. What is handed in afterwards may be dropped.
+   * Stops the threads of the event loop and waits for them to end. The default does nothing,
+   * because the thread of a web page does not end. Tasks that are submitted afterwards may be
+   * dropped.
    *
-   * @param last completes when the transport has said its last words and needs the loop no more
-   * @param millisMax how long at most to wait for that
+   * @param last completes when the transport has sent its final messages and no longer needs the
+   *     event loop
+   * @param millisMax the maximum time to wait for that completion
    */
   default void close(CompletableFuture<?> last, int millisMax) {}
 }

@@ -1,4 +1,4 @@
-/** The one thread of a transport, and the ways onto it. */
+/** Contains the event loop of a transport and the serial executors for listener callbacks. */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.lane;
 
