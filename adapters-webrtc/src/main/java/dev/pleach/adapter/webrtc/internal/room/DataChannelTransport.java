@@ -40,11 +40,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport port over WebRTC: peers are found in rooms, and each pair of them has at most one
- * connection.
+ * Implements the {@link Transport} port over WebRTC data channels. Peers are found in signalling
+ * rooms, and each pair of peers has at most one connection.
  *
- * <p>Whoever dials offers. If both do at once, the offer of the smaller peer id counts: its owner
- * ignores the other offer, and the other gives its own up and answers.
+ * <p>The peer that dials sends the offer. If both peers dial at the same time, the offer of the
+ * peer with the smaller id wins. That peer ignores the other offer, and the other peer abandons its
+ * own offer and answers.
  */
 public final class DataChannelTransport implements Transport, Rooms.Listener, Meeting.Host {
   private static final int CONNECTION_CHARS_MAX = 64;
@@ -74,20 +75,20 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean isClosing;
 
-  /** Tasks may be dropped from now on. */
+  /** True once the event loop may drop tasks. */
   private volatile boolean isClosed;
 
   /**
-   * Makes a transport out of what its surroundings have: a JVM, or a web page.
+   * Creates a transport from the services of its platform, which is a JVM or a web page.
    *
-   * @param identity our key; its public half is our PeerId
-   * @param options its certificates and ports are not looked at here
-   * @param loop ended with the transport
-   * @param peers closed with the transport
-   * @param sockets for the signalling servers of the options
-   * @param entropy gives ids and nonces; must be unpredictable
-   * @param ticker measures how old credentials are
-   * @param faultSink told what strangers do wrong, a line each
+   * @param identity the local peer key, whose public key is the local peer id
+   * @param options the options; this method does not use their certificates and ports
+   * @param loop the event loop, which is stopped when the transport closes
+   * @param peers creates peer connections, and is closed when the transport closes
+   * @param sockets opens WebSockets to the signalling servers in the options
+   * @param entropy the source of ids and nonces; must be unpredictable
+   * @param ticker measures the age of credentials
+   * @param faultSink receives one line for each protocol violation by an untrusted peer
    */
   public static DataChannelTransport create(
       SigningKey identity,
@@ -132,7 +133,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     this.gatherings = new Gatherings(rooms, loop, options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
   }
 
-  // ---- the port
+  // ---- the Transport port
 
   @Override
   public PeerId self() {
@@ -143,7 +144,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   public void start(TransportListener heard) {
     peers.start();
     if (!listener.compareAndSet(null, heard)) {
-      throw new IllegalStateException("the transport of " + self + " was started before");
+      throw new IllegalStateException("the transport of " + self + " is already started");
     }
     loop.execute(
         () -> {
@@ -201,7 +202,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       result.completeExceptionally(new TransportException("the transport is not running"));
     } else {
       loop.execute(() -> dial(target.get().room(), target.get().peer().orElseThrow(), result));
-      if (isClosed) { // the loop may not have taken that any more
+      if (isClosed) { // The event loop may have dropped the task.
         result.completeExceptionally(new TransportException("the transport is not running"));
       }
     }
@@ -221,9 +222,9 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
     isClosing = true;
     gatherings.close();
-    List.copyOf(attempts.values()).forEach(meeting -> meeting.fail("the transport closes"));
-    dials.failAll("the transport closes");
-    List.copyOf(open.values()).forEach(each -> each.connection().close("the transport closes"));
+    List.copyOf(attempts.values()).forEach(meeting -> meeting.fail("the transport is closing"));
+    dials.failAll("the transport is closing");
+    List.copyOf(open.values()).forEach(each -> each.connection().close("the transport is closing"));
     rooms.close();
     doneIfEmpty();
   }
@@ -235,17 +236,17 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
   }
 
-  /** Returns whether no peer connection is left; to be asked after {@link #close} only. */
+  /** Returns true if no peer connection remains. Call this method only after {@link #close}. */
   public boolean isFreed() {
     return meetings.isEmpty();
   }
 
-  /** As if the peer connection had said that its path is gone. */
+  /** Acts as if the peer connection had reported the loss of its network path. */
   public void pathLost(PeerId peer) {
     loop.execute(() -> Optional.ofNullable(open.get(peer)).ifPresent(Meeting::pathLost));
   }
 
-  // ---- dialling, on the loop
+  // ---- dialling, on the event loop
 
   private void dial(String room, PeerId peer, CompletableFuture<PeerId> result) {
     Meeting there = open.get(peer);
@@ -266,7 +267,9 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
   }
 
-  /** Completes behind the report of the connection, which is in the lane. */
+  /**
+   * Completes the dial after the connection has been reported, by using the same serial executor.
+   */
   private void reportedPeer(PeerId peer, CompletableFuture<PeerId> result) {
     lanes.find(peer).ifPresent(lane -> lane.run(() -> result.complete(peer)));
   }
@@ -293,12 +296,14 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
 
   private void offerTo(Rooms.Presence presence, PeerId peer) {
     if (attempts.size() >= options.limit(Limit.ATTEMPTS_MAX)) {
-      dials.fail(peer, "too many attempts to connect are under way");
+      dials.fail(peer, "too many attempts to connect are in progress");
       return;
     }
     try {
       ownOffers.count(presence);
-    } catch (SignalFault tooMany) { // whoever comes and goes makes us offer each time
+    } catch (
+        SignalFault
+            tooMany) { // A peer that repeatedly joins and leaves triggers an offer each time.
       dials.fail(peer, "too many attempts to connect in a minute");
       return;
     }
@@ -309,7 +314,10 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
   }
 
-  /** Our offer, or the answer, may have been lost: it is made again if there is another way. */
+  /**
+   * Repeats an unanswered offer if another signalling route exists, because the offer or the answer
+   * may have been lost.
+   */
   private void unanswered(Meeting attempt) {
     PeerId peer = attempt.remote();
     if (attempts.get(peer) != attempt || !attempt.isUnanswered() || !dials.isAwaited(peer)) {
@@ -318,11 +326,11 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     Dials.Waiting waiting = dials.of(peer);
     String room = attempt.presence().room();
     if (waiting.tried(attempt.presence()) && rooms.find(peer, room, waiting.tried()).isPresent()) {
-      again(attempt, "it is not answered");
+      again(attempt, "the offer was not answered");
     }
   }
 
-  /** Gives an attempt up. Whoever waits for the peer goes on waiting, for another attempt. */
+  /** Abandons an attempt. Pending dials to the peer keep waiting for another attempt. */
   private void again(Meeting attempt, String reason) {
     PeerId peer = attempt.remote();
     attempts.remove(peer);
@@ -342,7 +350,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       return Optional.of(meeting);
     } catch (RuntimeException e) {
       lanes.leave(peer);
-      dials.fail(peer, "no native connection could be made: " + e.getMessage());
+      dials.fail(peer, "no native connection could be created: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -374,7 +382,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
     Meeting attempt = attempts.get(peer);
     if (attempt != null && attempt.isUnanswered() && attempt.presence().equals(presence)) {
-      again(attempt, "the peer left the room"); // our offer may have gone to nobody
+      again(attempt, "the peer left the room"); // The offer may not have been delivered.
     }
   }
 
@@ -392,25 +400,28 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   public void signal(Rooms.Presence from, String connection, SignalJson data) {
     try {
       if (connection.isEmpty() || connection.length() > CONNECTION_CHARS_MAX) {
-        throw new SignalFault("a message about no connection");
+        throw new SignalFault("a message without a valid connection id");
       }
       switch (data.text("kind", 32)) {
         case Meeting.OFFER -> offered(from, connection, data);
         case Meeting.ANSWER -> answered(from, connection, data);
         case Meeting.CANDIDATE -> {
           Meeting meeting = meetings.get(connection);
-          if (meeting != null) { // one of an older attempt is ignored
+          if (meeting != null) { // A candidate for an older attempt is ignored.
             meeting.takeCandidate(data);
           }
         }
-        default -> {} // of a later version
+        default -> {} // Ignore message kinds of a later protocol version.
       }
     } catch (SignalFault fault) {
       fault("room " + from.room() + ", member " + from.member() + ": " + fault.reason());
     }
   }
 
-  /** What is cheap to check comes first: a signature costs more than all else together. */
+  /**
+   * Handles an incoming offer. The cheap checks come first, because verifying the signature costs
+   * more than all other checks together.
+   */
   private void offered(Rooms.Presence from, String connection, SignalJson data) throws SignalFault {
     PeerId peer = Rooms.peer(data);
     String sdp = data.text("sdp", Sdp.CHARS_MAX);
@@ -432,10 +443,10 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
     Meeting attempt = attempts.get(peer);
     if (attempt != null && attempt.isOffering() && self.compareTo(peer) < 0) {
-      return; // ours counts, and the peer will see it
+      return; // The local offer wins, and the peer will receive it.
     }
     if (known != null || attempts.size() >= options.limit(Limit.ATTEMPTS_MAX)) {
-      throw new SignalFault("an offer too many");
+      throw new SignalFault("too many offers");
     }
     Sdp.fingerprint(sdp);
     offers.check(from);
@@ -443,7 +454,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     offers.count(from);
     if (attempt != null) {
       attempts.remove(peer);
-      attempt.fail("the other offer counts");
+      attempt.fail("the other offer takes precedence");
     }
     Optional<Meeting> begun = begin(from, peer, connection, false);
     if (begun.isPresent()) {
@@ -455,7 +466,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       throws SignalFault {
     Meeting meeting = meetings.get(connection);
     if (meeting == null) {
-      return; // to an older attempt
+      return; // The answer belongs to an older attempt.
     }
     PeerId peer = Rooms.peer(data);
     if (!peer.equals(meeting.remote())) {
@@ -487,7 +498,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
   }
 
-  // ---- meetings
+  // ---- peer sessions
 
   @Override
   public SigningKey identity() {
@@ -519,7 +530,10 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     return way(meeting).isPresent();
   }
 
-  /** Where the peer is: as when the meeting began, or where it has come since. */
+  /**
+   * Returns the signalling route to the peer. This is the route on which the session began, or the
+   * route on which the peer has appeared since.
+   */
   private Optional<Rooms.Presence> way(Meeting meeting) {
     Rooms.Presence began = meeting.presence();
     if (!meeting.isMet() && rooms.isThere(began)) {
@@ -560,7 +574,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
     TransportListener heard = listener.get();
     if (heard == null) {
-      throw new IllegalStateException("a connection before the start");
+      throw new IllegalStateException("a connection was established before the transport started");
     }
     Optional<Dials.Waiting> waiting = dials.end(peer);
     meeting.connection().report(heard, () -> waiting.ifPresent(all -> all.complete(peer)));

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who waits for a connection with which peer, and the rooms that we are in for it alone. For the
- * loop alone.
+ * Tracks the pending dials for each peer, and the rooms that were joined only for those dials.
+ * Confined to the event loop.
  */
 final class Dials {
   private static final int TRIED_MAX = 8;
@@ -25,7 +25,7 @@ final class Dials {
     this.rooms = rooms;
   }
 
-  /** Those who wait for one peer. */
+  /** The pending dials to one peer. */
   final class Waiting {
     private final List<CompletableFuture<PeerId>> results = new ArrayList<>();
     private final List<String> guestRooms = new ArrayList<>();
@@ -35,12 +35,17 @@ final class Dials {
       results.add(result);
     }
 
-    /** Enters a room for as long as the dial takes; returns false if we are in too many. */
+    /**
+     * Joins a room for the duration of the dial. Returns false if the limit on rooms is reached.
+     */
     boolean enter(String room) {
       return rooms.enter(room) && guestRooms.add(room);
     }
 
-    /** Notes where an offer was not answered; returns false if that was so too often. */
+    /**
+     * Records a route on which an offer was not answered. Returns false if too many routes have
+     * been tried.
+     */
     boolean tried(Rooms.Presence presence) {
       return tried.size() < TRIED_MAX && tried.add(presence);
     }
@@ -58,7 +63,7 @@ final class Dials {
     }
   }
 
-  /** Returns those who wait for a peer, to be added to. */
+  /** Returns the pending dials to a peer, and creates an empty entry if there is none. */
   Waiting of(PeerId peer) {
     return all.computeIfAbsent(peer, key -> new Waiting());
   }
@@ -71,7 +76,7 @@ final class Dials {
     return all.get(peer) == waiting;
   }
 
-  /** The peer is there: whoever waited for it is taken out, to be told. */
+  /** Removes and returns the pending dials to a peer, so that the caller can complete them. */
   Optional<Waiting> end(PeerId peer) {
     return Optional.ofNullable(all.remove(peer));
   }

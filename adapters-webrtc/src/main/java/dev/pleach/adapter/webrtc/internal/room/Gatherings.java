@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Topics as rooms: whoever gathers under a topic is in its room. */
+/**
+ * Implements peer discovery by mapping each topic to a signalling room. Joining a topic joins its
+ * room.
+ */
 final class Gatherings implements PeerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(Gatherings.class);
 
@@ -26,9 +29,10 @@ final class Gatherings implements PeerDiscovery {
   private final List<Gathered> all = new CopyOnWriteArrayList<>();
 
   /**
-   * Topics in these rooms.
+   * Creates a discovery service that uses the given rooms.
    *
-   * @param patienceMillis for a server to let us in, before that is said to be lacking
+   * @param patienceMillis the time that a server has to admit this node before the room is reported
+   *     as unreachable
    */
   Gatherings(Rooms rooms, Loop loop, int patienceMillis) {
     this.rooms = rooms;
@@ -59,7 +63,10 @@ final class Gatherings implements PeerDiscovery {
     all.forEach(Gathered::close);
   }
 
-  /** One gathering; on the loop, but for {@link #close}. */
+  /**
+   * The registration of one listener for one topic. Confined to the event loop, except for {@link
+   * #close}.
+   */
   private final class Gathered implements Gathering {
     private final String room;
     private final Listener listener;
@@ -68,7 +75,7 @@ final class Gatherings implements PeerDiscovery {
     private final AtomicBoolean closed = new AtomicBoolean();
     private boolean entered;
 
-    /** It was said whether the room can be reached. */
+    /** True once the listener has been notified of whether the room is reachable. */
     private boolean isSaid;
 
     Gathered(String room, Listener listener) {

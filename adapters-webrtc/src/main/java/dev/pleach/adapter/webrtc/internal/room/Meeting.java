@@ -25,12 +25,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One attempt to connect to a peer, and the connection that came of it. It ends when the peer
- * connection is closed. For the loop alone, but for what its {@link DataConnection} asks.
+ * Negotiates and authenticates one connection to a peer, and then manages that connection. The
+ * session ends when the peer connection is closed. Confined to the event loop, except for the
+ * methods that its {@link DataConnection} calls.
  *
- * <p>Offer and answer are signed, so nobody on the way can put other certificates in; and the first
- * message each way on the channel signs both certificates as this end sees them, so nobody can be
- * in the middle of the channel itself, whatever was signed elsewhere.
+ * <p>The offer and the answer are signed, so an intermediary cannot substitute other certificates.
+ * In addition, the first message in each direction on the channel signs both certificates as the
+ * sender sees them. This prevents a man-in-the-middle attack on the channel itself, regardless of
+ * what was signed elsewhere.
  */
 public final class Meeting implements PeerConnection.Listener, DataConnection.Owner, Outages.Hands {
   public static final String OFFER = "offer";
@@ -39,13 +41,13 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private static final int NONCE_BYTES = 32;
   private static final String ROUND = "round";
 
-  /** Offers of one peer in one connection. */
+  /** The maximum number of offers from one peer in one connection. */
   static final int OFFERS_MAX = 256;
 
   private static final int WINDOW_BYTES_MAX = 1 << 28;
   private static final byte[] NO_NONCE = {};
 
-  /** What a meeting needs of its transport. */
+  /** The operations that a session needs from its transport. */
   interface Host {
     SigningKey identity();
 
@@ -55,24 +57,24 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
     PeerConnection connect(boolean offers, PeerConnection.Listener listener);
 
-    /** Says something to the peer, by whatever way it can be reached now. */
+    /** Sends a signalling message to the peer over any route that is currently available. */
     void say(Meeting meeting, SignalJson data);
 
-    /** Returns true if the peer can be reached now. */
+    /** Returns true if a signalling route to the peer is currently available. */
     boolean canSay(Meeting meeting);
 
-    /** Signs and says a description. */
+    /** Returns a signed signalling message that contains a session description. */
     SignalJson describe(Meeting meeting, String kind, byte[] nonce, byte[] answered, String sdp);
 
     Lane enterLane(PeerId peer);
 
-    /** Both ends are proven. */
+    /** Reports that both ends are authenticated. */
     void met(Meeting meeting);
 
-    /** It failed, or its connection is over. */
+    /** Reports that the attempt has failed or that its connection has ended. */
     void over(Meeting meeting, String reason);
 
-    /** The peer connection is closed; nothing comes any more. */
+    /** Reports that the peer connection is closed and that no more events follow. */
     void gone(Meeting meeting);
 
     void fault(String line);
@@ -88,12 +90,12 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private final PeerConnection peer;
   private final List<SignalJson> unsaid = new ArrayList<>();
 
-  /** Candidates of the peer that wait until both descriptions are there. */
+  /** The remote candidates that wait until both descriptions are set. */
   private final List<Candidate> early = new ArrayList<>();
 
   private final Outages outages;
 
-  /** Hashes of the descriptions offered. */
+  /** The hashes of the offers that were received. */
   private final Set<Digest> seenOffers = new HashSet<>();
 
   private volatile byte[] remoteNonce = NO_NONCE;
@@ -104,16 +106,18 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private Optional<Offer> nextOffer = Optional.empty();
   private boolean described;
 
-  /** Both descriptions are there. */
+  /** True while both descriptions are set. */
   private boolean agreed;
 
   private boolean connected;
   private boolean awaitsAnswer;
 
-  /** Counts our offers: an answer is to the last one, or else to nothing. */
+  /** The number of local offers so far. Only an answer to the latest offer is accepted. */
   private int round;
 
-  /** The channel was open once, so the peer may have our proof. */
+  /**
+   * True once the channel has been open, in which case the peer may have received the local proof.
+   */
   private boolean wasOpen;
 
   private boolean saidProof;
@@ -122,7 +126,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private boolean over;
   private boolean gone;
 
-  /** Begins; {@link #offer} or {@link #takeOffer} comes next. */
+  /** Creates a session. The caller then calls {@link #offer} or {@link #takeOffer}. */
   Meeting(
       Host host, Rooms.Presence presence, PeerId remote, String id, boolean offers, byte[] nonce) {
     this.host = host;
@@ -165,12 +169,12 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     return met;
   }
 
-  /** Returns true if all that was said so far is our offer. */
+  /** Returns true if the only message exchanged so far is the local offer. */
   boolean isUnanswered() {
     return offers && !met && awaitsAnswer;
   }
 
-  /** Our offer has gone where the peer was before. */
+  /** Returns true if the unanswered local offer was sent to an earlier member id of the peer. */
   boolean isGhost(Rooms.Presence now) {
     return isUnanswered()
         && presence.server() == now.server()
@@ -186,7 +190,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     return connection;
   }
 
-  // ---- what is said through the server
+  // ---- signalling messages
 
   void offer(boolean restart) {
     awaitsAnswer = true;
@@ -195,22 +199,25 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     peer.offer(restart, sdp -> describe(OFFER, NO_NONCE, sdp, now));
   }
 
-  /** An offer of the peer, whose signature was found good. */
+  /** Handles an offer from the peer, whose signature has been verified. */
   void takeOffer(byte[] itsNonce, String sdp, int itsRound) throws SignalFault {
     if (seenOffers.size() >= OFFERS_MAX
         || !seenOffers.add(Digest.sha256(sdp.getBytes(StandardCharsets.UTF_8)))) {
-      throw new SignalFault("an offer that was there before, or one too many");
+      throw new SignalFault("a repeated offer, or too many offers");
     }
     see(itsNonce, sdp);
     String fit = Sdp.withFitCandidates(sdp, host.options().relayOnly());
     if (answering) {
-      nextOffer = Optional.of(new Offer(fit, itsRound)); // in place of one that still waits
+      nextOffer = Optional.of(new Offer(fit, itsRound)); // Replaces any offer that is still queued.
     } else {
       answer(new Offer(fit, itsRound));
     }
   }
 
-  /** One offer at a time: the library takes no answer to one that another has replaced. */
+  /**
+   * Answers one offer at a time, because the library rejects an answer to an offer that another
+   * offer has replaced.
+   */
   private void answer(Offer offer) throws SignalFault {
     answering = true;
     agreed = false;
@@ -247,18 +254,21 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     early.clear();
   }
 
-  /** Returns whether an answer is to our last offer, not to one that we have taken back since. */
+  /**
+   * Returns true if an answer belongs to the latest local offer, and false if it belongs to a
+   * superseded offer.
+   */
   boolean awaits(int itsRound) throws SignalFault {
     if (offers && itsRound < round) {
       return false;
     }
     if (!offers || !awaitsAnswer) {
-      throw new SignalFault("an answer to nothing");
+      throw new SignalFault("an answer without an offer");
     }
     return true;
   }
 
-  /** An answer that we await, whose signature, which covers our nonce, was found good. */
+  /** Handles an expected answer. Its signature, which covers the local nonce, has been verified. */
   void takeAnswer(byte[] itsNonce, String sdp) throws SignalFault {
     awaitsAnswer = false;
     if (met && !Arrays.equals(itsNonce, remoteNonce)) {
@@ -276,15 +286,15 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   private void accepted(int ofRound) {
-    if (ofRound == round) { // or there is a later offer, whose answer is still to come
+    if (ofRound == round) { // Otherwise there is a later offer whose answer is still outstanding.
       agree();
     }
     outages.answered();
   }
 
   /**
-   * Returns the number of the offer that a description is, or is an answer to. It is not signed:
-   * whoever changes it does no more than if he kept the description to himself.
+   * Returns the number of the offer that a description contains or answers. The number is not
+   * signed, because an attacker who changes it achieves no more than by dropping the description.
    */
   int round(SignalJson data) throws SignalFault {
     return data.has(ROUND) ? data.number(ROUND, OFFERS_MAX) : round;
@@ -300,7 +310,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     if (!isFirst
         && !(Arrays.equals(fingerprint, remoteFingerprint)
             && Arrays.equals(itsNonce, remoteNonce))) {
-      throw new SignalFault("another certificate or nonce in the middle of a connection");
+      throw new SignalFault("a different certificate or nonce during a connection");
     }
     remoteFingerprint = fingerprint;
     remoteNonce = itsNonce;
@@ -325,7 +335,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     try {
       ownFingerprint = Sdp.fingerprint(sdp);
     } catch (SignalFault e) {
-      throw new IllegalStateException("our own description: " + e.reason(), e);
+      throw new IllegalStateException("the local description is invalid: " + e.reason(), e);
     }
     SignalJson data = host.describe(this, kind, nonce, answered, sdp);
     data.put(ROUND, ofRound);
@@ -349,7 +359,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     }
   }
 
-  // ---- what becomes of the peer connection
+  // ---- events of the peer connection
 
   @Override
   public void connected() {
@@ -369,7 +379,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     }
   }
 
-  /** The peer can be spoken to, perhaps after a while in which it could not. */
+  /** Handles the return of a signalling route to the peer, possibly after an interruption. */
   void wayIsBack() {
     outages.wayIsBack();
   }
@@ -396,9 +406,10 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   /**
-   * Returns whether an offer of another way for this connection is to be taken. The peer may have
-   * met us before we met it, if its proof went with the path; and it may not know yet that this is
-   * over. But it cannot miss a path before our channel was open.
+   * Returns true if an ICE restart offer for this connection should be accepted. The peer may
+   * consider the connection established before this side does, if its proof was lost together with
+   * the path. The peer also may not know yet that the connection has ended. However, the peer
+   * cannot have lost a path before the local channel was open.
    */
   boolean mayRestart() throws SignalFault {
     if (offers || !wasOpen && !over) {
@@ -407,7 +418,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     return !over;
   }
 
-  /** The peer offers another way for this connection, whose signature was found good. */
+  /** Handles an ICE restart offer for this connection, whose signature has been verified. */
   void takeRestart(byte[] itsNonce, String sdp, int itsRound) throws SignalFault {
     candidates = 0;
     takeOffer(itsNonce, sdp, itsRound);
@@ -449,7 +460,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     }
   }
 
-  /** Ends an attempt. */
+  /** Fails a connection attempt that has not completed. */
   void fail(String reason) {
     if (!over && !met) {
       over = true;
@@ -459,7 +470,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     }
   }
 
-  /** Closes the peer connection, at once; repeating does nothing. */
+  /** Closes the peer connection immediately. Further calls have no effect. */
   void free() {
     if (!gone) {
       gone = true;
@@ -476,7 +487,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     }
   }
 
-  // ---- what the connection asks, on any thread
+  // ---- calls from the data connection, on any thread
 
   @Override
   public int judge(byte[] proof) throws SignalFault {
@@ -500,7 +511,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
             remote,
             new PeerId(host.identity().publicKey()));
     if (!expected.isSignedBy(remote.key(), signature)) {
-      throw new SignalFault("a proof that does not fit this channel");
+      throw new SignalFault("a proof that does not match this channel");
     }
     if (window < DataConnection.MESSAGE_BYTES_MAX * 2 || window > WINDOW_BYTES_MAX) {
       throw new SignalFault("a window of " + window + " bytes");
@@ -547,7 +558,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
                 return;
               }
               over = true;
-              host.over(this, "the connection is over");
+              host.over(this, "the connection has ended");
               if (sayGoodbye && peer.send(new byte[] {DataConnection.CLOSE})) {
                 later(host.options().limit(Limit.LINGER_MILLIS_MAX), this::free);
               } else {

@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts offers in a minute, of or to each member of a room and in all: one that offers without
- * end, under however many keys, leaves room for the others. A minute begins with the first offer
- * after the one before. For the loop alone.
+ * Limits the number of offers per minute, both in total and for each member of a room. A member
+ * that sends offers endlessly, under any number of keys, cannot use up the quota of other members.
+ * A one-minute window starts with the first offer after the previous window. Confined to the event
+ * loop.
  */
 final class OfferCount {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -29,7 +30,7 @@ final class OfferCount {
     this.ticker = ticker;
   }
 
-  /** Refuses one too many, and counts nothing. */
+  /** Throws if one more offer would exceed a limit. Does not count the offer. */
   void check(Rooms.Presence from) throws SignalFault {
     beginMinuteIfDue();
     if (counted >= all) {
@@ -40,7 +41,10 @@ final class OfferCount {
     }
   }
 
-  /** Counts one, unless it is one too many: those that are refused take nobody's room. */
+  /**
+   * Counts an offer, or throws if the offer would exceed a limit. Rejected offers do not use any
+   * quota.
+   */
   void count(Rooms.Presence from) throws SignalFault {
     check(from);
     byMember.merge(from, 1, Integer::sum);

@@ -1,24 +1,28 @@
 package dev.pleach.adapter.webrtc.internal.room;
 
 /**
- * What is done while a connection has no path: after a silence, which may heal by itself, another
- * path is offered, and again with growing waits, since an offer may be lost, find nobody, or be
- * made before there is a network again. When that was in vain for long enough the connection is
- * given up. For the loop alone.
+ * Schedules ICE restarts while a connection has no network path. The first restart is offered after
+ * a period of silence, during which the path may recover by itself. The offer is repeated with
+ * growing waits, because an offer may be lost, may find no recipient, or may be made before the
+ * network is back. If the restarts fail for long enough, the connection is abandoned. Confined to
+ * the event loop.
  */
 final class Outages {
-  /** What can be done about it. */
+  /** The operations that the restarter performs on its connection. */
   interface Hands {
-    /** Returns true if there is a path. */
+    /** Returns true if the connection has a network path. */
     boolean isConnected();
 
-    /** Returns true if an offer could be said to the peer now; never if the peer is to offer. */
+    /**
+     * Returns true if an offer can be sent to the peer now. Always returns false if the peer is the
+     * offering side.
+     */
     boolean canOffer();
 
-    /** Offers another path. */
+    /** Sends an ICE restart offer. */
     void offer();
 
-    /** There is no way to the peer any more. */
+    /** Abandons the connection because the peer is unreachable. */
     void giveUp();
 
     void later(int millis, Runnable task);
@@ -30,7 +34,7 @@ final class Outages {
   private final int restartMillis;
   private boolean away;
 
-  /** Counted up at each outage, so that timers of an earlier one are passed over. */
+  /** Incremented at each outage, so that the timers of an earlier outage are ignored. */
   private int number;
 
   private int waitMillis;
@@ -44,7 +48,7 @@ final class Outages {
     this.restartMillis = restartMillis;
   }
 
-  /** The path is gone; repeating does nothing. */
+  /** Handles the loss of the path. Further calls during the same outage have no effect. */
   void begin() {
     if (away) {
       return;
@@ -61,7 +65,7 @@ final class Outages {
     return away && then == number;
   }
 
-  /** There is a path. */
+  /** Handles the return of a path. */
   void end() {
     away = false;
   }
@@ -89,7 +93,10 @@ final class Outages {
     }
   }
 
-  /** The peer can be spoken to again: no need to wait for the next offer's time. */
+  /**
+   * Handles the return of a signalling route by offering a restart without waiting for the next
+   * scheduled offer.
+   */
   void wayIsBack() {
     if (away && offering && !resting && hands.canOffer()) {
       resting = true;
@@ -98,7 +105,7 @@ final class Outages {
     }
   }
 
-  /** An offer was answered: whether there is a path again shows in what follows. */
+  /** Handles an answered offer. The outage ends only if the connection has a path again. */
   void answered() {
     if (away && offering && hands.isConnected()) {
       away = false;

@@ -21,20 +21,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Who is in which room of which server. Members say who they are by a signed hello, as soon as they
- * see each other; from then on they can be found by their peer id. For the loop alone.
+ * Tracks which peers are in which rooms on which signalling servers. Members identify themselves
+ * with a signed hello as soon as they see each other, and can then be looked up by peer id.
+ * Confined to the event loop.
  */
 public final class Rooms {
   public static final String HELLO = "hello";
   private static final int PEER_CHARS_MAX = 128;
 
   /**
-   * A member of a room on a server.
+   * A member of a room on one server, which identifies a signalling route.
    *
-   * @param server number of the server
-   * @param room the room
-   * @param self our id there
-   * @param member its id there
+   * @param server the index of the server
+   * @param room the name of the room
+   * @param self the id of this node in the room
+   * @param member the id of the member in the room
    */
   record Presence(int server, String room, String self, String member) {
     Signals.Envelope to(String connection) {
@@ -46,28 +47,31 @@ public final class Rooms {
     }
   }
 
-  /** Told what happens in the rooms. */
+  /** Receives the events of all rooms. */
   interface Listener {
-    /** A peer can be reached here, and perhaps elsewhere. */
+    /** Reports that a peer is reachable through this presence, and possibly through others. */
     void appeared(Presence presence, PeerId peer);
 
     /**
-     * A peer cannot be reached here any more.
+     * Reports that a peer is no longer reachable through this presence.
      *
-     * @param isLast whether it cannot be reached in this room on any server
+     * @param isLast true if the peer is not reachable in this room on any server
      */
     void vanished(Presence presence, PeerId peer, boolean isLast);
 
-    /** Whether a room can be reached on any server has changed, or the reason why not. */
+    /**
+     * Reports a change in whether a room is reachable on any server, or in the reason why it is
+     * not.
+     */
     void reachable(String room, boolean isReachable, String reason);
 
-    /** A member says something about a connection. */
+    /** Delivers a signalling message from a member about a connection. */
     void signal(Presence from, String connection, SignalJson data);
 
-    /** A server named STUN and TURN servers. */
+    /** Reports the STUN and TURN servers that a signalling server announced. */
     void iceServers(int server, List<IceServer> servers);
 
-    /** A stranger broke the rules. */
+    /** Reports a protocol violation by an untrusted peer. */
     void fault(String line);
   }
 
@@ -95,7 +99,10 @@ public final class Rooms {
     servers.forEach(server -> server.signals.close());
   }
 
-  /** Enters a room, once more for each time this is called. */
+  /**
+   * Joins a room, or increments its reference count if the room is already joined. Returns false if
+   * the limit on rooms is reached.
+   */
   boolean enter(String room) {
     if (!wanted.containsKey(room) && wanted.size() >= options.limit(Limit.ROOMS_MAX)) {
       return false;
@@ -107,7 +114,7 @@ public final class Rooms {
     return true;
   }
 
-  /** Leaves a room, when called as often as {@link #enter}. */
+  /** Leaves a room once this method has been called as often as {@link #enter}. */
   void leave(String room) {
     if (wanted.merge(room, -1, Integer::sum) == 0) {
       wanted.remove(room);
@@ -115,7 +122,10 @@ public final class Rooms {
     }
   }
 
-  /** A token begins with its room, then a zero byte; it is the server that judges it. */
+  /**
+   * Returns the join token for a room. A token begins with the room name and a zero byte. Only the
+   * server validates the token.
+   */
   private Optional<String> tokenFor(String room) {
     return options.tokens().stream().filter(token -> isFor(room, token)).findFirst();
   }
@@ -133,20 +143,21 @@ public final class Rooms {
     return servers.stream().anyMatch(server -> server.places.containsKey(room));
   }
 
-  /** Returns whether a room is out of reach for no other reason than that we have just come. */
+  /** Returns true if a room is unreachable only because the join is still in progress. */
   boolean isPending(String room) {
     return servers.stream().anyMatch(server -> server.isPending(room)) && !isReachable(room);
   }
 
-  /** Returns why a room is out of reach. */
+  /** Returns the reason why a room is unreachable. */
   String reason(String room) {
     List<String> reasons = servers.stream().map(server -> server.reason(room)).distinct().toList();
-    return reasons.isEmpty() ? "no signalling server is named" : String.join("; ", reasons);
+    return reasons.isEmpty() ? "no signalling server is configured" : String.join("; ", reasons);
   }
 
   /**
-   * Returns where a peer is and was not tried, preferably in a given room. On one server it is
-   * where it came to last: before that it may have gone without a word.
+   * Returns a presence of a peer that has not been tried yet, preferably in the given room. On each
+   * server the most recent presence is used, because the peer may have abandoned earlier ones
+   * without notice.
    */
   Optional<Presence> find(PeerId peer, String preferred, Set<Presence> tried) {
     Optional<Presence> elsewhere = Optional.empty();
@@ -162,7 +173,7 @@ public final class Rooms {
     return elsewhere;
   }
 
-  /** Returns whether what is said there may be heard. */
+  /** Returns true if a message to the presence may still be delivered. */
   boolean isThere(Presence presence) {
     Place place = servers.get(presence.server()).places.get(presence.room());
     return place != null
@@ -183,13 +194,13 @@ public final class Rooms {
     servers.get(to.server()).signals.send(to.to(connection), data);
   }
 
-  /** Our being in one room of one server. */
+  /** The state of one joined room on one server. */
   private final class Place {
     private final int server;
     private final String room;
     private final String self;
 
-    /** Empty for a member that has not said who it is. */
+    /** The peer id of each member, which is empty until the member has identified itself. */
     private final Map<String, Optional<PeerId>> members = new LinkedHashMap<>();
 
     Place(int server, String room, String self) {
@@ -243,7 +254,7 @@ public final class Rooms {
       if (!Statement.hello(room, member, self).isSignedBy(peer.key(), signature)) {
         throw new SignalFault("a hello that its peer has not signed");
       }
-      members.remove(member); // it comes last
+      members.remove(member); // Move the member to the end of the map.
       members.put(member, Optional.of(peer));
       listener.appeared(presence(member), peer);
     }
@@ -263,7 +274,7 @@ public final class Rooms {
     }
   }
 
-  /** One server. */
+  /** The state of one signalling server. */
   private final class Server implements Signals.Listener {
     private final int number;
     private final Signals signals;

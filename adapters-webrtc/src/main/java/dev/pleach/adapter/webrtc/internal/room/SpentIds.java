@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Connection ids that had their time: an offer under one of them comes late, or again, and must not
- * disturb what has begun since. The oldest are forgotten. For the loop alone.
+ * Remembers the ids of closed connections, so that a late or replayed offer with such an id cannot
+ * disturb a newer connection. The oldest ids are evicted. Confined to the event loop.
  */
 public final class SpentIds {
   public static final int IDS_MAX = 1_024;

@@ -1,4 +1,6 @@
-/** Who meets whom: rooms, attempts to connect, and the transport that the port asks for. */
+/**
+ * Contains the transport implementation, the tracking of signalling rooms, and connection attempts.
+ */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.room;
 
