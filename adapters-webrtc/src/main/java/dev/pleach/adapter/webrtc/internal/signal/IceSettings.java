@@ -10,11 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The STUN and TURN servers by which peers find ways to each other: those of the options, and what
- * the signalling servers named. For the loop alone.
+ * Collects the STUN and TURN servers that peers use to find network paths to each other. The
+ * servers come from the options and from the announcements of signalling servers. Confined to the
+ * event loop.
  */
 public final class IceSettings {
-  /** Most servers that one signalling server may name, and URLs of one of them. */
+  /**
+   * The maximum number of servers that are accepted from one signalling server. The next constant
+   * limits the URLs of each server.
+   */
   public static final int SERVERS_MAX = 8;
 
   private static final int URLS_MAX = 8;
@@ -30,12 +34,15 @@ public final class IceSettings {
     this.madeNanos = ticker.nanos();
   }
 
-  /** A signalling server has named these, in the place of those that it named before. */
+  /** Replaces the servers that a signalling server announced earlier with the given servers. */
   public void told(int server, List<IceServer> named) {
     told.put(server, named);
   }
 
-  /** Returns the servers that a signalling server names: a few, and only such as can be used. */
+  /**
+   * Parses the servers that a signalling server announces. Returns only usable servers, up to the
+   * limit.
+   */
   public static List<IceServer> named(List<SignalJson> list) {
     List<IceServer> servers = new ArrayList<>();
     for (SignalJson one : list) {
@@ -57,7 +64,7 @@ public final class IceSettings {
     }
   }
 
-  /** Returns the servers to use for a connection that is made now. */
+  /** Returns the servers to use for a connection that is created now. */
   public List<IceServer> servers() {
     long ageNanos = ticker.nanos() - madeNanos;
     List<IceServer> servers = new ArrayList<>();

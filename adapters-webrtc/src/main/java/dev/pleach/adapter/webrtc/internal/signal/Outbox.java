@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What waits to be sent to a signalling server: what has to be said, in its order, and behind it
- * the hellos. A client that comes into many full rooms, or that others come to, owes more hellos
- * than it may say in a minute; so they hold up nothing else, are made when their turn comes, and
- * count for nothing here: there is one for each room and member at most, and whoever greets bounds
- * those. For one thread.
+ * Queues the outgoing messages for a signalling server. Regular messages are sent in order, and
+ * hellos are sent after them. A client that joins many full rooms, or whose rooms many others join,
+ * needs to send more hellos than the rate limit allows in a minute. Hellos therefore never delay
+ * other messages, are created only when they are about to be sent, and do not count towards the
+ * queue limit. There is at most one hello per room and member, and the caller limits the number of
+ * those. Not thread-safe.
  */
 final class Outbox {
   static final int MESSAGES_MAX = 1_024;
@@ -22,27 +23,32 @@ final class Outbox {
   private final ArrayDeque<String> messages = new ArrayDeque<>();
   private final Map<Greeted, Supplier<String>> hellos = new LinkedHashMap<>();
 
-  /** Takes a message, unless {@value #MESSAGES_MAX} wait; returns whether it did. */
+  /**
+   * Enqueues a message and returns true, or returns false if {@value #MESSAGES_MAX} messages are
+   * already queued.
+   */
   boolean say(String message) {
     return messages.size() < MESSAGES_MAX && messages.add(message);
   }
 
-  /** Takes a hello to a member of a room, in place of one that still waits. */
+  /** Enqueues a hello to a member of a room, replacing any queued hello to that member. */
   void greet(String room, String member, Supplier<String> hello) {
     hellos.put(new Greeted(room, member), hello);
   }
 
-  /** A member has left. */
+  /** Drops the hello to a member that has left. */
   void forget(String room, String member) {
     hellos.remove(new Greeted(room, member));
   }
 
-  /** We are not in this room any more, or anew. */
+  /** Drops all hellos for a room that this client has left or rejoined. */
   void forget(String room) {
     hellos.keySet().removeIf(greeted -> greeted.room().equals(room));
   }
 
-  /** Returns what is to be sent next; it stays until {@link #sent}. */
+  /**
+   * Returns the next message to send. The message stays in the queue until {@link #sent} is called.
+   */
   Optional<String> next() {
     if (messages.isEmpty() && !hellos.isEmpty()) {
       Iterator<Supplier<String>> first = hellos.values().iterator();
@@ -52,12 +58,12 @@ final class Outbox {
     return Optional.ofNullable(messages.peek());
   }
 
-  /** True if all that had to be said is on its way, but for hellos. */
+  /** Returns true if all messages other than hellos have been sent. */
   boolean isEmpty() {
     return messages.isEmpty();
   }
 
-  /** What was next is on its way. */
+  /** Removes the first message after it has been sent. */
   void sent() {
     messages.remove();
   }

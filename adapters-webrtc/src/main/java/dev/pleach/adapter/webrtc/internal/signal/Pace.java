@@ -1,16 +1,16 @@
 package dev.pleach.adapter.webrtc.internal.signal;
 
 /**
- * Keeps us below what a signalling server takes of one client, which would cut us off. Half of the
- * limit is spent in each span of time, so that no span of the server's, wherever it begins, has
- * more than the whole. For one thread.
+ * Keeps outgoing messages below the per-client rate limits of a signalling server, which
+ * disconnects a client that exceeds them. Each time window uses at most half of the limit, so no
+ * window of the server exceeds the full limit, wherever that window starts. Not thread-safe.
  */
 final class Pace {
   private static final int MESSAGES_PER_SECOND = 50;
   private static final int BYTES_PER_MINUTE = 1_048_576;
   private static final int MOST = 1 << 30;
 
-  /** Runs tasks later, on the one thread. */
+  /** Runs delayed tasks on the thread that uses the rate limiter. */
   interface Timer {
     void after(int millis, Runnable task);
   }
@@ -24,13 +24,16 @@ final class Pace {
     this.timer = timer;
   }
 
-  /** The server says what it takes; it may leave that out. */
+  /** Applies the limits that the server announced. The server may omit them. */
   void limits(SignalJson limits) {
     messages.limit(limits.number("messagesPerSecond"));
     bytes.limit(limits.number("bytesPerMinute"));
   }
 
-  /** Returns whether a message may be sent now; if not, asks again when one may. */
+  /**
+   * Returns true if a message may be sent now. Otherwise schedules the retry callback for the time
+   * when sending is allowed again.
+   */
   boolean allows(int length, Runnable again) {
     if (messages.isSpent() || bytes.isSpent()) {
       if (!asked) {

@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What we look at in a session description before the native library parses it: it is about one
- * data channel transport and nothing else, and it names one certificate.
+ * Validates a session description (SDP) before the native library parses it. A valid description
+ * contains exactly one data channel transport and nothing else, and names one certificate.
  */
 public final class Sdp {
-  /** Longest description. */
+  /** The maximum length of a description. */
   public static final int CHARS_MAX = 12_288;
 
-  /** Most candidates that are taken from a description. */
+  /** The maximum number of candidates that are accepted from a description. */
   public static final int CANDIDATES_MAX = 128;
 
   private static final Pattern CANDIDATE =
@@ -24,23 +24,31 @@ public final class Sdp {
           "candidate:[^ ]{1,64} \\d{1,3} (?:[Uu][Dd][Pp]|[Tt][Cc][Pp]) \\d{1,10} ([^ ]{2,64}) \\d{1,5} typ [a-z]{1,8}( .*)?");
   private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
 
-  /** Such that the JDK takes them for addresses, and never for names to look up. */
+  /**
+   * The address patterns match only strings that the JDK parses as literal addresses and never
+   * resolves as host names.
+   */
   private static final Pattern IP4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
 
   private static final Pattern IP6 = Pattern.compile("(?=[^:]*:)[0-9A-Fa-f:][0-9A-Fa-f:.]*");
 
-  /** What browsers write in the place of their own address, to be asked for on the link. */
+  /**
+   * Matches the mDNS name that a browser uses in place of its own address, and that is resolved on
+   * the local link.
+   */
   private static final Pattern MULTICAST_NAME = Pattern.compile("[0-9A-Fa-f-]{36}\\.local");
 
   private static final String HEX = "[0-9A-Fa-f][0-9A-Fa-f]";
 
-  /** No count within a count: TeaVM's patterns miss such texts. */
+  /**
+   * This pattern avoids nested counted quantifiers, which the regex engine of TeaVM fails to match.
+   */
   private static final Pattern FINGERPRINT =
       Pattern.compile("a=fingerprint:([^ ]+) (" + HEX + "(?::" + HEX + "){31})");
 
   private Sdp() {}
 
-  /** Returns the SHA-256 fingerprint, 32 bytes, of a description that is fit to be used. */
+  /** Validates a description and returns its SHA-256 fingerprint of 32 bytes. */
   public static byte[] fingerprint(String sdp) throws SignalFault {
     if (sdp.length() > CHARS_MAX) {
       throw new SignalFault("a description of " + sdp.length() + " characters");
@@ -69,7 +77,9 @@ public final class Sdp {
     return HexFormat.of().parseHex(fingerprint.replace(":", ""));
   }
 
-  /** Returns the description without the candidates that are not fit, or too many. */
+  /**
+   * Returns the description without the candidates that are not allowed or that exceed the limit.
+   */
   public static String withFitCandidates(String sdp, boolean isRelayed) {
     StringBuilder kept = new StringBuilder();
     int taken = 0;
@@ -88,13 +98,14 @@ public final class Sdp {
   }
 
   /**
-   * Returns whether we try a way that a stranger names: to an address, or to such a name as
-   * browsers give themselves, but to no other name, which we would look up for him; and not to
-   * ourselves or to many at once. Private addresses are fit: peers on one network meet by them, and
-   * what is sent there is a check that only ICE answers.
+   * Returns true if a candidate from an untrusted peer may be tried. The candidate must contain an
+   * IP address or a browser's mDNS name. Any other host name is rejected, because this node would
+   * resolve it on behalf of the peer. Loopback, wildcard, broadcast and multicast addresses are
+   * rejected too. Private addresses are allowed, because peers on the same network connect through
+   * them, and the only traffic sent there is a connectivity check that only ICE answers.
    *
-   * @param isRelayed true if a relay of ours does all the sending: what is loopback to it, and
-   *     whether it sends there, is its own affair
+   * @param isRelayed true if a relay of this node does all the sending; a loopback address then
+   *     refers to the relay, which decides whether to send there
    */
   public static boolean isFitCandidate(String text, boolean isRelayed) {
     Matcher matcher = CANDIDATE.matcher(text.startsWith("a=") ? text.substring(2) : text);
@@ -110,7 +121,8 @@ public final class Sdp {
       return false;
     }
     try {
-      InetAddress ip = InetAddress.getByName(address); // a literal: nothing is looked up
+      InetAddress ip =
+          InetAddress.getByName(address); // The address is a literal, so no DNS lookup happens.
       byte[] bytes = ip.getAddress();
       boolean isBroadcast = bytes.length == 4 && (bytes[0] == 0 || bytes[0] == -1);
       return !isBroadcast

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc.internal.signal;
 
-/** What a stranger sent is refused, and why. */
+/** Signals that a message from an untrusted peer or server was rejected, and gives the reason. */
 public final class SignalFault extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A JSON object that is said to or by a signalling server; those of strangers are read without
- * trust.
+ * A JSON object that is sent to or received from a signalling server. Received objects are treated
+ * as untrusted input.
  */
 public final class SignalJson {
-  /** Longest message to or from a signalling server. */
+  /** The maximum length of a message to or from a signalling server. */
   public static final int MESSAGE_CHARS_MAX = 16_384;
 
   private static final int DEPTH_MAX = 8;
@@ -35,7 +35,10 @@ public final class SignalJson {
           .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
           .build();
 
-  /** Texts, integers, objects of this class, lists, and tokens for all else, which nobody reads. */
+  /**
+   * The values are strings, integers, instances of this class and lists. Any other value is stored
+   * as its JSON token and is never read.
+   */
   private final Map<String, Object> fields = new LinkedHashMap<>();
 
   // ---- writing
@@ -52,12 +55,12 @@ public final class SignalJson {
     fields.put(field, value);
   }
 
-  /** Puts bytes as base64url, unpadded. */
+  /** Stores bytes as an unpadded base64url string. */
   public void put(String field, byte[] value) {
     fields.put(field, Base64.getUrlEncoder().withoutPadding().encodeToString(value));
   }
 
-  /** Returns the JSON, on one line. */
+  /** Returns the object as JSON on one line. */
   @Override
   public String toString() {
     StringWriter text = new StringWriter();
@@ -82,7 +85,7 @@ public final class SignalJson {
       }
       generator.writeEndObject();
     } else {
-      throw new IllegalStateException("nobody says " + value);
+      throw new IllegalStateException("cannot serialize " + value);
     }
   }
 
@@ -100,11 +103,11 @@ public final class SignalJson {
         }
       }
     } catch (JsonProcessingException e) {
-      throw new SignalFault("a message that is no JSON");
+      throw new SignalFault("a message that is not JSON");
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);
     }
-    throw new SignalFault("a message that is no JSON object");
+    throw new SignalFault("a message that is not a JSON object");
   }
 
   private static SignalJson object(JsonParser parser) throws IOException {
@@ -146,7 +149,7 @@ public final class SignalJson {
   }
 
   private static SignalFault unfit(String field) {
-    return new SignalFault("a message without a fitting '" + field + "'");
+    return new SignalFault("a message without a valid '" + field + "'");
   }
 
   public String text(String field, int charsMax) throws SignalFault {
@@ -155,7 +158,7 @@ public final class SignalJson {
         .orElseThrow(() -> unfit(field));
   }
 
-  /** Returns a text that may be missing, and is empty then. */
+  /** Returns a string field, or an empty string if the field is missing. */
   public String text(String field) {
     return find(field, String.class).orElse("");
   }
@@ -166,7 +169,7 @@ public final class SignalJson {
         .orElseThrow(() -> unfit(field));
   }
 
-  /** Returns a number that may be missing, and is 0 then. */
+  /** Returns an integer field, or 0 if the field is missing. */
   public int number(String field) {
     return find(field, Integer.class).orElse(0);
   }
@@ -179,7 +182,7 @@ public final class SignalJson {
       throw new SignalFault("a message whose '" + field + "' is not base64url");
     }
     if (bytes.length != length) {
-      throw new SignalFault("a message whose '" + field + "' has not " + length + " bytes");
+      throw new SignalFault("a message whose '" + field + "' does not have " + length + " bytes");
     }
     return bytes;
   }
@@ -188,7 +191,10 @@ public final class SignalJson {
     return find(field, SignalJson.class);
   }
 
-  /** Returns the items of a list that are of one type, texts or objects; others are left out. */
+  /**
+   * Returns the items of a list field that have the given type, either strings or objects. Other
+   * items are omitted.
+   */
   public <T> List<T> list(String field, Class<T> type) {
     List<?> items = find(field, List.class).orElse(List.of());
     return items.stream().filter(type::isInstance).<T>map(type::cast).toList();

@@ -6,62 +6,78 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One signalling server, as docs/SIGNALLING.md has it: rooms, members, and messages between them.
- * It keeps its connection by itself, and is back in its rooms after an interruption. Methods are
- * for the loop alone, and return at once.
+ * A client of one signalling server, which provides rooms, members and messages between members as
+ * specified in docs/SIGNALLING.md. The client maintains its connection automatically and rejoins
+ * its rooms after an interruption. All methods must be called on the event loop, and return
+ * immediately.
  */
 public interface Signals extends AutoCloseable {
   /**
-   * Where a message between two members comes from and goes to.
+   * The routing information of a message between two members.
    *
-   * @param room in which both are
-   * @param from the sender, as the server says
-   * @param to the receiver
-   * @param connection which attempt to connect it is about
+   * @param room the room that contains both members
+   * @param from the sender, as stated by the server
+   * @param to the recipient
+   * @param connection the id of the connection attempt that the message belongs to
    */
   record Envelope(String room, String from, String to, String connection) {}
 
-  /** Receives what the server says, on the loop, but never while a method is called. */
+  /**
+   * Receives the events of the server. Called on the event loop, but never during a call to the
+   * client.
+   */
   interface Listener {
-    /** The server is there. */
+    /** Reports that the client is connected to the server. */
     void up(List<WebRtcOptions.IceServer> iceServers);
 
-    /** The server is away; so are all rooms and members. */
+    /**
+     * Reports that the client is disconnected from the server, and has therefore lost all rooms and
+     * members.
+     */
     void down(String reason);
 
-    /** We are in a room, known there by an id. */
+    /** Reports that the client has joined a room under the given id. */
     void joined(String room, String self, List<String> members);
 
-    /** We are not let into a room, for a reason that will not go away by itself. */
+    /**
+     * Reports that the server refused to admit the client to a room, for a reason that will not
+     * resolve itself.
+     */
     void refused(String room, String reason);
 
-    /** A member came. */
+    /** Reports that a member joined a room. */
     void came(String room, String member);
 
-    /** A member left. */
+    /** Reports that a member left a room. */
     void left(String room, String member);
 
-    /** A member says something. */
+    /** Delivers a message from a member. */
     void signal(Envelope envelope, SignalJson data);
   }
 
-  /** Begins, once. */
+  /** Starts the client. Call this method only once. */
   void start(Listener listener);
 
-  /** Enters a room, now or as soon as the server is there, and again after an interruption. */
+  /**
+   * Joins a room now or as soon as the client is connected, and rejoins the room after an
+   * interruption.
+   */
   void join(String room, Optional<String> token);
 
   /** Leaves a room. */
   void leave(String room);
 
-  /** Says something to a member; dropped if the server is away or the member gone. */
+  /**
+   * Sends a message to a member. The message is dropped if the client is disconnected or the member
+   * has left.
+   */
   void send(Envelope envelope, SignalJson data);
 
   /**
-   * Says hello to a member when there is nothing else to say, once however often it is called until
-   * then; dropped if the server is away or the member gone.
+   * Sends a hello to a member once no other message is queued. Repeated calls before that moment
+   * send only one hello. The hello is dropped if the client is disconnected or the member has left.
    *
-   * @param hello is asked when its turn comes
+   * @param hello creates the hello when it is about to be sent
    */
   void greet(Envelope envelope, Supplier<SignalJson> hello);
 

@@ -3,51 +3,52 @@ package dev.pleach.adapter.webrtc.internal.signal;
 import java.net.URI;
 
 /**
- * Opens WebSockets to signalling servers. All methods return at once and are called on the loop. So
- * is the listener, and what is handed to a method; and never while a method runs.
+ * Opens WebSockets to signalling servers. All methods return immediately and are called on the
+ * event loop. The listener and the callbacks that are passed to a method are also called on the
+ * event loop, and never while a method is running.
  */
 public interface Sockets {
-  /** One WebSocket. */
+  /** A WebSocket to a signalling server. */
   interface Socket {
     /**
-     * Sends a text message. Called when a text was heard, never before, so the socket is open; and
-     * again when the message before is sent.
+     * Sends a text message. The first call happens only after a message has been received, so the
+     * socket is open. Each further call happens only after the previous message has been sent.
      *
-     * @param sent run when the socket takes another message; in a browser, which takes any number,
-     *     in the next task
+     * @param sent runs when the socket can accept another message; a browser accepts any number of
+     *     messages, and runs this callback in the next task
      */
     void send(String text, Runnable sent);
 
     /**
-     * Closes the socket with code 1000, or gives up opening it. Repeating does nothing. What the
-     * listener is told afterwards is passed over.
+     * Closes the socket with code 1000, or aborts the opening handshake. Further calls have no
+     * effect. Later calls to the listener are ignored.
      */
     void close();
   }
 
-  /** Told what happens to one socket. */
+  /** Receives the events of one socket. */
   interface Listener {
     /**
-     * The server has said a text, which is whole. One of more than {@value
-     * SignalJson#MESSAGE_CHARS_MAX} characters is refused, so no more of it than one character
-     * beyond that need be there.
+     * Delivers a complete text message from the server. A message of more than {@value
+     * SignalJson#MESSAGE_CHARS_MAX} characters is rejected, so an implementation may truncate a
+     * message to one character beyond that limit.
      */
     void text(String text);
 
     /**
-     * The socket could not be opened, or is closed, whoever closed it. {@link Socket#close}
-     * follows.
+     * Reports that the socket could not be opened or was closed by either side. A call of {@link
+     * Socket#close} follows.
      *
-     * @param reason a few words for a person, with the server's address, such as {@code
-     *     wss://signal.example closed: 1006}
+     * @param reason a short, human-readable reason that includes the address of the server, such as
+     *     {@code wss://signal.example closed: 1006}
      */
     void ended(String reason);
   }
 
   /**
-   * Opens a WebSocket, without a subprotocol.
+   * Opens a WebSocket without a subprotocol.
    *
-   * @param server {@code ws://} or {@code wss://}
+   * @param server a {@code ws://} or {@code wss://} URL
    */
   Socket open(URI server, Listener listener);
 }

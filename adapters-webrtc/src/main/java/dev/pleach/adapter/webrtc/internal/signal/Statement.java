@@ -9,8 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The texts that peers sign, as docs/SIGNALLING.md has them: the name of the kind, a zero byte,
- * then each field with its length as a big-endian uint32 before it.
+ * The bytes that a peer signs, in the format that docs/SIGNALLING.md specifies. The format is the
+ * name of the kind, a zero byte, and then each field prefixed with its length as a big-endian
+ * uint32.
  */
 public final class Statement {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -20,12 +21,18 @@ public final class Statement {
     bytes.write(0);
   }
 
-  /** I am this peer, and am known in this room as {@code from}; said to {@code to}. */
+  /**
+   * Returns the payload of a hello, with which the signer states to member {@code to} that the
+   * signer is member {@code from} of the room.
+   */
   public static Statement hello(String room, String from, String to) {
     return new Statement("pleach/webrtc/hello/1").with(room).with(from).with(to);
   }
 
-  /** This is my offer or answer, with the nonce for the proof on the channel. */
+  /**
+   * Returns the payload of an offer or an answer, which includes the nonce for the proof on the
+   * channel.
+   */
   public static Statement description(
       String kind, Signals.Envelope envelope, byte[] nonce, byte[] answered, String sdp) {
     return new Statement("pleach/webrtc/" + kind + "/1")
@@ -38,7 +45,10 @@ public final class Statement {
         .with(sdp);
   }
 
-  /** I hold this key, and see these two fingerprints on our channel. */
+  /**
+   * Returns the payload of a proof, with which the signer states that it owns its key and sees
+   * these two fingerprints on the channel.
+   */
   public static Statement proof(
       byte[] ownFingerprint,
       byte[] remoteFingerprint,

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A signalling server behind a WebSocket. It dials again by itself, with waits that double up to a
- * bound, and then enters its rooms again.
+ * Connects to a signalling server over a WebSocket. The client reconnects automatically with
+ * bounded exponential backoff, and then rejoins its rooms.
  */
 public final class WebSocketSignals implements Signals {
   private static final int VERSION = 1;
@@ -28,7 +28,7 @@ public final class WebSocketSignals implements Signals {
   private static final int ID_CHARS_MAX = 64;
   private static final int ROOM_CHARS_MAX = 99;
 
-  /** Refusals that may not last, so we ask again. */
+  /** The error codes of refusals that may be temporary, after which the client retries the join. */
   private static final Set<String> PASSING = Set.of("token-in-use", "room-full", "server-full");
 
   private final URI uri;
@@ -128,7 +128,10 @@ public final class WebSocketSignals implements Signals {
 
   // ---- the connection
 
-  /** A server closes clients that are in no room, so there is none without a room. */
+  /**
+   * Connects if necessary. A server disconnects clients that are in no room, so the client connects
+   * only when it has a room to join.
+   */
   private void dialIfWanted() {
     if (listener != null && line == null && !redialling) {
       dial();
@@ -146,7 +149,7 @@ public final class WebSocketSignals implements Signals {
         options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX),
         () -> {
           if (!next.isWelcome) {
-            lost(next, uri + " did not say welcome");
+            lost(next, uri + " did not send a welcome message");
           }
         });
   }
@@ -162,7 +165,8 @@ public final class WebSocketSignals implements Signals {
   }
 
   /**
-   * Doubles up to a bound, each wait shortened by up to a half so that many do not come at once.
+   * Returns the next reconnect delay. The delay doubles up to a limit, and is randomly shortened by
+   * up to half so that many clients do not reconnect at the same time.
    */
   private int backOff() {
     long first = options.limit(Limit.SIGNAL_REDIAL_MILLIS_FIRST);
@@ -178,7 +182,7 @@ public final class WebSocketSignals implements Signals {
     return Math.floorMod(ByteBuffer.wrap(bytes).getInt(), bound);
   }
 
-  /** One WebSocket. */
+  /** The state of one WebSocket connection to the server. */
   private final class Line implements Sockets.Listener {
     private final Outbox outbox = new Outbox();
     private final Pace pace = new Pace(loop::after);
@@ -187,7 +191,7 @@ public final class WebSocketSignals implements Signals {
     private boolean isWelcome;
     private boolean heardLately = true;
 
-    /** Rooms that will be asked for again. */
+    /** The rooms for which a retry of the join is scheduled. */
     private final Set<String> waiting = new HashSet<>();
 
     private String self = "";
@@ -204,7 +208,11 @@ public final class WebSocketSignals implements Signals {
       if (outbox.say(message.toString())) {
         sendNext();
       } else {
-        loop.execute(() -> lost(this, uri + " takes nothing")); // whoever sends is told later
+        loop.execute(
+            () ->
+                lost(
+                    this,
+                    uri + " does not accept messages")); // The sender is notified in a later task.
       }
     }
 
@@ -245,7 +253,10 @@ public final class WebSocketSignals implements Signals {
       loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::beat);
     }
 
-    /** A line may be dead without a word; a ping may still wait for its turn, too. */
+    /**
+     * Closes the connection if a ping is unanswered, because a connection can fail without notice.
+     * A ping that is still queued does not count as unanswered.
+     */
     private void expectAnswer() {
       if (line == this && !heardLately && outbox.isEmpty()) {
         gone();
@@ -253,7 +264,7 @@ public final class WebSocketSignals implements Signals {
     }
 
     private void gone() {
-      lost(this, uri + " has gone silent");
+      lost(this, uri + " has stopped responding");
     }
 
     @Override
@@ -282,7 +293,7 @@ public final class WebSocketSignals implements Signals {
           String room = message.text("room", ROOM_CHARS_MAX);
           List<String> peers =
               message.list("peers", String.class).stream().limit(PEERS_MAX).toList();
-          outbox.forget(room); // they are named anew
+          outbox.forget(room); // This message lists the members again.
           waiting.remove(room);
           tell(heard -> heard.joined(room, self, peers));
         }
@@ -300,17 +311,17 @@ public final class WebSocketSignals implements Signals {
         case "signal" -> signal(message);
         case "error" -> error(message);
         case "bye" -> bye(message);
-        default -> {} // pong, or of a later version
+        default -> {} // Ignore pong and the message types of a later protocol version.
       }
     }
 
     private void welcome(SignalJson message) throws SignalFault {
       if (message.number("version", 1_000) != VERSION) {
-        throw new SignalFault("another version of the protocol");
+        throw new SignalFault("a different protocol version");
       }
       self = message.text("id", ID_CHARS_MAX);
       message.object("limits").ifPresent(pace::limits);
-      if (!isWelcome) { // however often it is said
+      if (!isWelcome) { // Start the timers only once, however often the server sends a welcome.
         isWelcome = true;
         loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), this::isGood);
         loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::beat);
@@ -320,7 +331,10 @@ public final class WebSocketSignals implements Signals {
       rooms.forEach(this::sendJoin);
     }
 
-    /** A server that welcomes us and goes at once is not dialled as fast as one that stays. */
+    /**
+     * Resets the backoff once the connection has lasted. A server that disconnects right after its
+     * welcome is therefore redialled more slowly than a stable server.
+     */
     private void isGood() {
       if (line == this) {
         failures = 0;
@@ -343,14 +357,18 @@ public final class WebSocketSignals implements Signals {
       if (!message.text("room").isEmpty() && !code.equals("no-such-peer")) {
         String room = message.text("room", ROOM_CHARS_MAX);
         tell(heard -> heard.refused(room, code + ": " + text));
-        // However often it is refused, and whatever rooms a server may name.
+        // Schedule at most one retry per wanted room, however many refusals the server sends and
+        // for whichever rooms.
         if (PASSING.contains(code) && rooms.containsKey(room) && waiting.add(room)) {
           loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), () -> joinAgain(room));
         }
       }
     }
 
-    /** It may have been ourselves, on a connection that the server does not know to be lost. */
+    /**
+     * Retries a refused join. The cause of the refusal may have been an earlier connection of this
+     * client that the server does not yet know is lost.
+     */
     private void joinAgain(String room) {
       boolean isOut = waiting.remove(room);
       Optional<String> token = rooms.get(room);
@@ -359,7 +377,10 @@ public final class WebSocketSignals implements Signals {
       }
     }
 
-    /** The server goes away, and says when to come back. */
+    /**
+     * Handles the message with which a server announces its shutdown and the time to wait before
+     * reconnecting.
+     */
     private void bye(SignalJson message) {
       reconnectMillis = Math.min(message.number("reconnectMillis"), RECONNECT_MILLIS_MAX);
     }

@@ -1,4 +1,7 @@
-/** Talking to signalling servers: messages, their limits, signed offers and settings of ICE. */
+/**
+ * Contains the client for signalling servers: its messages, rate limits, signed offers and ICE
+ * server settings.
+ */
 @NullMarked
 package dev.pleach.adapter.webrtc.internal.signal;
 
