@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Where a transport has as much as it may have, and where it ends. */
+/** Tests the limits of the WebRTC transport on connections and connection attempts. */
 @Timeout(120)
 @Tag("integration")
 class BoundsTest {
@@ -46,8 +46,8 @@ class BoundsTest {
   }
 
   /**
-   * Its hello from yet another place makes us offer anew, and what an attempt costs the native
-   * library never gives back.
+   * Each hello from a new member id triggers a new offer, and the native library never frees the
+   * memory of an attempt.
    */
   @Test
   void peerThatComesBackWithoutEnd_isOfferedToNoMoreThanItMayOffer() {
@@ -75,14 +75,16 @@ class BoundsTest {
             List.of(hub),
             bytes -> {
               random.nextBytes(bytes);
-              attempts.addAndGet(bytes.length == 32 ? 1 : 0); // the nonce of an attempt
+              attempts.addAndGet(
+                  bytes.length == 32 ? 1 : 0); // A request for 32 bytes is the nonce of an attempt.
             },
             line -> {});
     transport.start(
         connection -> {
-          throw new AssertionError("nobody is there");
+          throw new AssertionError("no connection is expected");
         });
-    CompletableFuture.runAsync(() -> {}, transport.loop()).join(); // it is on its way to the room
+    CompletableFuture.runAsync(() -> {}, transport.loop())
+        .join(); // Wait until the transport has started to join the room.
     return transport;
   }
 

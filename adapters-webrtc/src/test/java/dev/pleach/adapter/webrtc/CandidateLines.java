@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** The candidates and kinds of messages that pass a hub, for those who want to look. */
+/**
+ * Records the ICE candidates and the kinds of the messages that pass through a {@link SignalHub}.
+ */
 final class CandidateLines implements UnaryOperator<SignalHub.Said> {
   private final List<String> candidates = new ArrayList<>();
   private final List<String> kinds = new ArrayList<>();
@@ -30,13 +32,13 @@ final class CandidateLines implements UnaryOperator<SignalHub.Said> {
     return (int) kinds.stream().filter(kind::equals).count();
   }
 
-  /** Waits until what was seen so far is as it should be. */
+  /** Waits until the recorded messages satisfy a condition. */
   synchronized void await(String what, Predicate<CandidateLines> condition) {
     long deadline = System.nanoTime() + Party.PATIENCE.toNanos();
     while (!condition.test(this)) {
       long left = (deadline - System.nanoTime()) / 1_000_000;
       if (left <= 0) {
-        throw new AssertionError("waited in vain for " + what + ": " + kinds + candidates);
+        throw new AssertionError("timed out waiting for " + what + ": " + kinds + candidates);
       }
       try {
         wait(left);

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who may close, and what holds when that returns. */
+/**
+ * Tests closing the transport concurrently, and the guarantees that apply when {@code close}
+ * returns.
+ */
 @Timeout(120)
 @Tag("integration")
 class ClosingTest {
@@ -44,7 +47,7 @@ class ClosingTest {
     threads.shutdown();
   }
 
-  /** The other end takes no notice of the goodbye, so there is something to wait for. */
+  /** The other peer ignores the close message, so both calls have to wait. */
   @Test
   void transportClosedByTwoAtOnce_isClosedWhenEitherReturns() throws Exception {
     CountDownLatch deaf = new CountDownLatch(1);
@@ -61,7 +64,7 @@ class ClosingTest {
     }
   }
 
-  /** Whoever dials then is told so, at whatever moment. */
+  /** Every dial fails with an explanation, whenever it happens during the close. */
   @Test
   void dialWhileTheTransportCloses_ends() throws Exception {
     PeerAddress nobody = new RoomAddress(Party.ROOM, Optional.of(Party.id(9))).toPeerAddress();
@@ -78,12 +81,12 @@ class ClosingTest {
     }
   }
 
-  /** Native threads that have called Java code would keep the JVM from ending. */
+  /** Native threads that have called Java code would prevent the JVM from exiting. */
   @Test
   void programWhoseMainReturns_ends() throws Exception {
     Process program = Program.start(MeetsAndReturns.class, List.of(), Map.of());
     try {
-      assertThat(program.waitFor(60, TimeUnit.SECONDS)).as("it ended").isTrue();
+      assertThat(program.waitFor(60, TimeUnit.SECONDS)).as("the program exited").isTrue();
       assertThat(program.exitValue()).isZero();
       assertThat(program.inputReader().lines()).startsWith("met", "met");
     } finally {
@@ -91,7 +94,10 @@ class ClosingTest {
     }
   }
 
-  /** Returns what each of two threads saw when its close returned: whether all was freed. */
+  /**
+   * Closes a transport on two threads, and returns for each thread whether everything was freed
+   * when its call returned.
+   */
   private List<Boolean> closedByTwo(Party party) throws Exception {
     CyclicBarrier start = new CyclicBarrier(2);
     Callable<Boolean> close =

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A program that measures one connection of two peers in this process: round trips of 64 bytes and
- * bytes one way, of the bare library and of the port, in turn. Numbers of one run compare with each
- * other only.
+ * Benchmarks one connection between two peers in this process. The program measures round trips of
+ * 64 bytes and one-way throughput, alternately for the bare native library and for the transport.
+ * Results are comparable only within one run.
  */
 final class Figures {
   private static final int ECHOES = Integer.getInteger("echoes", 10_000);
@@ -25,7 +25,7 @@ final class Figures {
 
   private Figures() {}
 
-  /** Measures three times; the first is the warm-up. */
+  /** Runs the measurements three times. The first run is the warm-up. */
   public static void main(String[] arguments) throws Exception {
     try (Bare bare = new Bare();
         Port port = new Port()) {
@@ -51,7 +51,7 @@ final class Figures {
     System.out.printf(Locale.ROOT, "run %d  %-34s %10.1f%n", run, what, rate);
   }
 
-  /** Two native peers; whoever hears does so on the native thread, with nothing between. */
+  /** Two native peer connections whose messages are handled directly on the native thread. */
   private static final class Bare implements AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final Semaphore open = new Semaphore(0);
@@ -125,7 +125,7 @@ final class Figures {
     }
   }
 
-  /** Two transports. */
+  /** Two connected transports. */
   private static final class Port implements AutoCloseable {
     private final SignalHub hub = new SignalHub();
     private final Semaphore heard = new Semaphore(0);

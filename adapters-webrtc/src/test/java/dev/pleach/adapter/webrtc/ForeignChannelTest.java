@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The side that offers makes the one channel; whoever makes another is refused. */
+/**
+ * Tests that only the offering side may create the single data channel, and that any other channel
+ * is rejected.
+ */
 @Timeout(120)
 @Tag("integration")
 class ForeignChannelTest {
@@ -61,11 +64,12 @@ class ForeignChannelTest {
     End one = new End("one", true);
     End other = new End("other", true);
     loop.execute(() -> one.offer(other));
-    assertThat(ends.poll(60, TimeUnit.SECONDS)).contains("a channel that is not the one");
+    assertThat(ends.poll(60, TimeUnit.SECONDS))
+        .contains("a channel other than the single expected channel");
     close(one, other);
   }
 
-  /** The library takes the offer, and then throws at its own answer. */
+  /** The library accepts the offer and then throws on its own answer. */
   @Test
   void offerWhoseAnswerCannotBeRead_endsTheAttempt() throws Exception {
     End one =
@@ -81,7 +85,7 @@ class ForeignChannelTest {
     close(one, other);
   }
 
-  /** The library's thread may bring one at any time until the close is through. */
+  /** The thread of the library may deliver a channel at any time until the close has finished. */
   @Test
   void refusedChannels_areFreedWheneverTheyCome() throws Exception {
     RTCPeerConnection maker =
@@ -91,13 +95,14 @@ class ForeignChannelTest {
     NativePeer peer = new End("one", true).peer;
     peer.offered(early);
     assertThat(early.getLabel()).isEqualTo("early");
-    assertThat(ends.poll(60, TimeUnit.SECONDS)).contains("a channel that is not the one");
+    assertThat(ends.poll(60, TimeUnit.SECONDS))
+        .contains("a channel other than the single expected channel");
     peer.close();
     assertFreed(early);
     peer.offered(late);
     assertFreed(late);
     CompletableFuture.runAsync(() -> {}, loop).join();
-    assertThat(ends).as("nothing is said after the end").isEmpty();
+    assertThat(ends).as("nothing is reported after the close").isEmpty();
     maker.close();
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a gathering hears about servers. */
+/** Tests how peer discovery reports the reachability of signalling servers. */
 @Timeout(60)
 @Tag("integration")
 class GatheringsTest implements PeerDiscovery.Listener {
@@ -73,7 +73,7 @@ class GatheringsTest implements PeerDiscovery.Listener {
   @Test
   void noServer_isSaidAtOnce() throws InterruptedException {
     gather(FOR_EVER);
-    assertThat(next()).isEqualTo("away no signalling server is named");
+    assertThat(next()).isEqualTo("away no signalling server is configured");
   }
 
   @Override

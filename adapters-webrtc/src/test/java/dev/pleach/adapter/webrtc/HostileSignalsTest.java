@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever carries the signals may change, repeat and forge them; nobody gets in by that. */
+/**
+ * Tests that a signalling intermediary cannot establish a connection by modifying, replaying or
+ * forging messages.
+ */
 @Timeout(120)
 @Tag("integration")
 class HostileSignalsTest {
@@ -78,7 +81,7 @@ class HostileSignalsTest {
 
   @Test
   void offerSignedByAnother_isNotTakenForThePeers() {
-    // Mallory, who carries the signals, answers in bob's place with her own key.
+    // Mallory, who relays the signalling messages, answers in place of Bob with her own key.
     hub.tamper(
         said -> {
           SignalJson data = said.copy();
@@ -112,7 +115,7 @@ class HostileSignalsTest {
     }
   }
 
-  /** Returns what will hold the first offer that is said. */
+  /** Returns a reference that will receive the first offer that is sent. */
   private AtomicReference<SignalHub.Said> firstOffer() {
     AtomicReference<SignalHub.Said> offer = new AtomicReference<>();
     hub.tamper(
@@ -135,16 +138,17 @@ class HostileSignalsTest {
       hub.inject(
           new Signals.Envelope(was.room(), "member-9", was.to(), "another"), offer.get().data());
       bob.awaitFault("an offer that " + alice.id() + " has not signed");
-      // From the same member, as the server could do it: the connection that is there stays.
+      // Replay the offer from the same member, as the server could. The existing connection stays
+      // open.
       hub.inject(was, offer.get().data());
-      bob.awaitFault("an offer that was there before");
+      bob.awaitFault("a repeated offer");
       exchange(alice, bob);
     }
   }
 
   /**
-   * The first attempt fails, as its answer never comes. All that was said in it comes again while
-   * the second attempt is under way, and once more when that is through.
+   * The first attempt fails because its answer never arrives. All its messages are replayed during
+   * the second attempt, and again after the second attempt has completed.
    */
   @Test
   void rx9125_staleSignalsIgnored() {
@@ -190,7 +194,7 @@ class HostileSignalsTest {
         new Signals.Envelope(to.room(), to.from(), "nobody", to.connection()), said.data());
   }
 
-  /** Each under another id, and rightly signed: nobody has to be a stranger to do that. */
+  /** Each offer has a different id and a valid signature, which even a known peer can produce. */
   @Test
   void floodOfOffers_isRefusedByNameAndBounded() {
     AtomicReference<SignalHub.Said> offer = firstOffer();
@@ -208,7 +212,9 @@ class HostileSignalsTest {
     }
   }
 
-  /** Keys cost nothing, so what one member offers under many of them counts as one's. */
+  /**
+   * Keys are free to generate, so all offers of one member count together, whichever keys they use.
+   */
   @Test
   void floodOfOneMember_leavesRoomForOthers() {
     AtomicReference<SignalHub.Said> offer = firstOffer();
@@ -228,7 +234,7 @@ class HostileSignalsTest {
     }
   }
 
-  /** Its signature is the dearest thing to check, so all else comes before it. */
+  /** Verifying the signature is the most expensive check, so all other checks come first. */
   @Test
   void offerOneTooMany_isRefusedWithoutALookAtItsSignature() {
     AtomicReference<SignalHub.Said> offer = firstOffer();
@@ -281,7 +287,7 @@ class HostileSignalsTest {
         hub.inject(envelope, data);
       }
       hub.inject(envelope, new SignalJson());
-      bob.awaitFault("a message without a fitting 'kind'");
+      bob.awaitFault("a message without a valid 'kind'");
       exchange(alice, bob);
     }
   }

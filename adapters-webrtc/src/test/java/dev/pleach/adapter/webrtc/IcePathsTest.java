@@ -13,13 +13,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * What is chosen about paths is what is done, as the candidates show that peers tell each other.
- */
+/** Tests that the ICE options take effect, by inspecting the candidates that the peers exchange. */
 @Timeout(120)
 @Tag("integration")
 class IcePathsTest {
-  /** Where nobody listens, and no candidate of a peer's own is. */
+  /** A port on which nothing listens and which no local candidate of a peer uses. */
   private static final int TOLD_PORT = 4_444;
 
   private final SignalHub hub = new SignalHub();
@@ -35,7 +33,8 @@ class IcePathsTest {
 
   @Test
   void rx5835_iceCanBeSet() throws IOException {
-    // An address of this machine, as each peer sends packets to what the other was told.
+    // Use an address of the local host, because each peer sends packets to the address that STUN
+    // reported to the other peer.
     InetSocketAddress outside = new InetSocketAddress(NeedsWebRtc.ownAddress(), TOLD_PORT);
     told = outside.getAddress().getHostAddress() + " " + TOLD_PORT + " typ srflx";
     hub.tamper(this::sayOnceToldOutside);
@@ -44,13 +43,16 @@ class IcePathsTest {
       try (Party alice = new Party(1, List.of(hub), options);
           Party bob = new Party(2, hub)) {
         alice.connect(bob);
-        lines.await("what the STUN server told", this::toldOutside);
+        lines.await("the address that the STUN server reported", this::toldOutside);
         HostileSignalsTest.exchange(alice, bob);
       }
     }
   }
 
-  /** Whoever is connected looks for no more candidates, so nobody may be before. */
+  /**
+   * Delays signalling until the STUN candidate has appeared, because a connected peer stops
+   * gathering candidates.
+   */
   private SignalHub.Said sayOnceToldOutside(SignalHub.Said said) {
     lines.apply(said);
     if (said.data().text("kind").equals("hello")) {

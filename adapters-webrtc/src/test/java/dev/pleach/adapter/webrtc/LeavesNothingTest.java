@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A hundred joins and leaves leave no thread, no file descriptor and no live connection behind. */
+/**
+ * Tests that repeatedly joining and leaving leaks no threads, file descriptors or live connections.
+ */
 @Timeout(600)
 @Tag("integration")
 class LeavesNothingTest {
@@ -41,8 +43,9 @@ class LeavesNothingTest {
       int threads = count(self.resolve("task"));
       int descriptors = count(self.resolve("fd"));
       joinAndLeave(alice, hub, ROUNDS);
-      alice.await("all gone", () -> alice.closed == ROUNDS + 20);
-      // Threads of pools come and go; a leak of one in ten rounds would be seen.
+      alice.await("all connections closed", () -> alice.closed == ROUNDS + 20);
+      // The number of pool threads varies. A leak of one thread in ten rounds would still be
+      // detected.
       awaitAtMost(threads + ROUNDS / 10, self.resolve("task"));
       awaitAtMost(descriptors + ROUNDS / 10, self.resolve("fd"));
     }
@@ -83,9 +86,9 @@ class LeavesNothingTest {
   }
 
   /**
-   * The library frees no peer connection before the process ends, nor the descriptions that it was
-   * given: that is its fault, and all there is. Channels, observers and what the transport adds are
-   * freed.
+   * The native library frees neither a peer connection nor its descriptions before the process
+   * ends. That defect of the library is the only leak. Channels, observers and everything that the
+   * transport adds are freed.
    */
   @Test
   @Tag("long")
@@ -95,7 +98,7 @@ class LeavesNothingTest {
         Program.start(
             NativeMemory.class,
             List.of("-Xms64m", "-Xmx64m", "-XX:+AlwaysPreTouch", "-XX:+UseSerialGC", "-Xint"),
-            Map.of("MALLOC_ARENA_MAX", "1")); // or each thread keeps a share of its own
+            Map.of("MALLOC_ARENA_MAX", "1")); // Otherwise each thread retains its own malloc arena.
     Map<String, Double> kibibytes = new HashMap<>();
     try (BufferedReader out = process.inputReader()) {
       out.lines()
@@ -103,7 +106,7 @@ class LeavesNothingTest {
           .filter(parts -> parts.length == 2 && KINDS.contains(parts[0]))
           .forEach(parts -> kibibytes.put(parts[0], Double.parseDouble(parts[1])));
     }
-    System.err.println("KiB that stay for each end of a closed connection: " + kibibytes);
+    System.err.println("KiB retained for each end of a closed connection: " + kibibytes);
     assertThat(kibibytes).containsOnlyKeys(KINDS);
     assertThat(kibibytes.get("port")).isLessThan(kibibytes.get("bare") + 15);
   }

@@ -2,14 +2,14 @@ package dev.pleach.adapter.webrtc;
 
 import java.util.List;
 
-/** A program in which two peers meet and are closed, and whose {@code main} then returns. */
+/** A program that connects two peers, closes them and then returns from {@code main}. */
 final class MeetsAndReturns {
   private MeetsAndReturns() {}
 
-  /** Prints what it has done. */
+  /** Connects and closes the peers twice, and prints a line each time. */
   public static void main(String[] arguments) {
     SignalHub hub = new SignalHub();
-    for (int i = 0; i < 2; i++) { // the second time with native threads of its own
+    for (int i = 0; i < 2; i++) { // The second round starts new native threads.
       try (Party alice = new Party(1, hub);
           Party bob = new Party(2, List.of(hub), WebRtcOptions.defaults())) {
         bob.connect(alice);

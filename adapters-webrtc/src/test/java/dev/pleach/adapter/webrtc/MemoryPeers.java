@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Peer connections in memory, which find each other by the fingerprints in their descriptions. A
- * channel opens once each side has taken a candidate of the other. Whoever breaks the contract of
- * {@link PeerConnection} is thrown at.
+ * Provides in-memory peer connections, which find each other by the fingerprints in their
+ * descriptions. A channel opens once each side has received a candidate of the other side. A
+ * violation of the contract of {@link PeerConnection} causes an exception.
  */
 final class MemoryPeers implements PeerConnections {
   private static final Map<Integer, Peer> ALL = new ConcurrentHashMap<>();
@@ -52,7 +52,7 @@ final class MemoryPeers implements PeerConnections {
     private boolean described;
     private boolean hasCandidate;
 
-    /** The other side knows a way to us. */
+    /** True once the other side has a candidate for this side. */
     private boolean reached;
 
     Peer(Loop loop, Listener listener) {
@@ -60,7 +60,7 @@ final class MemoryPeers implements PeerConnections {
       this.listener = listener;
     }
 
-    /** Tells the listener something, unless this is closed by then. */
+    /** Runs a listener callback on the event loop, unless this connection is closed by then. */
     private void tell(Runnable call) {
       loop.execute(
           () -> {

@@ -8,12 +8,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A signalling server in memory, which says and hears what docs/SIGNALLING.md has. */
+/** An in-memory signalling server that implements the protocol in docs/SIGNALLING.md. */
 final class MemoryServer {
   private final Map<String, Map<String, Client>> rooms = new HashMap<>();
   private int numbered;
 
-  /** Returns the sockets of one transport. Whatever the address, they lead to this server. */
+  /**
+   * Returns a socket factory for one transport. Every socket connects to this server, whatever the
+   * address.
+   */
   Sockets sockets(Loop loop) {
     return (uri, listener) -> {
       Client client = new Client(loop, listener);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * One of two native peers of a test, on one loop, with nothing between them. They tell each other
- * what they find out, candidates once there are both descriptions.
+ * One of two native peer connections that a test connects directly on one event loop. The two ends
+ * pass descriptions to each other, and pass candidates once both descriptions are set.
  */
 class NativeEnd implements PeerConnection.Listener {
   final NativePeer peer;
@@ -22,7 +22,7 @@ class NativeEnd implements PeerConnection.Listener {
     peer = new NativePeer(new RTCConfiguration(), offers, loop, Runnable::run, this);
   }
 
-  /** Offers to the other; on the loop. */
+  /** Sends an offer to the other end. Must be called on the event loop. */
   void offer(NativeEnd to) {
     other = to;
     to.other = this;

@@ -13,10 +13,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
 /**
- * A program that says how much memory stays behind for each end of a connection that was made and
- * closed: {@code unused}, peer connections of the library that never do anything; {@code bare}, two
- * of them with an open channel; {@code port}, two transports. It wants a heap of fixed size,
- * touched beforehand, and an interpreter, so that nothing grows but what is native.
+ * A program that measures how much memory is retained for each end of a connection that was opened
+ * and closed. It measures three cases: {@code unused} is idle peer connections of the native
+ * library, {@code bare} is two such connections with an open channel, and {@code port} is two
+ * transports. Run it with a fixed, pre-touched heap and in interpreted mode, so that only native
+ * memory grows.
  */
 final class NativeMemory {
   private static final int ROUNDS = 50;
@@ -28,7 +29,7 @@ final class NativeMemory {
 
   private NativeMemory() {}
 
-  /** Prints a line for each kind: its name and KiB. */
+  /** Prints one line for each case, with its name and the retained KiB. */
   public static void main(String[] arguments) throws Exception {
     NativeMemory memory = new NativeMemory();
     memory.report("unused", memory::unused);

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Listeners are called on the library's own thread, and nobody who sends has to wait for them. */
+/**
+ * Tests that listeners run on the thread of the native library, and that senders never have to wait
+ * for them.
+ */
 @Timeout(120)
 @Tag("integration")
 class NativeThreadTest {
@@ -94,7 +97,10 @@ class NativeThreadTest {
     assertThat(echoed.tryAcquire(FRAMES, 60, TimeUnit.SECONDS)).isTrue();
   }
 
-  /** The first frame keeps the library's thread for a while, the second for ever. */
+  /**
+   * The first frame blocks the thread of the library briefly, and the second frame blocks its
+   * listener indefinitely.
+   */
   @Test
   void slowListener_delaysItsOwnPeerAlone() throws InterruptedException {
     Semaphore slow = new Semaphore(0);
@@ -132,7 +138,7 @@ class NativeThreadTest {
       there[0].send(new byte[2]);
       assertThat(began.tryAcquire(2, 60, TimeUnit.SECONDS)).isTrue();
       this.there.send(new byte[64]);
-      assertThat(echoed.tryAcquire(30, TimeUnit.SECONDS)).as("others go on").isTrue();
+      assertThat(echoed.tryAcquire(30, TimeUnit.SECONDS)).as("other peers make progress").isTrue();
     } finally {
       never.release();
       carol.close();

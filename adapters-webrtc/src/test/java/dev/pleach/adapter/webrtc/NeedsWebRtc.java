@@ -9,7 +9,7 @@ import java.net.NetworkInterface;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Skips, with one line that says why, where WebRTC cannot work. */
+/** Skips a test, with a one-line reason, if WebRTC cannot work on this system. */
 public final class NeedsWebRtc {
   private NeedsWebRtc() {}
 
@@ -24,7 +24,7 @@ public final class NeedsWebRtc {
     return addresses().findAny().isPresent();
   }
 
-  /** Returns an IPv4 address of this machine that is not loopback; skips if there is none. */
+  /** Returns a local IPv4 address other than loopback, or skips the test if there is none. */
   static InetAddress ownAddress() {
     Optional<InetAddress> own = addresses().filter(Inet4Address.class::isInstance).findFirst();
     assumeTrue(own.isPresent(), "WebRTC skipped: this machine has no IPv4 address but loopback");

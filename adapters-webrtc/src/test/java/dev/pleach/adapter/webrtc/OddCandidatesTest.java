@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Candidates that the native library cannot read. */
+/** Tests ICE candidates that the native library cannot parse. */
 @Timeout(120)
 @Tag("integration")
 class OddCandidatesTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final CountDownLatch open = new CountDownLatch(1);
 
-  /** One that cannot be read is one path less, and takes none of those behind it along. */
+  /** An unparsable candidate removes one possible path and does not affect later candidates. */
   @Test
   void candidateThatCannotBeRead_costsNoOther() throws Exception {
     NeedsWebRtc.orSkip();
@@ -26,7 +26,7 @@ class OddCandidatesTest {
         new NativeEnd(true, loop) {
           private boolean said;
 
-          /** The first is all that the other side ever hears of. */
+          /** Forwards only the first candidate to the other side, after an unparsable one. */
           @Override
           public void candidate(String mid, int line, String text) {
             if (!said) {
@@ -44,7 +44,8 @@ class OddCandidatesTest {
     NativeEnd other =
         new NativeEnd(false, loop) {
           @Override
-          public void candidate(String mid, int line, String text) {} // kept to itself
+          public void candidate(
+              String mid, int line, String text) {} // This side does not forward its candidates.
         };
     loop.execute(() -> one.offer(other));
     assertThat(open.await(30, TimeUnit.SECONDS)).isTrue();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The contract of transports as a web page has them: one thread for each, also for its listeners,
- * and neither the native library nor a network.
+ * Tests the transport contract under the conditions of a web page. Each transport and its listeners
+ * run on one thread, without the native library or a network.
  */
 @Tag("integration")
 class OneThreadTckTest extends TransportTck {
@@ -36,7 +36,7 @@ class OneThreadTckTest extends TransportTck {
         fault -> {});
   }
 
-  /** Its thread ends when it has had nothing to do for a while. */
+  /** An event loop whose thread ends after being idle for a while. */
   private static final class OneThread implements Loop {
     private final ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A transport in a room, and what it heard. */
+/** A test peer that runs a transport in a room and records its connections, frames and faults. */
 public final class Party implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(30);
   public static final String ROOM = "the-room";
@@ -42,7 +42,7 @@ public final class Party implements AutoCloseable {
     transport.start(this::connected);
   }
 
-  /** Returns a transport as a JVM has it, over signalling servers inside the process. */
+  /** Returns a JVM transport that uses in-process signalling servers. */
   static DataChannelTransport transport(
       SigningKey key, WebRtcOptions options, List<SignalHub> hubs, Consumer<String> faults) {
     return transport(key, options, hubs, new SecureRandom()::nextBytes, faults);
@@ -136,7 +136,8 @@ public final class Party implements AutoCloseable {
     while (!condition.getAsBoolean()) {
       long left = deadline - System.nanoTime();
       if (left <= 0) {
-        throw new AssertionError("not in " + PATIENCE + ": " + what + "; faults: " + faults);
+        throw new AssertionError(
+            "timed out after " + PATIENCE + ": " + what + "; faults: " + faults);
       }
       try {
         wait(Math.max(1, left / 1_000_000));

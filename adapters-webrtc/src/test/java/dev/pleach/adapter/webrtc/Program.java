@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Starts a class of the tests in a JVM of its own. */
+/** Starts a test class as a program in a separate JVM. */
 final class Program {
   private Program() {}
 

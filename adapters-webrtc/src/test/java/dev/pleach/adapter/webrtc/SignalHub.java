@@ -17,13 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/**
- * A signalling server inside the process, with a hand in the messages for those who would cheat.
- */
+/** An in-process signalling server that lets a test modify, drop and inject messages. */
 final class SignalHub {
-  /** What is said, and where it goes. */
+  /** A signalling message with its envelope. */
   record Said(Envelope envelope, SignalJson data) {
-    /** Returns the data once more, to be changed. */
+    /** Returns a copy of the data, which the caller may modify. */
     SignalJson copy() {
       try {
         return SignalJson.parse(data.toString());
@@ -32,7 +30,7 @@ final class SignalHub {
       }
     }
 
-    /** What reaches nobody, in place of what is kept back. */
+    /** Returns a message that reaches no member, to substitute for a dropped or delayed message. */
     static Said toNobody() {
       return new Said(new Envelope("elsewhere", "", "", ""), new SignalJson());
     }
@@ -52,24 +50,27 @@ final class SignalHub {
   private int numbered;
   private Optional<Seat> newest = Optional.empty();
 
-  /** Returns a new client of this server, which tells what it hears on a loop. */
+  /** Returns a new client of this server, which calls its listener on the given event loop. */
   synchronized Signals client(Executor loop) {
     Seat made = new Seat(loop);
     newest = Optional.of(made);
     return made;
   }
 
-  /** Which client comes to the server first is chance; which was made first is not. */
+  /**
+   * Returns the most recently created client. The creation order is deterministic, unlike the order
+   * in which clients connect.
+   */
   private synchronized Seat newest() {
     return newest.orElseThrow();
   }
 
-  /** Changes what is said from here on. */
+  /** Sets a function that transforms all later messages. */
   void tamper(UnaryOperator<Said> change) {
     tamper = change;
   }
 
-  /** The server goes away, or comes back. */
+  /** Stops or restarts the server. */
   void setUp(boolean isUp) {
     THREAD.execute(
         () -> {
@@ -85,7 +86,10 @@ final class SignalHub {
         });
   }
 
-  /** The newest client is killed: for the server it is gone, and the others have been told. */
+  /**
+   * Simulates the death of the newest client. The server removes the client and notifies the other
+   * members.
+   */
   void killNewest() {
     Seat seat = newest();
     CompletableFuture.runAsync(
@@ -97,7 +101,10 @@ final class SignalHub {
         .join();
   }
 
-  /** The newest client loses the server and comes back to it, which has not noticed. */
+  /**
+   * Makes the newest client reconnect without the server noticing the disconnect, which leaves a
+   * stale member behind.
+   */
   void leaveGhost() {
     Seat seat = newest();
     THREAD.execute(
@@ -108,7 +115,8 @@ final class SignalHub {
   }
 
   /**
-   * Says something in a member's name, as a cheating server or a member with an old message may.
+   * Sends a message in the name of a member, as a malicious server or a member that replays an old
+   * message could.
    */
   void inject(Envelope envelope, SignalJson data) {
     THREAD.execute(() -> deliver(envelope, data));

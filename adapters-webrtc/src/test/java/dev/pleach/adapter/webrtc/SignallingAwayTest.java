@@ -18,11 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Servers come and go; connections stay, and a new path is found for one that has lost its own. */
+/**
+ * Tests that connections survive signalling server outages, and that a connection finds a new path
+ * after losing its path.
+ */
 @Timeout(120)
 @Tag("integration")
 class SignallingAwayTest {
-  /** Another path is offered soon after one is lost. */
+  /** Options that start an ICE restart soon after a path is lost. */
   private static final WebRtcOptions HASTY =
       WebRtcOptions.defaults()
           .withLimit(WebRtcOptions.Limit.SILENCE_MILLIS_MAX, 100)
@@ -44,7 +47,7 @@ class SignallingAwayTest {
       hub.setUp(false);
       HostileSignalsTest.exchange(alice, bob);
       hub.setUp(true);
-      alice.connect(carol); // they have all come back by themselves
+      alice.connect(carol); // All peers have rejoined automatically.
       assertThat(alice.closed).isZero();
     }
   }
@@ -60,7 +63,7 @@ class SignallingAwayTest {
     }
   }
 
-  /** Offers of other paths have waited somewhere, and come together. */
+  /** Two ICE restart offers were delayed and arrive together. */
   @Test
   void twoOffersOfAnotherPathAtOnce_areAnsweredOneByOne() throws Exception {
     List<SignalHub.Said> held = new ArrayList<>();
@@ -91,7 +94,7 @@ class SignallingAwayTest {
     }
   }
 
-  /** It was killed, and nobody has said so: whoever answers is another than it was. */
+  /** The peer was killed without notice, so the answer comes from a new instance of the peer. */
   @Test
   void peerThatHasBegunAnew_isSeenByItsAnswer() {
     try (Party alice = new Party(1, List.of(hub), HASTY);
@@ -100,14 +103,14 @@ class SignallingAwayTest {
       hub.killNewest();
       try (Party again = new Party(2, List.of(hub), HASTY)) {
         alice.transport().pathLost(again.id());
-        alice.await("the end", () -> alice.closed == 1);
+        alice.await("the connection to close", () -> alice.closed == 1);
         assertThat(alice.reason).contains("restarted");
         assertThat(alice.faults).isEmpty();
       }
     }
   }
 
-  /** The server restarts just as the offer comes, which so reaches nobody. */
+  /** The server restarts just as the offer arrives, so the offer is not delivered. */
   @Test
   void offerIsLost_isMadeAgainWhenThePeerIsBack() {
     AtomicBoolean lost = new AtomicBoolean();
@@ -128,7 +131,7 @@ class SignallingAwayTest {
     }
   }
 
-  /** The first server takes the offer with it; the other has both all the time. */
+  /** The first server fails and loses the offer. Both peers stay connected to the second server. */
   @Test
   void offerIsLostWithItsServer_isMadeByTheOther() {
     SignalHub other = new SignalHub();
@@ -152,7 +155,7 @@ class SignallingAwayTest {
     }
   }
 
-  /** The first server keeps offers to itself. */
+  /** The first server drops offers. */
   @Test
   void offerIsNotAnswered_isMadeByTheOther() {
     SignalHub other = new SignalHub();
@@ -169,7 +172,7 @@ class SignallingAwayTest {
     }
   }
 
-  /** Both are told of each other by the second server too. */
+  /** Waits until the two peers have also discovered each other through the second server. */
   private static void awaitBothSeen(Party alice, Party bob, SignalHub other) {
     Topic topic = new Topic("seen by " + other);
     List<String> heard = new ArrayList<>();
@@ -182,7 +185,10 @@ class SignallingAwayTest {
     return said.data().text("kind").equals(kind);
   }
 
-  /** The server still believes what was before; who is dialled is where it came to last. */
+  /**
+   * The server still lists the old member id. The dial must use the most recent member id of the
+   * peer.
+   */
   @Test
   void rx5342_goneMembersDoNotBlock() {
     WebRtcOptions patient =
@@ -200,7 +206,9 @@ class SignallingAwayTest {
     }
   }
 
-  /** Frames up to the limit, in 65 pieces from one side and in two from the other. */
+  /**
+   * Sends frames up to the maximum length, in 65 fragments from one side and in two from the other.
+   */
   @Test
   void rx9125_largeMessage() {
     WebRtcOptions small =

@@ -26,7 +26,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Addresses, descriptions, settings, and what is said where the native library cannot load. */
+/**
+ * Tests the validation of room addresses, session descriptions and settings, and the error message
+ * for a native library that cannot load.
+ */
 class SmallPartsTest {
   private static final String HEX = "00:" + "AB:".repeat(30) + "CD";
 
@@ -113,14 +116,17 @@ class SmallPartsTest {
     assertThat(Sdp.isFitCandidate(candidate("224.0.0.1"), true)).isFalse();
   }
 
-  /** Prints what is thought of candidates at addresses, in a process that knows them as names. */
+  /**
+   * Prints whether a candidate with each address is allowed. Runs in a process whose hosts file
+   * defines those addresses as names.
+   */
   public static void main(String[] addresses) {
     for (String address : addresses) {
       System.out.println(address + " " + Sdp.isFitCandidate(candidate(address), false));
     }
   }
 
-  /** To look a name up takes seconds where nobody answers, and the loop would wait for it. */
+  /** A name lookup takes seconds if no DNS server answers, and would block the event loop. */
   @Test
   void numbersThatAreNoAddress_areNotLookedUpAsNames(@TempDir Path folder) throws Exception {
     List<String> names = List.of("999.1.1.1", "256.1.1.1", ".a:b");

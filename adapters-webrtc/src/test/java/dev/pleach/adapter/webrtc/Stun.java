@@ -9,8 +9,8 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 
 /**
- * As much of STUN (RFC 8489) as a test needs: a server that tells everybody the same address, and a
- * question whether a server is there.
+ * A minimal STUN (RFC 8489) server for tests, which reports the same mapped address to every
+ * client. Also provides a probe that checks whether a STUN server responds.
  */
 final class Stun implements AutoCloseable {
   private static final int MAGIC = 0x2112_A442;
@@ -20,7 +20,7 @@ final class Stun implements AutoCloseable {
 
   private final DatagramSocket socket;
 
-  /** Listens on loopback. */
+  /** Starts the server on loopback. */
   Stun(InetSocketAddress told) throws IOException {
     socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
     Thread thread = new Thread(() -> serve(told), "stun");
@@ -57,7 +57,7 @@ final class Stun implements AutoCloseable {
     return answer.array();
   }
 
-  /** Returns true if a server answers in a fifth of a second. */
+  /** Returns true if a server responds within 200 ms. */
   static boolean answers(InetSocketAddress server) throws IOException {
     try (DatagramSocket asking = new DatagramSocket()) {
       asking.setSoTimeout(200);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody else's TURN server, coturn, as the only way between two peers. */
+/** Tests connections whose only path between two peers is coturn, a third-party TURN server. */
 @Tag("interop")
 @Timeout(400)
 class TurnInteropTest {
@@ -104,7 +104,7 @@ class TurnInteropTest {
         Party bob = new Party(2, List.of(hub), relayed("hedge"))) {
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
-      // Nothing else was offered by either side, so nothing else can have been chosen.
+      // Neither side offered any other candidate, so no other path can have been selected.
       assertThat(lines.candidates())
           .isNotEmpty()
           .allMatch(line -> line.contains(" typ relay "), "a relay");
@@ -122,7 +122,7 @@ class TurnInteropTest {
     }
   }
 
-  /** The relay dies with all that it knew of us; another takes its place. */
+  /** The relay is killed and loses all allocations. A new relay process replaces it. */
   @Test
   void relayIsLost_theConnectionFindsAnotherWayAndLosesNothing() throws Exception {
     try (Party alice = new Party(1, List.of(hub), relayed("hedge"));

@@ -8,7 +8,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of discovery, over a signalling server inside the process. */
+/**
+ * Tests the WebRTC transport against the peer discovery contract, with an in-process signalling
+ * server.
+ */
 @Tag("integration")
 class WebRtcDiscoveryTckTest extends DiscoveryTck {
   private final SignalHub hub = new SignalHub();

@@ -8,10 +8,12 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of transports, over a signalling server inside the process. */
+/**
+ * Tests the WebRTC transport against the transport contract, with an in-process signalling server.
+ */
 @Tag("integration")
 class WebRtcTransportTckTest extends TransportTck {
-  /** What cannot be set up is given up soon: dials that must fail wait for that. */
+  /** A short set-up timeout, because dials that must fail wait for this timeout. */
   private static final WebRtcOptions SOON =
       WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 10_000);
 
