@@ -18,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import org.junit.jupiter.api.Test;
 
-/** The messages of a channel, without a channel. */
+/** Tests the framing and flow control of {@link DataConnection} without a real data channel. */
 class DataConnectionTest implements DataConnection.Owner, Loop, TransportListener {
   private final List<byte[]> sent = new ArrayList<>();
   private final List<byte[]> heard = new ArrayList<>();
@@ -48,7 +48,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   @Test
   void frameBeforeTheProof_isRefused() {
     connection.message(last(1));
-    assertThat(faults).containsExactly("something before the proof");
+    assertThat(faults).containsExactly("a message before the proof");
     connection.message(new byte[] {DataConnection.PROOF});
     assertThat(faults).hasSize(1);
     assertThat(heard).isEmpty();
@@ -82,7 +82,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     }
     assertThat(faults).isEmpty();
     connection.message(new byte[] {DataConnection.LAST, 1});
-    assertThat(faults).containsExactly("a frame of no or too many bytes");
+    assertThat(faults).containsExactly("a frame that is empty or too long");
   }
 
   @Test
@@ -142,7 +142,8 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
             .filter(message -> message[0] == DataConnection.CREDIT)
             .mapToLong(message -> ByteBuffer.wrap(message).getInt(1))
             .sum();
-    assertThat(granted).isEqualTo(18 * 60_064L); // the first lot over a quarter of the window
+    assertThat(granted)
+        .isEqualTo(18 * 60_064L); // The first batch that exceeds a quarter of the window.
   }
 
   @Test
@@ -157,7 +158,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     buffered = 2 << 20;
     credit(10 << 20);
     run();
-    assertThat(bytesSent() - first).as("until the buffer is looked at").isLessThan(400_000);
+    assertThat(bytesSent() - first).as("until the buffered amount is checked").isLessThan(400_000);
     buffered = 0;
     run();
     run();
@@ -183,7 +184,10 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     assertThat(heard).isEmpty();
   }
 
-  /** The other end is through with the handshake and sends, while we are still at it. */
+  /**
+   * The other end has finished the handshake and sends data, while this end is still in the
+   * handshake.
+   */
   @Test
   void rx9125_requestBeforeHandshake() {
     connection.message(new byte[] {DataConnection.PROOF});
@@ -195,14 +199,15 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     assertThat(heard).containsExactly(new byte[] {9}, new byte[] {1}, new byte[] {2, 3});
   }
 
-  /** What takes the place of a connection is reported by whoever has just closed the old one. */
+  /** The thread that has just closed the old connection goes on to report its replacement. */
   @Test
   void closedByTwoAtOnce_theEndIsInTheLaneWhenEitherReturns() throws Exception {
     for (int i = 0; i < 20; i++) {
       DataConnectionTest fresh = new DataConnectionTest();
       fresh.prove();
       for (int frame = 0; frame < 50_000; frame++) {
-        fresh.connection.send(new byte[1]); // most stay unsent: to forget them takes a while
+        fresh.connection.send(
+            new byte[1]); // Most frames stay queued, so discarding them takes a while.
       }
       CyclicBarrier start = new CyclicBarrier(2);
       Thread other =
