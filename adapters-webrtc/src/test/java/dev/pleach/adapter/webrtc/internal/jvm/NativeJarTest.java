@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the Maven classifier and the installation instructions of {@link NativeJar}. */
 class NativeJarTest {
   @Test
   void of_javaSystemProperties_returnsTheMavenClassifier() {
