@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which offers belong to a connection, without a network: nothing that is asked for happens. */
+/**
+ * Tests which offers a {@link Meeting} accepts. There is no network, and scheduled tasks never run.
+ */
 @Tag("integration")
 class MeetingTest implements Meeting.Host {
   private static final byte[] NONCE = new byte[32];
@@ -77,7 +79,10 @@ class MeetingTest implements Meeting.Host {
     }
   }
 
-  /** Our proof has reached the peer, and its own went with the path. */
+  /**
+   * The local proof has reached the peer, but the proof of the peer was lost together with the
+   * path.
+   */
   @Test
   void peerThatMetUsBeforeWeMetIt_mayOfferAnotherPath() throws SignalFault {
     meeting.channelOpen();
@@ -87,7 +92,7 @@ class MeetingTest implements Meeting.Host {
     assertThatThrownBy(() -> meeting.takeRestart(NONCE, sdp, 3)).isInstanceOf(SignalFault.class);
   }
 
-  /** It cannot know that yet. */
+  /** The peer cannot know yet that the session has ended. */
   @Test
   void peerThatOffersAnotherPathForWhatIsOver_isNotBlamed() throws SignalFault {
     meeting.fail("for a test");
@@ -101,7 +106,9 @@ class MeetingTest implements Meeting.Host {
         .hasMessageContaining("a second offer in one attempt");
   }
 
-  /** The library throws an error for it, which must not reach the loop. */
+  /**
+   * The native library throws an error for this offer, and the error must not reach the event loop.
+   */
   @Test
   void offerThatCannotBeRead_isRefusedAndEndsItsAttempt() {
     meeting.free();

@@ -8,9 +8,9 @@ import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How many offers are taken, by a clock that stands until it is moved. */
+/** Tests the limits of {@link OfferCount} with a manually advanced clock. */
 class OfferCountTest {
-  private long now = Long.MAX_VALUE - 5; // a clock may pass from the largest number to the smallest
+  private long now = Long.MAX_VALUE - 5; // A clock may wrap from the largest value to the smallest.
   private final OfferCount offers =
       new OfferCount(
           WebRtcOptions.defaults()

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is done about a lost path, and when; without a path and a clock. */
+/** Tests the timing of ICE restarts in {@link Outages} with a simulated connection and clock. */
 class OutagesTest implements Outages.Hands {
   private record Timer(long at, Runnable task) {}
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** What is kept of what a signalling server says. */
+/** Tests which events of a signalling server {@link Rooms} records. */
 class RoomsTest implements Rooms.Listener {
   private final Rooms rooms = new Rooms(Party.key(1), WebRtcOptions.defaults(), this);
   private final List<String> changes = new ArrayList<>();
@@ -97,7 +97,7 @@ class RoomsTest implements Rooms.Listener {
     changes.add(line);
   }
 
-  /** Hands its listener out, and says nothing by itself. */
+  /** A signalling client that exposes its listener and sends no events of its own. */
   private static final class Mute implements Signals {
     private Listener heard;
 
