@@ -37,7 +37,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client of signalling servers that say too much, or nonsense. */
+/**
+ * Tests {@link WebSocketSignals} against signalling servers that send too many messages or invalid
+ * messages.
+ */
 @Tag("long")
 @Timeout(120)
 class OddServerTest implements Signals.Listener {
@@ -202,7 +205,10 @@ class OddServerTest implements Signals.Listener {
     assertThat(next()).isEqualTo("up 0");
   }
 
-  /** As fast as the network goes, if its word alone counted. */
+  /**
+   * If the client used only the delay that the server states, it would reconnect as fast as the
+   * network allows.
+   */
   @Test
   void serverThatSaysComeBackAtOnceEachTime_isDialledWithGrowingWaits() throws Exception {
     for (int i = 0; i < 3; i++) {
@@ -216,7 +222,7 @@ class OddServerTest implements Signals.Listener {
         .startsWith(500, 1_000, 2_000);
   }
 
-  /** Such as the page of a network that wants a password first. */
+  /** An example is the login page of a captive portal. */
   @Test
   void serverThatAnswersSomethingElseAndNeverEnds_isGivenUp() throws Exception {
     try (Socket page = dialledAnew()) {
@@ -252,7 +258,7 @@ class OddServerTest implements Signals.Listener {
     listening.close();
     client.close();
     assertThat(next()).startsWith("down");
-    assertThat(next()).contains("cannot reach ws://127.0.0.1", "nobody listens there");
+    assertThat(next()).contains("cannot reach ws://127.0.0.1", "connection refused");
   }
 
   @Test
@@ -265,7 +271,7 @@ class OddServerTest implements Signals.Listener {
     }
   }
 
-  /** Fails if it does not come; a reset is an end as well. */
+  /** Reads until the connection ends, and fails on a timeout. A reset also counts as the end. */
   private static void readToTheEnd(Socket socket) throws IOException {
     socket.setSoTimeout(30_000);
     try {
@@ -288,7 +294,10 @@ class OddServerTest implements Signals.Listener {
     assertThat(said()).contains("\"ping\"");
   }
 
-  /** To be named anew would make us forget who is there. */
+  /**
+   * Another join would make the server list the members again, and the client would discard the
+   * members that it knows.
+   */
   @Test
   void roomThatWasRefusedAndIsEnteredThen_isNotAskedForAgain() throws Exception {
     hear(WELCOME, "up 0");
@@ -316,7 +325,10 @@ class OddServerTest implements Signals.Listener {
     }
   }
 
-  /** More of them than messages may wait, and a server that takes hardly any. */
+  /**
+   * There are more hellos than the message queue can contain, and the server has a very low rate
+   * limit.
+   */
   @Test
   void membersWithoutEnd_areGreetedBehindAllElse() throws Exception {
     hear(welcome(400), "up 0");
@@ -325,7 +337,7 @@ class OddServerTest implements Signals.Listener {
     loop.execute(() -> signals.send(envelope, new SignalJson()));
     hear(welcome(1 << 20), "up 0");
     assertThat(saidUntil("\"x\"")).hasSizeLessThan(10);
-    assertThat(heard).as("the line stays").isEmpty();
+    assertThat(heard).as("the connection stays open").isEmpty();
   }
 
   @Test
@@ -371,7 +383,7 @@ class OddServerTest implements Signals.Listener {
     return texts;
   }
 
-  /** Returns a short text that the client said. */
+  /** Reads one short text message from the client. */
   private String said() throws IOException {
     DataInputStream in = new DataInputStream(client.getInputStream());
     assertThat(in.readUnsignedByte()).isEqualTo(0x81);
@@ -384,7 +396,7 @@ class OddServerTest implements Signals.Listener {
     return new String(masked, StandardCharsets.UTF_8);
   }
 
-  // ---- what is heard
+  // ---- listener callbacks
 
   @Override
   public void up(List<IceServer> iceServers) {

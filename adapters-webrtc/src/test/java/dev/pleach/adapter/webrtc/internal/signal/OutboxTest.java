@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
-/** What a client says first when it has much to say, by a clock that is moved by hand. */
+/**
+ * Tests the send order and the rate limit of {@link Outbox} under load, with a manually advanced
+ * clock.
+ */
 class OutboxTest {
   private record Alarm(long at, Runnable task) implements Comparable<Alarm> {
     @Override
@@ -42,7 +45,10 @@ class OutboxTest {
     now = millis;
   }
 
-  /** As many as a server lets a client be in, each with as many others as it takes. */
+  /**
+   * Queues hellos for the maximum number of rooms that a server allows, each with the maximum
+   * number of other members.
+   */
   private void comeIntoFullRooms() {
     for (int room = 0; room < 64; room++) {
       for (int member = 0; member < 31; member++) {
