@@ -1,4 +1,5 @@
-// node echo.mjs URL ROOM: a werift peer that waits to be dialled and echoes frames.
+// Runs a werift peer that echoes every frame. Usage: node echo.mjs URL ROOM [dial]
+// The peer waits to be dialled. With a third argument, it dials every peer that it finds.
 import { RTCPeerConnection } from 'werift';
 import { PleachPeer } from './pleach-peer.mjs';
 

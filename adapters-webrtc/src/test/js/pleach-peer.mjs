@@ -1,5 +1,5 @@
-// A peer by docs/SIGNALLING.md, without any library: runs in a browser, and on Node with an
-// RTCPeerConnection given to it.
+// Implements the peer protocol of docs/SIGNALLING.md without any library. Runs in a browser, and on
+// Node.js if the caller supplies an RTCPeerConnection implementation.
 
 const utf8 = new TextEncoder();
 const ALPHABET = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
@@ -35,7 +35,9 @@ function unbase58(text) {
 const peerId = (key) => base58([...PREFIX, ...key]);
 const keyOf = (peer) => {
   const bytes = unbase58(peer);
-  if (bytes.length !== 38 || PREFIX.some((b, i) => bytes[i] !== b)) throw new Error('no peer id');
+  if (bytes.length !== 38 || PREFIX.some((b, i) => bytes[i] !== b)) {
+    throw new Error('not a peer id');
+  }
   return Uint8Array.from(bytes.slice(6));
 };
 
@@ -63,8 +65,8 @@ async function verify(peer, signature, message) {
 }
 
 /**
- * A member of one room of one server, which waits to be dialled or dials a peer. Frames may follow
- * as soon as onChannel returns, so it sets onFrame before it awaits anything.
+ * Joins one room on one signalling server, and accepts connections or dials peers. Frames may
+ * arrive as soon as onChannel returns, so onChannel must set onFrame before its first await.
  */
 export class PleachPeer {
   constructor({ url, room, token, rtc, onPeer = () => {}, onChannel = () => {} }) {
@@ -78,12 +80,14 @@ export class PleachPeer {
     this.key = new Uint8Array(await crypto.subtle.exportKey('raw', this.pair.publicKey));
     this.peer = peerId(this.key);
     this.socket = new WebSocket(this.url);
-    // One after the other: what is signed is checked asynchronously, and order counts.
+    // Handle messages one at a time, because signature checks are asynchronous and order matters.
     let queue = Promise.resolve();
     this.socket.onmessage = (event) => {
-      queue = queue.then(() => this.heard(JSON.parse(event.data))).catch((e) => this.fault(e));
+      queue = queue
+        .then(() => this.handleMessage(JSON.parse(event.data)))
+        .catch((e) => this.fault(e));
     };
-    // Whoever is silent for two minutes is taken to be gone.
+    // The server disconnects a client that is silent for two minutes.
     const beat = setInterval(() => {
       if (this.socket.readyState === 1) this.socket.send('{"type":"ping"}');
     }, PING_MILLIS);
@@ -99,12 +103,12 @@ export class PleachPeer {
     return new Uint8Array(await crypto.subtle.sign('Ed25519', this.pair.privateKey, message));
   }
 
-  say(to, connection, data) {
+  sendSignal(to, connection, data) {
     this.socket.send(
       JSON.stringify({ type: 'signal', room: this.room, to, connection, data }));
   }
 
-  async heard(message) {
+  async handleMessage(message) {
     if (message.type === 'welcome') {
       this.id = message.id;
       this.socket.send(JSON.stringify({ type: 'join', room: this.room, token: this.token }));
@@ -122,7 +126,7 @@ export class PleachPeer {
   async hello(member) {
     const sig = base64url(
       await this.sign(statement('pleach/webrtc/hello/1', this.room, this.id, member)));
-    this.say(member, '', { kind: 'hello', peer: this.peer, sig });
+    this.sendSignal(member, '', { kind: 'hello', peer: this.peer, sig });
   }
 
   async signal(from, connection, data) {
@@ -135,27 +139,27 @@ export class PleachPeer {
       await verify(data.peer, unbase64url(data.sig), statement('pleach/webrtc/offer/1', this.room,
         from, this.id, connection, unbase64url(data.nonce), '', data.sdp));
       const attempt = this.attempt(data.peer, from, connection, false);
-      attempt.itsNonce = unbase64url(data.nonce);
+      attempt.remoteNonce = unbase64url(data.nonce);
       await attempt.pc.setRemoteDescription({ type: 'offer', sdp: data.sdp });
-      attempt.itsFingerprint = fingerprint(data.sdp);
+      attempt.remoteFingerprint = fingerprint(data.sdp);
       const answer = await attempt.pc.createAnswer();
       await attempt.pc.setLocalDescription(answer);
-      await attempt.describe('answer', attempt.itsNonce);
+      await attempt.describe('answer', attempt.remoteNonce);
       await attempt.candidates();
     } else if (data.kind === 'answer') {
       const attempt = this.attempts.get(connection);
-      if (!attempt || attempt.peer !== data.peer) throw new Error('an answer to nothing');
+      if (!attempt || attempt.peer !== data.peer) throw new Error('an answer without an offer');
       await verify(data.peer, unbase64url(data.sig), statement('pleach/webrtc/answer/1', this.room,
         from, this.id, connection, unbase64url(data.nonce), attempt.nonce, data.sdp));
-      attempt.itsNonce = unbase64url(data.nonce);
-      attempt.itsFingerprint = fingerprint(data.sdp);
+      attempt.remoteNonce = unbase64url(data.nonce);
+      attempt.remoteFingerprint = fingerprint(data.sdp);
       await attempt.pc.setRemoteDescription({ type: 'answer', sdp: data.sdp });
       await attempt.candidates();
     } else if (data.kind === 'candidate') {
       const attempt = this.attempts.get(connection);
       if (attempt) {
-        attempt.early.push(data);
-        if (attempt.itsFingerprint && attempt.pc.localDescription) await attempt.candidates();
+        attempt.pendingCandidates.push(data);
+        if (attempt.remoteFingerprint && attempt.pc.localDescription) await attempt.candidates();
       }
     }
   }
@@ -177,16 +181,16 @@ export class PleachPeer {
   }
 }
 
-/** One connection: its set-up, the proof, and frames with credit. */
+/** Sets up and authenticates one connection, and exchanges frames with flow control. */
 class Attempt {
   constructor(host, peer, member, connection, offers) {
     Object.assign(this, { host, peer, member, connection, offers });
     this.pc = new host.rtc({ iceServers: [] });
     this.nonce = crypto.getRandomValues(new Uint8Array(32));
-    this.early = [];
-    this.unsaid = [];
+    this.pendingCandidates = [];
+    this.unsentCandidates = [];
     this.onFrame = () => {
-      throw new Error('a frame, and nobody listens');
+      throw new Error('a frame arrived before onFrame was set');
     };
     this.partial = [];
     this.owed = 0;
@@ -201,8 +205,8 @@ class Attempt {
         line: candidate.sdpMLineIndex ?? 0,
         candidate: candidate.candidate,
       };
-      if (this.described) this.host.say(this.member, this.connection, data);
-      else this.unsaid.push(data);
+      if (this.described) this.host.sendSignal(this.member, this.connection, data);
+      else this.unsentCandidates.push(data);
     };
   }
 
@@ -211,14 +215,15 @@ class Attempt {
     this.fingerprint = fingerprint(sdp);
     const sig = base64url(await this.host.sign(statement(`pleach/webrtc/${kind}/1`, this.host.room,
       this.host.id, this.member, this.connection, this.nonce, answered, sdp)));
-    this.host.say(this.member, this.connection,
+    this.host.sendSignal(this.member, this.connection,
       { kind, peer: this.host.peer, nonce: base64url(this.nonce), sdp, sig });
     this.described = true;
-    this.unsaid.forEach((data) => this.host.say(this.member, this.connection, data));
+    this.unsentCandidates.forEach(
+      (data) => this.host.sendSignal(this.member, this.connection, data));
   }
 
   async candidates() {
-    for (const data of this.early.splice(0)) {
+    for (const data of this.pendingCandidates.splice(0)) {
       await this.pc.addIceCandidate(
         { candidate: data.candidate, sdpMid: data.mid, sdpMLineIndex: data.line });
     }
@@ -230,17 +235,17 @@ class Attempt {
     let queue = Promise.resolve();
     channel.onmessage = (event) => {
       const bytes = new Uint8Array(event.data);
-      // What follows the proof waits until that is checked, and then goes first.
+      // Messages after the proof wait until the proof is verified, and then precede newer messages.
       if (this.isProven) this.message(bytes).catch((e) => this.refuse(e));
       else queue = queue.then(() => this.message(bytes)).catch((e) => this.refuse(e));
     };
-    // The answering side sends its proof in message(): Chromium may drop what is sent earlier.
+    // The answering side sends its proof in message(), because Chromium may drop earlier messages.
     if (this.offers) channel.onopen = () => this.prove().catch((e) => this.refuse(e));
   }
 
   async prove() {
     const signature = await this.host.sign(statement('pleach/webrtc/proof/1', this.fingerprint,
-      this.itsFingerprint, this.itsNonce, this.host.key, keyOf(this.peer)));
+      this.remoteFingerprint, this.remoteNonce, this.host.key, keyOf(this.peer)));
     const proof = new Uint8Array(101);
     proof[0] = 1;
     proof.set(this.host.key, 1);
@@ -257,10 +262,10 @@ class Attempt {
 
   async message(bytes) {
     if (!this.isProven) {
-      if (bytes[0] !== 1 || bytes.length !== 101) throw new Error('something before the proof');
+      if (bytes[0] !== 1 || bytes.length !== 101) throw new Error('a message before the proof');
       if (peerId(bytes.slice(1, 33)) !== this.peer) throw new Error('the proof of another peer');
       await verify(this.peer, bytes.slice(33, 97), statement('pleach/webrtc/proof/1',
-        this.itsFingerprint, this.fingerprint, this.nonce, keyOf(this.peer), this.host.key));
+        this.remoteFingerprint, this.fingerprint, this.nonce, keyOf(this.peer), this.host.key));
       this.credit = new DataView(bytes.buffer, bytes.byteOffset).getUint32(97);
       if (!this.offers) await this.prove();
       this.isProven = true;
@@ -297,9 +302,9 @@ class Attempt {
     }
   }
 
-  /** Sends a frame whole; the caller looks at credit and bufferedAmount. */
+  /** Sends a complete frame. The caller must check credit and bufferedAmount. */
   send(frame, messageBytes = 16384) {
-    if (frame.length < 1 || frame.length > FRAME_BYTES_MAX) throw new Error('no frame');
+    if (frame.length < 1 || frame.length > FRAME_BYTES_MAX) throw new Error('invalid frame length');
     this.credit -= frame.length + 64;
     for (let from = 0; from < frame.length; from += messageBytes - 1) {
       const part = frame.subarray(from, Math.min(frame.length, from + messageBytes - 1));
