@@ -12,7 +12,7 @@
 
   <artifactId>pleach-simulator</artifactId>
   <name>Pleach simulator</name>
-  <description>A whole network in one thread from one seed.</description>
+  <description>Simulates a network of replicas deterministically, in one thread and from one seed.</description>
 
   <properties>
     <pleach.test.forks>${pleach.test.forksWhileWaiting}</pleach.test.forks>

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Replicas in virtual time, on a seeded network with faults. */
+/** Runs replicas in virtual time on a simulated network with seeded fault injection. */
 @NullMarked
 module dev.pleach.simulator {
   requires static transitive org.jspecify;

@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * A lane on the timeline that is busy while it computes: each task takes as long in virtual time as
- * its work does by some measure, and those behind it wait. By the processor's time an engine has a
- * core to itself, however loaded the machine is, while the peers around it cost nothing; by work
- * that is counted all runs of a seed are the same.
+ * Runs tasks one at a time on the timeline, and lets each task consume virtual time. The duration
+ * of a task is the amount of work that a work meter reports, and later tasks wait for that
+ * duration.
+ *
+ * <p>If the meter measures CPU time, the engine behaves as if it had a dedicated core, regardless
+ * of the load on the machine, and the other peers cost nothing. If the meter counts operations, all
+ * runs with the same seed are identical.
  */
 final class BusyLane implements Scheduler, Ticker {
   private final Timeline timeline;
@@ -23,9 +26,9 @@ final class BusyLane implements Scheduler, Ticker {
   private long longest;
 
   /**
-   * A lane with nothing to do.
+   * Creates a scheduler with an empty queue.
    *
-   * @param work measures it
+   * @param work measures the work of each task
    */
   BusyLane(Timeline timeline, Incarnation incarnation, FloodCase.Labour work) {
     this.timeline = timeline;
@@ -65,7 +68,7 @@ final class BusyLane implements Scheduler, Ticker {
     wake();
   }
 
-  /** Returns the work of the longest task so far, nanoseconds. */
+  /** Returns the work of the longest task so far, in nanoseconds. */
   long longest() {
     return longest;
   }
@@ -74,7 +77,7 @@ final class BusyLane implements Scheduler, Ticker {
     longest = 0;
   }
 
-  /** Time as the engine sees it: it goes on while the engine computes. */
+  /** Returns the time that the engine observes, which also advances while a task runs. */
   @Override
   public long nanos() {
     long own = isRunning ? work.getAsLong() - workAtBegin : 0;

@@ -5,7 +5,10 @@ import dev.pleach.port.PeerId;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-/** A real engine to which computing takes time ({@link BusyLane}), with a disk of its own. */
+/**
+ * Runs a real engine with its own disk on a {@link BusyLane}, so that the engine's computation
+ * consumes virtual time.
+ */
 final class BusyPeer {
   private final SimulatedKeys keys;
   private final EnginePeer.Setting setting;
@@ -14,9 +17,9 @@ final class BusyPeer {
   private final EnginePeer engine;
 
   /**
-   * Starts one.
+   * Creates and starts a peer.
    *
-   * @param work measures what it computes
+   * @param work measures the work of the peer's engine
    */
   BusyPeer(
       SimulatedWorld world,
@@ -61,7 +64,7 @@ final class BusyPeer {
     return disk;
   }
 
-  /** Returns true if this peer has all blocks that are on another disk. */
+  /** Returns true if this peer has all blocks that are on the given disk. */
   boolean hasAllOf(SimulatedDisk full) {
     return IntStream.range(0, setting.documents())
         .mapToObj(number -> setting.document(number).documentId())

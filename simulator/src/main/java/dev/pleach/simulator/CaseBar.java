@@ -1,37 +1,44 @@
 package dev.pleach.simulator;
 
 /**
- * What a case may cost at most, as the median of twenty seeds.
+ * The upper limits for the cost of a measured case. The limits apply to the median of twenty seeds.
  *
- * @param roundTrips until both hold everything
- * @param scopeBytes greetings, and whatever finds out which documents differ; 0 in a case that is
- *     measured from a document's own messages on
- * @param otherBytes what else is neither blocks nor signatures, without packs' framing
- * @param packFraming what each pack may add to that
+ * @param roundTrips the round trips until both peers have all blocks
+ * @param scopeBytes the bytes of handshakes and of the messages that find the differing documents;
+ *     0 for a case whose measurement starts at the first message about a document
+ * @param otherBytes all other bytes that are neither blocks nor signatures, excluding the framing
+ *     of packs
+ * @param packFraming the bytes that each pack may add to {@code otherBytes}
  */
 record CaseBar(double roundTrips, long scopeBytes, long otherBytes, int packFraming) {
-  /** Bodies and signatures of packs beside the blocks' canonical bytes. */
+  /**
+   * The limit for the size of pack bodies and signatures, as a multiple of the blocks' canonical
+   * bytes.
+   */
   static final double PACK_RATIO = 1.01;
 
   private static final int PACK_FRAMING = 24;
   private static final int BEHIND_BYTES = 300;
   private static final int BOTH_BYTES = 400;
 
-  /** Of each author who wrote, if the tips are few enough to be listed. */
+  /** The bytes allowed for each author who wrote, if there are few enough tips to list them. */
   private static final int LISTED_AUTHOR_BYTES = 50;
 
-  /** Of each author who wrote among more than are listed. */
+  /** The bytes allowed for each author who wrote, if there are too many authors to list. */
   private static final int SKETCHED_AUTHOR_BYTES = 140;
 
   private static final int LISTED_AUTHORS_MAX = 100;
   private static final int CHANGED_DOCUMENT_BYTES = 200;
 
-  /** The side that asks is behind, and the other one has nothing to ask. */
+  /** Returns the budget for the case in which only the requesting peer lacks blocks. */
   static CaseBar behind() {
     return new CaseBar(1, 0, BEHIND_BYTES, PACK_FRAMING);
   }
 
-  /** Both have written: two tips differ of each author who did; packs' framing counts as well. */
+  /**
+   * Returns the budget for the case in which both peers have written. Two tips differ for each
+   * author who wrote. The framing of packs is included in the byte limit.
+   */
   static CaseBar both(int authors, int changedAuthors, int equivocators) {
     boolean isListed = authors <= LISTED_AUTHORS_MAX;
     int perAuthor = isListed ? LISTED_AUTHOR_BYTES : SKETCHED_AUTHOR_BYTES;
@@ -40,7 +47,7 @@ record CaseBar(double roundTrips, long scopeBytes, long otherBytes, int packFram
         isDirect ? 1.5 : 2.5, 0, Math.max(BOTH_BYTES, (long) perAuthor * changedAuthors), 0);
   }
 
-  /** Some documents of a collection have changed, in whichever of the two. */
+  /** Returns the budget for a collection in which some documents have changed on either peer. */
   static CaseBar collection(int changed, boolean isWarm) {
     long others = (long) CHANGED_DOCUMENT_BYTES * changed;
     if (changed == 0) {
@@ -53,7 +60,7 @@ record CaseBar(double roundTrips, long scopeBytes, long otherBytes, int packFram
     return new CaseBar(isWarm ? 3 : 4, Math.max(100_000, 75L * changed), others, 0);
   }
 
-  /** What may be neither blocks nor signatures, in all. */
+  /** Returns the limit for the total of all bytes that are neither blocks nor signatures. */
   long overheadBytes(long packs) {
     return scopeBytes + otherBytes + packFraming * packs;
   }

@@ -3,15 +3,15 @@ package dev.pleach.simulator;
 import java.time.Duration;
 
 /**
- * The network of a measured case: unlimited bandwidth, and computing takes no time.
+ * The network conditions of a measured case. Bandwidth is unlimited, and computation takes no time.
  *
- * @param roundTrip without jitter
- * @param loss probability that a frame never arrives
- * @param duplication probability that a frame arrives twice
- * @param warm whether the peers have met before the difference came about, and restarted since
+ * @param roundTrip the round-trip time, which has no jitter
+ * @param loss the probability that a frame never arrives
+ * @param duplication the probability that a frame arrives twice
+ * @param warm whether the peers synced before their data diverged, and have restarted since
  */
 public record CaseConditions(Duration roundTrip, double loss, double duplication, boolean warm) {
-  /** 100 ms, nothing lost, strangers. */
+  /** A round trip of 100 ms, no loss, and peers that have never synced with each other. */
   public static final CaseConditions DEFAULT =
       new CaseConditions(Duration.ofMillis(100), 0, 0, false);
 

@@ -10,20 +10,21 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * What a {@link DocumentCase} or {@link CollectionCase} measured, what it may be, and what other
- * ways would cost.
+ * The measurements of a {@link DocumentCase} or {@link CollectionCase}, together with the cost
+ * limits and the costs of alternative sync algorithms. A component whose name ends in {@code Bar}
+ * is an upper limit.
  *
- * @param result the costs of the whole meeting
- * @param packs packs and pushes sent, both ways
- * @param scopeBytes of a collection: greetings and whatever served to find out which documents
- *     differ
- * @param rttsBar round trips that it may take
- * @param overheadBar bytes that may be neither blocks nor signatures
- * @param scopeBar of these, the scope bytes
- * @param boundBytes fewest bytes in which the difference can be said
- * @param comparisons costs of other ways, by their names
- * @param trace hash over every byte of the whole story, when it was sent and by whom: the same for
- *     the same options and seed, on every runtime
+ * @param result the costs of the complete sync
+ * @param packs the number of packs and pushes sent in both directions
+ * @param scopeBytes for a collection, the bytes of handshakes and of the messages that find the
+ *     differing documents
+ * @param rttsBar the limit for the number of round trips
+ * @param overheadBar the limit for the bytes that are neither blocks nor signatures
+ * @param scopeBar the part of {@code overheadBar} that is the limit for {@code scopeBytes}
+ * @param boundBytes the information-theoretic minimum of bytes needed to encode the difference
+ * @param comparisons the costs of alternative algorithms, by name
+ * @param trace a hash of every byte sent in the run, with its time and sender; equal options and
+ *     seeds give the same hash on every runtime
  */
 public record CaseReport(
     CaseResult result,
@@ -56,12 +57,17 @@ public record CaseReport(
         seen.trace());
   }
 
-  /** Returns bodies and signatures of packs, as a multiple of the missing blocks' bytes. */
+  /**
+   * Returns the size of pack bodies and signatures as a multiple of the size of the missing blocks.
+   */
   public double packRatio() {
     return result.blockBytes() == 0 ? 0 : (double) result.packBytes() / result.blockBytes();
   }
 
-  /** Returns all that was measured and is worth a median, each with its bar and its rivals. */
+  /**
+   * Returns the measurements for which a median is meaningful, each with its limit and its
+   * comparison values.
+   */
   public List<Figure> figures() {
     List<Figure> figures = new ArrayList<>();
     figures.add(
@@ -100,7 +106,7 @@ public record CaseReport(
     return java.util.Objects.requireNonNull(comparisons.get(name));
   }
 
-  /** Returns the one line of JSON that {@code pleach simulate} prints. */
+  /** Returns the single line of JSON that {@code pleach simulate} prints. */
   public String toJson() {
     String common = result.toJson();
     return common.substring(0, common.length() - 1) + more() + "}";

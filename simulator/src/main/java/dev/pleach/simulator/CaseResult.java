@@ -6,19 +6,22 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a case measured.
+ * The measurements from one run of a case.
  *
- * @param converged whether all peers came to hold and show the same
- * @param rtts round trips from the first byte until all held everything
- * @param overheadBytes all bytes both ways, frame lengths included, less {@code packBytes}
- * @param packBytes bodies and signatures of packs and pushes
- * @param blockBytes canonical bytes of the missing blocks
- * @param missingBlocks blocks that peers lacked in the beginning, added up over the peers
- * @param duplicateBlocks blocks sent to a peer that held them or had been sent them before
- * @param simulatedMillis virtual time from the first byte until all held everything
- * @param faults all that went wrong on purpose
- * @param seed of all chance
- * @param proofs authors of whom every peer has noted that they forked their chain
+ * @param converged whether all peers ended with the same blocks and the same visible data
+ * @param rtts the round trips from the first byte until all peers had all blocks
+ * @param overheadBytes all bytes in both directions, including the length prefixes of frames, minus
+ *     {@code packBytes}
+ * @param packBytes the bytes of the bodies and signatures of packs and pushes
+ * @param blockBytes the canonical bytes of the missing blocks
+ * @param missingBlocks the number of blocks that were missing at the start, summed over all peers
+ * @param duplicateBlocks the number of blocks sent to a peer that already had them or had already
+ *     been sent them
+ * @param simulatedMillis the virtual time from the first byte until all peers had all blocks
+ * @param faults the number of injected faults
+ * @param seed the seed of all randomness
+ * @param proofs the number of authors for whom every peer has recorded an equivocation (a fork of
+ *     the author's chain)
  */
 public record CaseResult(
     boolean converged,
@@ -32,7 +35,10 @@ public record CaseResult(
     long faults,
     long seed,
     int proofs) {
-  /** Returns what was metered until both peers held everything, or until that was given up. */
+  /**
+   * Builds a result from the traffic that was measured until both peers had all blocks, or until
+   * the run timed out.
+   */
   static CaseResult of(
       boolean converged, long endNanos, WireMeter meter, Gap gap, Measured measured) {
     long took = endNanos - meter.beganNanos().orElse(endNanos);
@@ -51,10 +57,10 @@ public record CaseResult(
         measured.proofs());
   }
 
-  /** What a case knows that no meter sees. */
+  /** The facts about a run that the wire meter cannot observe. */
   record Measured(long seed, Duration roundTrip, long faults, int proofs) {}
 
-  /** Returns the one line of JSON that {@code pleach simulate} prints. */
+  /** Returns the single line of JSON that {@code pleach simulate} prints. */
   public String toJson() {
     return String.format(
         Locale.ROOT,

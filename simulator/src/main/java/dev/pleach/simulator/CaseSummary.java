@@ -6,11 +6,14 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Several runs of one case, with different seeds: medians and maxima of all figures. */
+/**
+ * Computes the median and the maximum of each measurement over several runs of one case with
+ * different seeds.
+ */
 public final class CaseSummary {
   private final List<CaseReport> reports = new ArrayList<>();
 
-  /** The runs' values of one figure. */
+  /** The values of one measurement in all runs. */
   private record Row(List<Figure> values) {
     String name() {
       return values.get(0).name();
@@ -46,7 +49,7 @@ public final class CaseSummary {
     }
   }
 
-  /** Takes a run. */
+  /** Adds the report of one run. */
   public void add(CaseReport report) {
     reports.add(report);
   }
@@ -68,10 +71,11 @@ public final class CaseSummary {
         .toList();
   }
 
-  /** Returns a table for people, a line for each figure. */
+  /** Returns a human-readable table with one line for each measurement. */
   public String toText() {
     StringBuilder text = new StringBuilder();
-    text.append(line("of " + reports.size() + " runs", "median", "maximum", "bar", "beside"));
+    text.append(
+        line("of " + reports.size() + " runs", "median", "maximum", "bar", "compared with"));
     for (Row row : rows()) {
       String bar = row.hasBar() ? number(row.bar()) + " (met by " + row.met() + ")" : "";
       String beside =
@@ -88,7 +92,7 @@ public final class CaseSummary {
     return line.stripTrailing() + "\n";
   }
 
-  /** Returns the same as one line of JSON. */
+  /** Returns the summary as a single line of JSON. */
   public String toJson() {
     String figures =
         rows().stream().map(CaseSummary::json).collect(Collectors.joining(",", "{", "}"));
@@ -110,7 +114,7 @@ public final class CaseSummary {
     return text.append("}").toString();
   }
 
-  /** Whole numbers whole, others with up to four decimals. */
+  /** Formats an integer without decimals, and any other number with up to four decimals. */
   private static String number(double value) {
     return value == Math.rint(value)
         ? Long.toString((long) value)

@@ -9,37 +9,44 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Two peers hold one collection, and some of its documents were changed on one of them, half of
- * them here and half there. Measured from the greeting on. A large collection is not kept whole on
- * two disks ({@link LayeredStore}); its documents' contents are not compared, their heads are.
+ * Measures the cost of syncing one collection between two peers. Each changed document was changed
+ * on only one peer, and each peer made half of the changes. The measurement starts at the
+ * handshake.
  *
- * @param seed of all chance
- * @param documents of the collection, each of one block before the change
- * @param changed how many of them have one block more on one side
- * @param conditions of the network
+ * <p>A large collection is not stored completely on two disks (see {@link LayeredStore}). For a
+ * large collection, only the heads of the documents are compared, not their contents.
+ *
+ * @param seed the seed of all randomness
+ * @param documents the number of documents, each of which has one block before the change
+ * @param changed the number of documents that have one additional block on one peer
+ * @param conditions the network conditions
  */
 public record CollectionCase(long seed, int documents, int changed, CaseConditions conditions) {
-  /** From this many documents on. */
+  /** The number of documents from which a collection is treated as large. */
   static final int LARGE = 20_000;
 
-  /** Checks that the numbers fit together. */
+  /** Checks that the numbers are consistent. */
   public CollectionCase {
     if (documents < 1 || changed < 0 || changed > documents) {
-      throw new IllegalArgumentException("1 document at least, and 0 to that many changed");
+      throw new IllegalArgumentException(
+          "documents must be at least 1, and changed must be between 0 and documents");
     }
   }
 
-  /** Builds both stores, lets the peers meet, and measures. */
+  /** Builds both stores, syncs the peers, and returns the measurements. */
   public CaseResult run() {
     return measure().result();
   }
 
-  /** As {@link #run}, with what it may cost and what other ways would. */
+  /**
+   * Runs the case like {@link #run}, and adds the cost limits and the costs of alternative
+   * algorithms.
+   */
   public CaseReport measure() {
     return new CollectionRuns(documents, changed, conditions).run(seed);
   }
 
-  /** Runs on a collection that was made before, if it is a large one. */
+  /** Runs the case, using the prebuilt collection if the collection is large. */
   CaseReport measure(Optional<SyntheticCollection> made) {
     EnginePeer.Setting setting = EnginePeer.Setting.of(documents);
     if (made.isPresent()) {
@@ -72,7 +79,10 @@ public record CollectionCase(long seed, int documents, int changed, CaseConditio
     return report(result, encounter.seen());
   }
 
-  /** Both stand on one collection, whose contents are too much for a disk each. */
+  /**
+   * Runs the case with two stores that share one base collection, which is too large to copy to
+   * each disk.
+   */
   private CaseReport measureLarge(SyntheticCollection collection, EnginePeer.Setting setting) {
     LayeredStore one = new LayeredStore(collection);
     LayeredStore other = new LayeredStore(collection);
@@ -107,7 +117,7 @@ public record CollectionCase(long seed, int documents, int changed, CaseConditio
     return CaseReport.of(result, seen, bar, bound, true);
   }
 
-  /** Adds a block to each of these documents. */
+  /** Appends one block to each of the documents. */
   private static void grow(SimulatedDisk disk, List<DocumentHistory> histories, int writer) {
     histories.forEach(one -> DocumentCase.load(disk, one, one.grow(1, List.of(writer))));
   }

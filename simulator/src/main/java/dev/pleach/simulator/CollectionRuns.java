@@ -3,8 +3,9 @@ package dev.pleach.simulator;
 import java.util.Optional;
 
 /**
- * A {@link CollectionCase} with one seed after another. A large collection is made once for all of
- * them, so seeds differ in keys, chance and which documents change.
+ * Runs a {@link CollectionCase} repeatedly with different seeds. A large collection is built once
+ * and shared by all runs, so the seed only determines the keys, the randomness and which documents
+ * change.
  */
 public final class CollectionRuns {
   private static final String AUTHOR = "author";
@@ -14,7 +15,7 @@ public final class CollectionRuns {
   private final CaseConditions conditions;
   private final Optional<SyntheticCollection> large;
 
-  /** Takes what all runs have in common. */
+  /** Creates a runner from the parameters that all runs share. */
   public CollectionRuns(int documents, int changed, CaseConditions conditions) {
     this.documents = documents;
     this.changed = changed;
@@ -28,7 +29,7 @@ public final class CollectionRuns {
             : Optional.empty();
   }
 
-  /** Runs once. */
+  /** Runs the case once with the given seed. */
   public CaseReport run(long seed) {
     return new CollectionCase(seed, documents, changed, conditions).measure(large);
   }

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Blocks in columns, read once more by the words of docs/spec/columns.md, or in the compact form of
- * docs/spec/wire.md: there all columns are one, with the authors before the first block.
+ * Decodes blocks from the columnar format of docs/spec/columns.md, or from the compact format of
+ * docs/spec/wire.md. This is an independent implementation that follows only the specification. In
+ * the compact format all columns share one stream, and the authors precede the first block.
  */
 final class ColumnReading {
   private static final int FLAGS = 0;

@@ -4,27 +4,33 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /**
- * Another way to bring two peers together, reckoned over the very blocks that they lack: its costs
- * are printed beside the measured ones. Found by {@link ServiceLoader}; without any, nothing is
- * printed beside. For the thread of the simulation alone.
+ * Estimates the cost of an alternative sync algorithm for the same missing blocks. The estimate is
+ * printed next to the measured cost.
+ *
+ * <p>Implementations are found by {@link ServiceLoader}. If there is no implementation, no
+ * comparison is printed. Only the simulation thread may use an instance.
  */
 public interface Comparison {
   /**
-   * What it would cost.
+   * The estimated cost of a sync.
    *
-   * @param requests answers that a peer waits for
-   * @param bytes of names and requests, blocks themselves left out
-   * @param roundTrips until both hold everything, if whatever can be asked for at once is
+   * @param requests the number of responses that a peer waits for
+   * @param bytes the bytes of identifiers and requests, excluding the blocks themselves
+   * @param roundTrips the round trips until both peers have all blocks, assuming that all requests
+   *     that can be sent in parallel are sent in parallel
    */
   record Cost(long requests, long bytes, double roundTrips) {}
 
-  /** Returns a word for it, in lower case, that the names of its figures begin with. */
+  /**
+   * Returns a lower-case word that identifies the algorithm and prefixes the names of its
+   * measurements.
+   */
   String name();
 
-  /** Reckons. */
+  /** Estimates the cost of syncing the given difference. */
   Cost cost(Gap gap);
 
-  /** Returns all that are installed. */
+  /** Returns all installed implementations. */
   static List<Comparison> installed() {
     return ServiceLoader.load(Comparison.class).stream().map(ServiceLoader.Provider::get).toList();
   }

@@ -14,9 +14,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Work that is counted and not measured, so that it is the same in every run: each task costs as
- * much as verifying a signature, which a small frame often takes, and then each use of the store
- * costs something.
+ * Computes the work of an engine by counting operations instead of measuring time, so that every
+ * run gives the same result. Each task costs as much as one signature verification, which a small
+ * frame often requires. Store operations add fixed costs.
  */
 final class CountedLabour implements FloodCase.Labour {
   static final long TASK = 100_000;

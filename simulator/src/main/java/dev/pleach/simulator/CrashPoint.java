@@ -1,9 +1,12 @@
 package dev.pleach.simulator;
 
-/** Where in a commit the power goes. */
+/** The point in a commit at which a simulated power failure occurs. */
 public enum CrashPoint {
-  /** Before anything is durable: the batch is lost. */
+  /** The failure occurs before anything is durable, so the batch is lost. */
   BEFORE_COMMIT,
-  /** When all is durable, but nobody has been told: the batch is there after the restart. */
+  /**
+   * The failure occurs after the batch is durable but before the commit returns, so the batch is
+   * present after the restart.
+   */
   AFTER_COMMIT
 }

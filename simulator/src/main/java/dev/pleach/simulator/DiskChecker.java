@@ -18,10 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Watches what an engine writes: no block without its ancestors, none that is broken or unsigned,
- * and heads that are those of all blocks. It computes all of this anew from the blocks, and asks
- * the engine nothing but which blocks it keeps as vouchers only: these may lack ancestors, and are
- * no part of their document.
+ * Verifies the invariants of everything that an engine writes to a simulated disk. Every block must
+ * have its ancestors, be structurally valid and be covered by a signature, and the stored heads
+ * must be the heads of all blocks.
+ *
+ * <p>The checker recomputes these facts from the blocks. The checker relies on the engine only to
+ * mark the detached blocks: signed descendant blocks that are stored only to authenticate earlier
+ * blocks. A detached block may lack ancestors and is not part of its document.
  */
 final class DiskChecker {
   private final String host;
@@ -42,7 +45,7 @@ final class DiskChecker {
     disk.blocks().values().forEach(signed -> take(signed.block()));
   }
 
-  /** Looks at a batch that has just become durable. */
+  /** Checks a batch that has just become durable. */
   void committed(Batch batch) {
     batch.indexRows().forEach(row -> noteKept(row.index(), row.key(), row.value().isPresent()));
     for (SignedBlock signed : batch.blocks()) {
@@ -57,7 +60,7 @@ final class DiskChecker {
       }
       Optional<?> broken = BlockStructure.check(block, this::stored);
       if (broken.isPresent()) {
-        throw fault("stored a broken block: " + broken.get());
+        throw fault("stored an invalid block: " + broken.get());
       }
     }
     batch.blocks().stream().map(SignedBlock::block).sorted(Block.TOPOLOGICAL).forEach(this::take);
@@ -92,11 +95,14 @@ final class DiskChecker {
     }
   }
 
-  /** A document may go as a whole, with all of its blocks. */
+  /**
+   * Checks that a removed document is removed together with all of its blocks, and stops tracking
+   * the document.
+   */
   private void forget(DocumentId document, Set<Cid> dropped) {
     for (Block block : blocks.getOrDefault(document, List.of())) {
       if (!dropped.contains(block.cid())) {
-        throw fault("takes the heads from " + document + " and leaves " + block);
+        throw fault("removed the heads of " + document + " but did not remove " + block);
       }
       seen.remove(block.cid());
     }
@@ -108,7 +114,13 @@ final class DiskChecker {
     Frontier kept = disk.heads(document);
     Frontier right = rightHeads(document);
     if (!kept.equals(right)) {
-      throw fault("has heads of " + document + " that are " + kept + ", must be " + right);
+      throw fault(
+          "stored wrong heads for "
+              + document
+              + ": the heads are "
+              + kept
+              + " but must be "
+              + right);
     }
   }
 
@@ -124,7 +136,8 @@ final class DiskChecker {
   }
 
   /**
-   * Those of a document's blocks that are not marked; each must stand on others of them, rightly.
+   * Returns the blocks of a document that are not marked as detached. Checks that each returned
+   * block is structurally valid and depends only on stored blocks that are not detached.
    */
   private List<Block> counting(DocumentId document) {
     List<Block> counting =
@@ -134,27 +147,30 @@ final class DiskChecker {
     for (Block block : counting) {
       for (Cid link : block.links()) {
         if (kept.contains(link) || !disk.blocks().containsKey(link)) {
-          throw fault("takes " + block + " in without its ancestor " + link);
+          throw fault("ingested " + block + " without its ancestor " + link);
         }
       }
       BlockStructure.check(block, this::stored)
           .ifPresent(
               broken -> {
-                throw fault("takes a broken block in: " + broken);
+                throw fault("ingested an invalid block: " + broken);
               });
     }
     return counting;
   }
 
-  /** Looks at everything: each block must have a signed one of its author on top, or be one. */
+  /**
+   * Checks the heads and signatures of the entire disk. Each block must be signed, or must have a
+   * signed descendant in its author's chain.
+   */
   void checkWhole() {
     checkSignatures();
     blocks.keySet().forEach(this::checkHeads);
   }
 
   /**
-   * Begins at the ends of the chains: below a block that is vouched for none needs a look at its
-   * own signature, which is what takes most of the time.
+   * Checks the signatures, starting at the end of each author chain. Signature verification takes
+   * most of the time, and the predecessors of an authenticated block need no verification.
    */
   private void checkSignatures() {
     Set<Cid> vouched = new HashSet<>();
@@ -167,12 +183,12 @@ final class DiskChecker {
     }
     for (SignedBlock signed : disk.blocks().values()) {
       if (!vouched.contains(signed.block().cid())) {
-        throw fault("holds " + signed.block() + " that no signature covers");
+        throw fault("stores " + signed.block() + " that no signature covers");
       }
     }
   }
 
-  /** One verdict serves all disks of a world. */
+  /** Verifies a signature, using a cache of valid blocks that all disks of the simulation share. */
   private boolean isVerified(SignedBlock signed) {
     return verified.contains(signed) || (signed.isVerified() && verified.add(signed));
   }

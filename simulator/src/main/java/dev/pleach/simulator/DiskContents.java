@@ -21,17 +21,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * The tables of a simulated disk. Skip lists, though there is one thread: a visitor may commit
- * while it looks at the rows, and their iterators allow that.
+ * Stores the tables of a simulated disk in memory. There is only one thread, but the tables are
+ * concurrent skip lists, because a visitor may commit while iterating over the rows.
  */
 final class DiskContents {
   static final String PACK = "pack";
   private static final int PACK_KEY_BYTES = 40;
 
-  /** Blocks in records of their own. */
+  /** The blocks that are stored as individual records. */
   final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
-  /** Those and the ones in packs, in the order in which they came. */
+  /** All blocks, both individual and packed, in the order of arrival. */
   final Map<Cid, SignedBlock> all = new LinkedHashMap<>();
 
   final ConcurrentSkipListMap<DocumentId, Frontier> heads = new ConcurrentSkipListMap<>();
@@ -69,7 +69,7 @@ final class DiskContents {
     batch.blocks().forEach(this::write);
     batch.headMoves().forEach(this::write);
     batch.dropped().forEach(blocks::remove);
-    batch.dropped().forEach(all::remove); // what holds them is among the rows
+    batch.dropped().forEach(all::remove); // the index rows contain the packs
     packed(batch).forEach(one -> all.remove(one.block().cid()));
     batch.indexRows().forEach(this::write);
     packed(batch).forEach(one -> all.put(one.block().cid(), one));
@@ -94,7 +94,10 @@ final class DiskContents {
     put(rows(row.index()), row.key().clone(), row.value().orElse(null));
   }
 
-  /** Returns the blocks of the pack that begins with a row; none for its further rows. */
+  /**
+   * Returns the blocks of the pack that starts at the given row. Returns an empty list for a
+   * continuation row of a pack.
+   */
   static List<SignedBlock> packed(NavigableMap<byte[], byte[]> rows, byte[] key) {
     if (key.length != PACK_KEY_BYTES || !rows.containsKey(key)) {
       return List.of();
@@ -106,7 +109,7 @@ final class DiskContents {
     return BlockColumns.read(DocumentId.of(Arrays.copyOf(key, 32)), pack.toByteArray());
   }
 
-  /** Returns the blocks that are now in the packs which a batch writes or deletes. */
+  /** Returns the blocks that are currently in the packs that the batch writes or deletes. */
   private Stream<SignedBlock> packed(Batch batch) {
     return batch.indexRows().stream()
         .filter(row -> row.index().equals(PACK))

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What two peers of a {@link DocumentCase} have in common.
+ * The initial state that both peers of a {@link DocumentCase} share.
  *
- * @param history to be branched, never grown further
- * @param disk with all its blocks, to be copied
+ * @param history the shared history, which may be branched but must not be extended
+ * @param disk a disk with all blocks of the history, which each peer copies
  */
 record DocumentBase(DocumentHistory history, SimulatedDisk disk) {
   static DocumentBase of(DocumentCase of, SeededRandom chance, int sparse) {

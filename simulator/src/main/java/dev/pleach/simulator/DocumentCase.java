@@ -8,17 +8,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Two peers hold one document, and one or both lack some of its newest blocks. Measured from the
- * first message that is about this document alone.
+ * Measures the cost of syncing one document between two peers, where one or both peers lack some of
+ * the newest blocks. The measurement starts at the first message that concerns only this document.
  *
- * @param seed of all chance
- * @param blocks of the whole document
- * @param diff how many of them are not on both peers
- * @param authors of the document
- * @param changedAuthors how many of them wrote the difference
- * @param behind who lacks blocks
- * @param equivocators how many of the changed authors wrote on both sides, forking their chains
- * @param conditions of the network
+ * @param seed the seed of all randomness
+ * @param blocks the total number of blocks in the document
+ * @param diff the number of blocks that only one peer has
+ * @param authors the number of authors of the document
+ * @param changedAuthors the number of authors who wrote the differing blocks
+ * @param behind the peers that lack blocks
+ * @param equivocators the number of changed authors who wrote on both peers and thereby forked
+ *     their chains
+ * @param conditions the network conditions
  */
 public record DocumentCase(
     long seed,
@@ -29,18 +30,19 @@ public record DocumentCase(
     Behind behind,
     int equivocators,
     CaseConditions conditions) {
-  /** Who lacks blocks. */
+  /** Selects the peers that lack blocks. */
   public enum Behind {
-    /** Only the peer that dials. */
+    /** Only the dialling peer lacks blocks. */
     ONE,
-    /** Both: each has written what the other lacks. */
+    /** Each peer has written blocks that the other peer lacks. */
     BOTH
   }
 
-  /** Checks that the numbers fit together. */
+  /** Checks that the numbers are consistent. */
   public DocumentCase {
     if (blocks < 1 || diff < 0 || diff > blocks || authors < 1) {
-      throw new IllegalArgumentException("1 block at least, 0 to that many differing, 1 author");
+      throw new IllegalArgumentException(
+          "blocks and authors must be at least 1, and diff must be between 0 and blocks");
     }
     int changedLeast = behind == Behind.BOTH ? 2 : 1;
     if (authors < changedLeast || changedAuthors < changedLeast || changedAuthors > authors) {
@@ -48,24 +50,31 @@ public record DocumentCase(
           "changed authors must be " + changedLeast + " to the number of authors, " + authors);
     }
     if (equivocators < 0 || (equivocators > 0 && behind != Behind.BOTH)) {
-      throw new IllegalArgumentException("an author forks his chain only where both have written");
+      throw new IllegalArgumentException(
+          "equivocators must not be negative, and must be 0 unless both peers have written");
     }
     if (equivocators > changedAuthors) {
       throw new IllegalArgumentException("more equivocators than changed authors");
     }
   }
 
-  /** Builds both stores, lets the peers meet, and measures. */
+  /** Builds both stores, syncs the peers, and returns the measurements. */
   public CaseResult run() {
     return run(0);
   }
 
-  /** As {@link #run()}, with stores that keep each author's every {@code sparse}-th signature. */
+  /**
+   * Runs the case like {@link #run()}, with stores that retain only every {@code
+   * signatureInterval}-th signature of each author.
+   */
   CaseResult run(int sparse) {
     return measure(sparse).result();
   }
 
-  /** As {@link #run}, with what it may cost and what other ways would. */
+  /**
+   * Runs the case like {@link #run}, and adds the cost limits and the costs of alternative
+   * algorithms.
+   */
   public CaseReport measure() {
     return measure(0);
   }
@@ -74,17 +83,20 @@ public record DocumentCase(
     return measure(DocumentBase.of(this, chance(), sparse));
   }
 
-  /** All chance of the document itself. */
+  /** Returns the source of all randomness that is used to generate the document. */
   private SeededRandom chance() {
     return SeededRandom.of(seed).split("document");
   }
 
-  /** Returns what both peers have in common, drawn so that all seeds can share it. */
+  /**
+   * Generates the history that both peers share from a fixed seed, so that runs with different
+   * seeds can reuse the history.
+   */
   DocumentBase commonBase() {
     return DocumentBase.of(this, SeededRandom.of(0).split("document"), 0);
   }
 
-  /** Runs on what both have in common, made before. */
+  /** Runs the case on a prebuilt shared history. */
   CaseReport measure(DocumentBase base) {
     EnginePeer.Setting setting = EnginePeer.Setting.of(1);
     SimulatedDisk one = base.disk().copy();
@@ -115,7 +127,10 @@ public record DocumentCase(
     return CaseReport.of(result, encounter.seen(), bar, bound, false);
   }
 
-  /** The changed authors of one side: every second one, and the equivocators on both. */
+  /**
+   * Returns the authors who write on one peer: every second changed author, plus the equivocators,
+   * who write on both peers.
+   */
   private List<Integer> writers(int side) {
     List<Integer> writers = new ArrayList<>();
     for (int author = 0; author < changedAuthors; author++) {

@@ -22,10 +22,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A document's blocks, drawn without an engine: each author in turn adds to a counter, mostly on
- * all heads, now and then beside them. Signed is what a store keeps that got its blocks in packs:
- * of every thousand blocks the last of each author; or, in a sparse history, every n-th block of
- * each author, and the last.
+ * Generates the blocks of a document without an engine. The authors add to a counter in round-robin
+ * order. Most blocks depend on all current heads, and some blocks are concurrent.
+ *
+ * <p>The generator signs the blocks whose signatures a store would have after receiving packs: the
+ * last block of each author in every thousand blocks. In a history with sparse signatures, the
+ * generator signs every n-th block and the last block of each author.
  */
 final class DocumentHistory {
   private static final double CONCURRENT = 0.1;
@@ -44,7 +46,7 @@ final class DocumentHistory {
     this(name, authors, chance, 0);
   }
 
-  /** A history of which each author's every {@code sparse}-th block is signed. */
+  /** Creates a generator that signs every {@code signatureInterval}-th block of each author. */
   DocumentHistory(DocumentName name, List<SigningKey> authors, SeededRandom chance, int sparse) {
     this.name = name;
     this.authors = List.copyOf(authors);
@@ -58,7 +60,7 @@ final class DocumentHistory {
         .finish();
   }
 
-  /** Draws so many keys. */
+  /** Generates the given number of author keys. */
   static List<SigningKey> drawAuthors(int count, SeededRandom chance) {
     List<SigningKey> keys = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -71,7 +73,10 @@ final class DocumentHistory {
     return name;
   }
 
-  /** Returns the same history, to be grown apart from this one, by other chance. */
+  /**
+   * Returns a copy of this generator that continues the history independently, with another source
+   * of randomness.
+   */
   DocumentHistory branch(SeededRandom other) {
     DocumentHistory copy = new DocumentHistory(name, authors, other, sparse);
     copy.heads.putAll(heads);
@@ -80,9 +85,9 @@ final class DocumentHistory {
   }
 
   /**
-   * Adds blocks, the writers taking turns.
+   * Appends blocks, using the writers in round-robin order.
    *
-   * @param writers numbers of authors
+   * @param writers the indexes of the authors who write
    */
   List<SignedBlock> grow(int blocks, List<Integer> writers) {
     List<Block> grown = new ArrayList<>(blocks);

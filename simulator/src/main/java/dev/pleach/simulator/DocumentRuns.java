@@ -3,23 +3,23 @@ package dev.pleach.simulator;
 import java.util.Optional;
 
 /**
- * A {@link DocumentCase} with one seed after another. What both peers have in common is made once
- * for all of them if it is large, so seeds differ in the peers' keys and in what differs.
+ * Runs a {@link DocumentCase} repeatedly with different seeds. A large shared history is built once
+ * for all runs, so the seed only determines the keys of the peers and the differing blocks.
  */
 public final class DocumentRuns {
-  /** From this many blocks on. */
+  /** The number of blocks from which a document is treated as large. */
   static final int LARGE = 100_000;
 
   private final DocumentCase first;
   private final Optional<DocumentBase> large;
 
-  /** Takes a case; its seed does not matter. */
+  /** Creates a runner for a case. The seed of the case is ignored. */
   public DocumentRuns(DocumentCase any) {
     first = any;
     large = any.blocks() >= LARGE ? Optional.of(any.commonBase()) : Optional.empty();
   }
 
-  /** Runs once. */
+  /** Runs the case once with the given seed. */
   public CaseReport run(long seed) {
     DocumentCase own =
         new DocumentCase(

@@ -15,12 +15,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Two of our engines with given contents meet; what passes between them is measured. */
+/** Syncs two Pleach engines with given initial data and measures the traffic between them. */
 final class Encounter {
-  /** The longest an encounter may take, in virtual time. */
+  /** The timeout of a sync, in virtual time. */
   static final Duration MEET_MAX = Duration.ofMinutes(30);
 
-  /** How long the wire is watched after all is there, for what is said in the end. */
+  /**
+   * The time for which traffic is still measured after all blocks have arrived, to include the
+   * final messages.
+   */
   private static final Duration AFTERMATH = Duration.ofSeconds(10);
 
   private final long seed;
@@ -30,7 +33,10 @@ final class Encounter {
   private final Side listener;
   private Seen seen = Seen.NOTHING;
 
-  /** What an engine begins with: a disk, or another store beside one that stays empty. */
+  /**
+   * The initial data of an engine: either a disk, or a layered store together with a disk that
+   * stays empty.
+   */
   record Contents(SimulatedEngine engine, SimulatedDisk disk, Predicate<Cid> holds) {
     static Contents of(EnginePeer.Setting setting, SimulatedDisk disk) {
       return new Contents(setting.engine(), disk, disk.blocks()::containsKey);
@@ -42,7 +48,7 @@ final class Encounter {
     }
   }
 
-  /** One of the two. */
+  /** One of the two peers. */
   private static final class Side {
     private final SimulatedHost host;
     private final Predicate<Cid> holds;
@@ -53,7 +59,10 @@ final class Encounter {
       this.holds = contents.holds();
     }
 
-    /** Returns true if all of these are here; asked again and again, as none goes any more. */
+    /**
+     * Returns true if the peer has all of the blocks. Each call resumes where the last call
+     * stopped, because blocks are never removed.
+     */
     boolean hasAll(List<Block> missing) {
       while (come < missing.size() && holds.test(missing.get(come).cid())) {
         come++;
@@ -63,12 +72,12 @@ final class Encounter {
   }
 
   /**
-   * What was seen of a meeting beside its result.
+   * The observations of a sync that are not part of its result.
    *
-   * @param packs packs and pushes
-   * @param scopeBytes bytes of greetings and of whatever compares scopes
-   * @param gap what lay between the peers
-   * @param trace hash over every byte of the whole story, when it was sent and by whom
+   * @param packs the number of packs and pushes
+   * @param scopeBytes the bytes of handshakes and of the messages that compare scopes
+   * @param gap the difference between the peers before the sync
+   * @param trace a hash of every byte sent in the run, with its time and sender
    */
   record Seen(long packs, long scopeBytes, Gap gap, Digest trace) {
     static final Seen NOTHING = new Seen(0, 0, new Gap(0, List.of()), Digest.sha256(new byte[0]));
@@ -96,11 +105,11 @@ final class Encounter {
   }
 
   /**
-   * Lets them meet.
+   * Syncs the peers and returns the measurements.
    *
-   * @param difference brings about what differs, and returns it
-   * @param beginsWith numbers of the messages with which measuring begins
-   * @param areEqual tells in the end whether both have the same
+   * @param difference makes the peers diverge and returns the difference
+   * @param beginsWith the message types that start the measurement
+   * @param areEqual checks at the end whether both peers have the same data
    */
   CaseResult run(Supplier<Gap> difference, Set<Integer> beginsWith, BooleanSupplier areEqual) {
     dialler.host.follow(listener.host);
@@ -122,7 +131,7 @@ final class Encounter {
     return CaseResult.of(complete && areEqual.getAsBoolean(), end, meter, gap, measured());
   }
 
-  /** Lets peers meet whose disks hold everything. */
+  /** Syncs peers whose data is stored entirely on their disks, and returns the measurements. */
   CaseResult run(Runnable difference, int documents, Set<Integer> beginsWith) {
     return run(
         () -> {
@@ -148,7 +157,7 @@ final class Encounter {
             .toList());
   }
 
-  /** Returns what was seen of the meeting that was run. */
+  /** Returns the observations of the completed sync. */
   Seen seen() {
     return seen;
   }

@@ -24,7 +24,10 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Our own engine, {@link Replica}, as a {@link SimulatedPeer}: members of one scope. */
+/**
+ * Adapts the Pleach engine, {@link Replica}, to the {@link SimulatedPeer} interface. All such peers
+ * of a simulation are members of one scope.
+ */
 public final class EnginePeer implements SimulatedPeer {
   private static final int EDITS_MAX = 3;
   private static final int OPS_MAX = 4;
@@ -36,14 +39,17 @@ public final class EnginePeer implements SimulatedPeer {
   private final CompletionStage<?> joined;
 
   /**
-   * What all peers of a simulation share.
+   * The configuration that all peers of a simulation share.
    *
-   * @param membership the scope that they join
-   * @param documents how many documents they write in
-   * @param options of each replica
+   * @param membership the scope that the peers join
+   * @param documents the number of documents that the peers write to
+   * @param options the options of each replica
    */
   public record Setting(ScopeMembership membership, int documents, ReplicaOptions options) {
-    /** Returns the collection "simulated" of a database that is the same in all simulations. */
+    /**
+     * Returns a configuration for the collection "simulated" in a database that is the same in all
+     * simulations.
+     */
     public static Setting of(int documents) {
       return new Setting(
           ScopeMembership.open(DatabaseId.of(new byte[32]).scopeSecret("simulated")),
@@ -51,12 +57,12 @@ public final class EnginePeer implements SimulatedPeer {
           ReplicaOptions.defaults());
     }
 
-    /** Returns the engine that makes such peers. */
+    /** Returns an engine that creates peers with this configuration. */
     public SimulatedEngine engine() {
       return ports -> new EnginePeer(ports, this);
     }
 
-    /** Returns the name of one of the documents, whose {@code _id} is its number. */
+    /** Returns the name of the document whose {@code _id} is the given number. */
     public DocumentName document(long number) {
       return new DocumentName(
           membership.scopeId(),
@@ -82,7 +88,7 @@ public final class EnginePeer implements SimulatedPeer {
     this.joined = replica.join(setting.membership());
   }
 
-  /** Returns the replica itself. */
+  /** Returns the underlying replica. */
   public Replica replica() {
     return replica;
   }
@@ -115,11 +121,14 @@ public final class EnginePeer implements SimulatedPeer {
       changeOnce(editor, chance);
     }
     if (editor.isEmpty()) {
-      editor.addToCounter(Path.of("counter0"), 1); // what was to be removed was not there
+      editor.addToCounter(Path.of("counter0"), 1); // the changes only removed absent values
     }
   }
 
-  /** Each kind of container under keys of its own, so that no edit meets a foreign type. */
+  /**
+   * Makes one random change. Each container type has its own keys, so an edit never finds a value
+   * of another type.
+   */
   private static void changeOnce(DocumentEditor editor, SeededRandom chance) {
     String key = Integer.toString(chance.nextInt(KEYS));
     Value value = Value.of((long) chance.nextInt(100));

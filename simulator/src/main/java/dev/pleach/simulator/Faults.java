@@ -1,15 +1,15 @@
 package dev.pleach.simulator;
 
 /**
- * How often each kind of fault has struck.
+ * The number of injected faults of each kind.
  *
- * @param lost frames that never arrived, those at a partition included
- * @param duplicated frames that arrived twice
- * @param reordered frames that were held up
- * @param cuts connections broken
- * @param partitions times that peers were parted
- * @param crashes peers that lost power
- * @param clockJumps wall clocks set to another time
+ * @param lost the frames that never arrived, including frames lost to a partition
+ * @param duplicated the frames that arrived twice
+ * @param reordered the frames that were delayed
+ * @param cuts the connections that were broken
+ * @param partitions the network partitions
+ * @param crashes the power failures of peers
+ * @param clockJumps the jumps of wall clocks
  */
 public record Faults(
     long lost,
@@ -19,15 +19,15 @@ public record Faults(
     long partitions,
     long crashes,
     long clockJumps) {
-  /** None at all. */
+  /** No faults. */
   public static final Faults NONE = new Faults(0, 0, 0, 0, 0, 0, 0);
 
-  /** Returns all of them together. */
+  /** Returns the total number of faults. */
   public long total() {
     return lost + duplicated + reordered + cuts + partitions + crashes + clockJumps;
   }
 
-  /** Returns the sum, kind by kind. */
+  /** Returns the sum of these counts and the other counts, kind by kind. */
   public Faults plus(Faults other) {
     return new Faults(
         lost + other.lost,

@@ -6,20 +6,21 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * A number that a case measured.
+ * One measurement of a case, with its limit and its comparison values.
  *
- * @param name as in the JSON of the case
- * @param value what was measured
- * @param bar what it may be at most, if anything was promised
- * @param beside what it is by other means, in this order: the bound of information, comparisons
+ * @param name the name of the measurement in the JSON output of the case
+ * @param value the measured value
+ * @param bar the upper limit for the value, or empty if there is no limit
+ * @param beside the comparison values by name: first the information-theoretic lower bound, then
+ *     the costs of alternative algorithms
  */
 public record Figure(String name, double value, OptionalDouble bar, Map<String, Double> beside) {
-  /** Copies the map, in its order. */
+  /** Copies the map and preserves its order. */
   public Figure {
     beside = Collections.unmodifiableMap(new LinkedHashMap<>(beside));
   }
 
-  /** Returns true if it is not above its bar. */
+  /** Returns true if the value does not exceed the limit, or if there is no limit. */
   public boolean isWithin() {
     return bar.isEmpty() || value <= bar.getAsDouble();
   }

@@ -9,10 +9,13 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What is left of an engine to an honest peer beside others that flood it. A real engine with
- * nothing meets one with a collection, over a simulated wire of 1 ms, while hostile peers follow a
- * {@link HostileScript} as fast as back-pressure lets them, dialling again whenever they are thrown
- * out. Computing takes the receiving engine time ({@link BusyLane}), and nobody else any.
+ * Measures how much of an engine's capacity remains for an honest peer while hostile peers flood
+ * the engine.
+ *
+ * <p>A real engine with an empty disk syncs with an engine that has a collection, over a simulated
+ * network with a round trip of 1 ms. Meanwhile, hostile peers run a {@link HostileScript} as fast
+ * as back-pressure allows, and redial whenever they are disconnected. Computation consumes virtual
+ * time only on the receiving engine (see {@link BusyLane}).
  */
 final class FloodCase {
   private static final Duration LEAD = Duration.ofMillis(100);
@@ -24,35 +27,35 @@ final class FloodCase {
   private final SimulatedDisk full = SimulatedDisk.empty();
 
   /**
-   * What one meeting took.
+   * The measurements of one sync.
    *
-   * @param nanos until everything was stored
-   * @param turns how often the flooders had their turn meanwhile
-   * @param pendingBytes the most that was seen waiting for missing parents
+   * @param nanos the time until all blocks were stored
+   * @param turns the number of script steps that the flooding peers ran during the sync
+   * @param pendingBytes the largest observed size of the blocks that waited for missing parents
    */
   record Round(long nanos, long turns, long pendingBytes) {}
 
-  /** How long the engine's work takes. */
+  /** Measures the duration of an engine's work. */
   interface Labour extends LongSupplier {
-    /** Returns nanoseconds of work done so far. */
+    /** Returns the work done so far, in nanoseconds. */
     @Override
     long getAsLong();
 
-    /** A task of the engine begins. */
+    /** Records the start of an engine task. */
     default void task() {}
 
-    /** Returns the store whose use is part of the work. */
+    /** Returns a view of the store whose operations are included in the measured work. */
     default Store of(Store store) {
       return store;
     }
   }
 
   /**
-   * Makes the collection of the honest peer.
+   * Builds the collection of the honest peer.
    *
-   * @param documents how many documents
-   * @param blocks how many blocks of each
-   * @param flooders how many hostile peers there are beside it
+   * @param documents the number of documents
+   * @param blocks the number of blocks in each document
+   * @param flooders the number of hostile peers
    */
   FloodCase(int documents, int blocks, int flooders) {
     this.flooders = flooders;
@@ -65,7 +68,10 @@ final class FloodCase {
     }
   }
 
-  /** The most that the engine that is measured has waiting for missing parents. */
+  /**
+   * Polls the measured engine and records the largest size of the blocks that wait for missing
+   * parents.
+   */
   private static final class Pending {
     private final SimulatedWorld world;
     private final BusyPeer receiver;
@@ -88,9 +94,9 @@ final class FloodCase {
   }
 
   /**
-   * Lets them meet beside the flooders, or none.
+   * Syncs the two engines, with flooding peers if a script is given.
    *
-   * @param labour measures the receiver's work
+   * @param labour measures the work of the receiving engine
    */
   Round meet(long seed, Optional<HostileScript> script, Labour labour) {
     NetworkConditions wire =
@@ -111,7 +117,8 @@ final class FloodCase {
     pending.look();
     receiver.engine().follow(honest.address());
     if (!world.runUntil(() -> receiver.hasAllOf(full), MEET_MAX)) {
-      throw new IllegalStateException("not complete within " + MEET_MAX + ": " + script);
+      throw new IllegalStateException(
+          "the sync did not complete within " + MEET_MAX + ": " + script);
     }
     long turns = others.stream().mapToLong(Flooder::turns).sum() - before;
     return new Round(world.timeline().nanos() - began, turns, pending.bytes);

@@ -5,7 +5,10 @@ import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import java.time.Duration;
 
-/** A hostile peer of one victim that never rests but for back-pressure. */
+/**
+ * Floods one simulated peer by running a hostile script continuously, pausing only for
+ * back-pressure.
+ */
 final class Flooder {
   private static final Duration PAUSE = Duration.ofNanos(20_000);
   private static final Duration REDIAL = Duration.ofMillis(1);

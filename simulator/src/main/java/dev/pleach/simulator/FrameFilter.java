@@ -2,9 +2,9 @@ package dev.pleach.simulator;
 
 import dev.pleach.port.PeerId;
 
-/** Decides which frames are lost, beside those that chance takes. */
+/** Selects frames to drop, in addition to the frames that are lost at random. */
 @FunctionalInterface
 public interface FrameFilter {
-  /** Returns true if this frame never arrives. */
+  /** Returns true if the frame must be dropped. */
   boolean loses(PeerId from, PeerId to, byte[] frame);
 }

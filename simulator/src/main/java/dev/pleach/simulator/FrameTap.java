@@ -2,14 +2,14 @@ package dev.pleach.simulator;
 
 import dev.pleach.port.PeerId;
 
-/** Sees every frame when it is sent, lost ones too. */
+/** Observes every frame when the frame is sent, including frames that are later lost. */
 @FunctionalInterface
 public interface FrameTap {
   /**
-   * A frame leaves.
+   * Observes one sent frame.
    *
    * @param nanos the virtual time
-   * @param frame not to be changed
+   * @param frame the frame, which must not be modified
    */
   void sent(long nanos, PeerId from, PeerId to, byte[] frame);
 }

@@ -4,10 +4,10 @@ import dev.pleach.dag.block.Block;
 import java.util.List;
 
 /**
- * What lies between two peers before they meet.
+ * The difference between two peers before they sync.
  *
- * @param documents how many both have in common or not, in all
- * @param missing for each of the two the blocks that it lacks and the other one has
+ * @param documents the total number of documents, whether or not the documents differ
+ * @param missing for each of the two peers, the blocks that the peer lacks and the other peer has
  */
 public record Gap(long documents, List<List<Block>> missing) {
   /** Copies the lists. */

@@ -32,8 +32,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A hostile peer's connection to an honest one, with what scripts like to say: it is a member, so
- * that its greeting is taken for good, and all else is up to the {@link HostileScript}.
+ * Builds and sends the messages of a {@link HostileScript} on a connection from a hostile peer to
+ * an honest peer. The hostile peer is a member of the scope, so its handshake is accepted. The
+ * script decides everything after the handshake.
  */
 final class HostileLink {
   private static final int HEARD_MAX = 16;
@@ -69,17 +70,18 @@ final class HostileLink {
     return open;
   }
 
-  /** Returns true until back-pressure sets in, and again once there is room. */
+  /** Returns true if the connection is open and not blocked by back-pressure. */
   boolean isWritable() {
     return open && !isBlocked;
   }
 
   /**
-   * Returns the listener of this connection: it remembers the last few frames of the honest peer.
+   * Creates the listener of this connection, which retains the last few frames from the honest
+   * peer.
    *
-   * @param isListening whether what it says is taken in
-   * @param writable runs when there is room again
-   * @param closed runs at the end
+   * @param isListening whether received frames are reported as consumed
+   * @param writable runs when the connection becomes writable again
+   * @param closed runs when the connection closes
    */
   ConnectionListener heardBy(boolean isListening, Runnable writable, Runnable closed) {
     return new ConnectionListener() {
@@ -108,7 +110,7 @@ final class HostileLink {
     };
   }
 
-  /** Returns one of the frames heard lately. */
+  /** Returns a random recently received frame, or empty if no frame has been received. */
   Optional<byte[]> someHeard() {
     return heard.isEmpty() ? Optional.empty() : Optional.of(chance.pick(List.copyOf(heard)));
   }
@@ -124,7 +126,9 @@ final class HostileLink {
         .forEach(this::frame);
   }
 
-  /** Greets as a member that has so many documents, with a digest out of the air. */
+  /**
+   * Sends the handshake of a member that claims the given number of documents and a random digest.
+   */
   void greet(long documents) {
     say(new Message.Hello(1, 0, 65_536, CREDIT, nonce, 0, List.of(claim(documents))));
   }
@@ -149,7 +153,7 @@ final class HostileLink {
     return new Sum128(chance.nextLong(), chance.nextLong());
   }
 
-  /** Returns a number for a new exchange. */
+  /** Returns the id for a new exchange. */
   long nextXid() {
     xid += 2;
     return xid;
@@ -177,19 +181,22 @@ final class HostileLink {
     return AuthorId.of(ownKey().publicKey());
   }
 
-  /** Returns a first block of a chain, with a height that is right if it is 1. */
+  /**
+   * Returns the first block of an author chain. The block's height is valid only if the height is
+   * 1.
+   */
   SignedBlock first(AuthorId author, DocumentId document, long height) {
     return block(author, document, 1, Optional.empty(), List.of(), height);
   }
 
-  /** Returns a block of our own that stands on blocks there never were. */
+  /** Returns a block of this peer's author that depends on nonexistent blocks. */
   SignedBlock orphan(DocumentId document) {
     Optional<Cid> back = Optional.of(Cid.ofBlock(someDigest()));
     List<Cid> parents = List.of(Cid.ofBlock(someDigest()));
     return block(ownAuthor(), document, 2, back, parents, 2 + chance.nextInt(100));
   }
 
-  /** Returns the next block of the chain that only this connection is shown. */
+  /** Returns the next block of an author chain that is sent only on this connection. */
   SignedBlock next(DocumentId document) {
     Block block =
         Block.append(
@@ -203,7 +210,10 @@ final class HostileLink {
     return SignedBlock.sign(block, ownKey());
   }
 
-  /** Returns a block that counts, the first of an author nobody has seen, with any ops or none. */
+  /**
+   * Returns a valid first block of a new random author. The payload contains either ops or random
+   * bytes that have no effect.
+   */
   SignedBlock stranger(DocumentId document) {
     SigningKey key = SimulatedKeys.drawKey(chance);
     boolean isVoid = chance.chance(0.5);
@@ -215,7 +225,10 @@ final class HostileLink {
         Block.append(author, document, Optional.empty(), List.of(), opCount, payload), key);
   }
 
-  /** Ops that are at odds with those of others: one key is of every type, and very deep. */
+  /**
+   * Returns ops that conflict with the ops of other authors: the same key receives values of every
+   * type, including a deeply nested map.
+   */
   private Payload someOps() {
     DocumentEditor editor = DocumentEditor.on(DocumentCrdt.MAP.empty());
     Path key = Path.of("stranger");
@@ -228,7 +241,10 @@ final class HostileLink {
     return editor.finish();
   }
 
-  /** Returns canonical bytes that have the keys of a block and are none, for one reason each. */
+  /**
+   * Returns a canonical encoding that has the keys of a block but is invalid for one randomly
+   * chosen reason.
+   */
   byte[] misshapen(DocumentId document) {
     Map<String, Value> fields = new HashMap<>(Map.of("v", Value.of(1), "t", Value.of(0)));
     fields.put("a", Value.of(ownAuthor().bytes()));
@@ -256,7 +272,9 @@ final class HostileLink {
     return Value.of(cids.stream().map(Value::of).toList());
   }
 
-  /** What is not in our own name has a signature out of the air. */
+  /**
+   * Builds a block with a random payload. A block of another author receives a random signature.
+   */
   private SignedBlock block(
       AuthorId author,
       DocumentId document,
@@ -274,12 +292,12 @@ final class HostileLink {
         : new SignedBlock(block, Optional.of(Signature.of(someBytes(64))));
   }
 
-  /** Pushes a block as one of a document, unasked. */
+  /** Sends an unsolicited push that presents the block as part of the named document. */
   void push(DocumentName name, SignedBlock signed) {
     push(name, signed.block().bytes(), signed.signature());
   }
 
-  /** Pushes bytes as a block. */
+  /** Sends an unsolicited push that presents arbitrary bytes as a block. */
   void push(DocumentName name, byte[] block, Optional<Signature> signature) {
     Message.Intro intro =
         new Message.Intro(tag().high(), name.rootType(), PackedItems.of(32, name.idHash().bytes()));

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A member of the scope that keeps to no rule but that of its {@link HostileScript}. It dials every
- * host, again whenever it is thrown out, and acts for a bounded number of turns in all. No checker
- * looks at it; they look at what it does to the others.
+ * Simulates a member of the scope that follows a {@link HostileScript} instead of the protocol. The
+ * peer dials every host, redials whenever it is disconnected, and runs a bounded total number of
+ * script steps. The checkers do not inspect this peer; they inspect its effect on the honest peers.
  */
 public final class HostilePeer {
   private static final Duration TURN = Duration.ofMillis(100);
@@ -39,10 +39,10 @@ public final class HostilePeer {
   }
 
   /**
-   * Lets a hostile peer into a world whose hosts are all there.
+   * Adds a hostile peer to a world to which all hosts have already been added.
    *
-   * @param setting whose scope it is a member of
-   * @param number tells the hostile peers of a world apart
+   * @param setting specifies the scope that the peer is a member of
+   * @param number distinguishes the hostile peers of one world
    */
   public static HostilePeer join(
       SimulatedWorld world, EnginePeer.Setting setting, HostileScript script, int number) {
@@ -52,7 +52,7 @@ public final class HostilePeer {
     return peer;
   }
 
-  /** Returns who it is on the network. */
+  /** Returns the id of this peer on the network. */
   public PeerId peerId() {
     return keys.peer();
   }
@@ -84,7 +84,7 @@ public final class HostilePeer {
     }
   }
 
-  /** Returns the scripts in an order that the seed draws, so many. */
+  /** Returns the given number of scripts, chosen at random from the seed. */
   static List<HostileScript> scripts(long seed, int count) {
     SeededRandom drawn = SeededRandom.of(seed).split("scripts");
     return IntStream.range(0, count)

@@ -17,18 +17,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a hostile peer does, some times a second on each of its connections. Each is one way to lie,
- * stall, flood or forget; a peer that follows none of them is honest. Honest peers must come to
- * agree among themselves whatever is said here, and let nothing in that is not a signed block.
+ * A misbehaviour that a simulated hostile peer repeats several times per second on each connection.
+ * Each script is one way to lie, stall, flood or forget state; a peer that follows no script is
+ * honest. Under every script, the honest peers must converge and must store only signed blocks.
  */
 public enum HostileScript {
-  /** Greets and takes nothing in any more, so that whoever sends to it is held up. */
+  /** Sends the handshake and then consumes no frames, so that every sender is blocked. */
   DEAF(link -> {}),
 
-  /** Sends bytes out of the air. */
+  /** Sends random bytes. */
   GARBAGE(link -> link.frame(link.someBytes(link.chance().between(1, 2_000)))),
 
-  /** Sends what it has heard with some bits turned. */
+  /** Sends received frames back with some bits flipped. */
   TURNED_BITS(
       link ->
           link.someHeard()
@@ -42,10 +42,10 @@ public enum HostileScript {
                     link.frame(turned);
                   })),
 
-  /** Sends what it has heard back, again and again. */
+  /** Repeatedly sends received frames back unchanged. */
   ECHO(link -> link.someHeard().ifPresent(link::frame)),
 
-  /** Announces heads and tips that nobody has. */
+  /** Announces heads and tips that do not exist. */
   FALSE_HEADS(
       link -> {
         PackedItems tips =
@@ -54,7 +54,7 @@ public enum HostileScript {
         open(link, someHeads(link), 7, new OpenBody.Listed(true, tips));
       }),
 
-  /** Pushes signed blocks on parents that there never were. */
+  /** Pushes signed blocks whose parents do not exist. */
   ORPHANS(
       link -> {
         for (int i = 0; i < 8; i++) {
@@ -63,7 +63,10 @@ public enum HostileScript {
         }
       }),
 
-  /** Pushes blocks in others' names, for other documents, with numbers that cannot be. */
+  /**
+   * Pushes blocks with a forged author, blocks of another document, and blocks with an impossible
+   * height.
+   */
   FORGERIES(
       link -> {
         DocumentName name = link.someDocument();
@@ -73,7 +76,10 @@ public enum HostileScript {
         link.push(name, link.first(link.ownAuthor(), name.documentId(), 9));
       }),
 
-  /** Pushes what has the keys of a block and is none: links too many, twice, or to no block. */
+  /**
+   * Pushes malformed blocks that have the keys of a block but, for example, too many links,
+   * duplicate links or links to something other than a block.
+   */
   MISSHAPEN(
       link -> {
         DocumentName name = link.someDocument();
@@ -82,9 +88,9 @@ public enum HostileScript {
       }),
 
   /**
-   * Signs blocks that count under ever new names: so documents get heads without end, and ops that
-   * say nothing or are at odds with each other. No rule is broken by them; what it may be named for
-   * is that it answers nothing.
+   * Pushes valid blocks, each signed by a new author. The documents therefore accumulate an
+   * unbounded number of heads, and ops that have no effect or conflict with each other. The blocks
+   * violate no rule, so the peer can be reported only for not responding.
    */
   STRANGERS(
       link -> {
@@ -92,7 +98,9 @@ public enum HostileScript {
         link.push(name, link.stranger(name.documentId()));
       }),
 
-  /** Signs many first blocks of one chain, other ones for everybody. */
+  /**
+   * Signs many different first blocks of one author chain, and sends different blocks to each peer.
+   */
   FORKS(
       link -> {
         if (link.chance().chance(0.1)) {
@@ -101,21 +109,21 @@ public enum HostileScript {
         }
       }),
 
-  /** Writes a chain of its own for each of its peers. */
+  /** Writes a separate author chain for each connected peer. */
   TWO_FACED(
       link -> {
         DocumentName name = link.someDocument();
         link.push(name, link.next(name.documentId()));
       }),
 
-  /** Says another digest every time, and opens the same documents over and over. */
+  /** Reports a different digest every time, and opens the same documents repeatedly. */
   RESTLESS(
       link -> {
         link.say(new Message.ScopeDigests(0, List.of(link.claim(1))));
         open(link, Heads.of(Frontier.EMPTY), 0, nothing());
       }),
 
-  /** Claims as many documents, blocks and heads as numbers can say. */
+  /** Claims the largest representable numbers of documents, blocks and heads. */
   CLAIMS(
       link -> {
         link.say(new Message.ScopeDigests(0, List.of(link.claim(Block.COUNT_MAX))));
@@ -123,7 +131,7 @@ public enum HostileScript {
         open(link, heads, Block.COUNT_MAX, nothing());
       }),
 
-  /** Sends symbols of sketches that sum nothing. */
+  /** Sends random sketch symbols that do not encode any set. */
   SYMBOLS(
       link -> {
         long xid = link.nextXid();
@@ -134,7 +142,7 @@ public enum HostileScript {
         open(link, someHeads(link), 1_000, new OpenBody.Sketched(link.someSum(), 1_000, symbols));
       }),
 
-  /** Asks for everything, gives no credit back and begins again. */
+  /** Requests all blocks, never returns flow-control credit, and starts over. */
   GREED(
       link -> {
         for (int i = 0; i < 4; i++) {
@@ -142,7 +150,7 @@ public enum HostileScript {
         }
       }),
 
-  /** Asks for blocks and tips that are none, in exchanges that are none. */
+  /** Requests nonexistent blocks and tips in nonexistent exchanges. */
   NEEDS(
       link -> {
         long xid = link.chance().nextInt(64);
@@ -160,17 +168,20 @@ public enum HostileScript {
     this.turn = turn;
   }
 
-  /** Does something, several times a second. */
+  /** Runs one step of the script. A hostile peer runs several steps per second. */
   void turn(HostileLink link) {
     turn.accept(link);
   }
 
-  /** False if all blocks sent count, so that peers agree only when no more come. */
+  /**
+   * Returns false if all blocks that the script sends are valid and take effect. The honest peers
+   * then converge only after the script stops.
+   */
   boolean breaksRules() {
     return !EnumSet.of(STRANGERS, FORKS, TWO_FACED).contains(this);
   }
 
-  /** True if what is sent to it is taken in. */
+  /** Returns true if the hostile peer consumes the frames that it receives. */
   boolean isListening() {
     return this != DEAF;
   }

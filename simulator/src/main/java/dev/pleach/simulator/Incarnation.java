@@ -3,8 +3,9 @@ package dev.pleach.simulator;
 import java.util.function.Consumer;
 
 /**
- * One life of a peer, from a start to a stop or crash. Everything that the outside calls in a peer
- * goes through here, so that nothing is heard after the end and no exception gets away unseen.
+ * Guards the calls into a peer during one run, from a start until a stop or crash. Every external
+ * call passes through this class, so no call reaches the peer after the run has ended, and every
+ * exception is reported.
  */
 final class Incarnation {
   private final Consumer<? super Throwable> uncaught;
@@ -22,7 +23,10 @@ final class Incarnation {
     alive = false;
   }
 
-  /** Calls into the peer, if it lives. What a crash throws on its way out is nobody's fault. */
+  /**
+   * Runs a call into the peer if the run has not ended. An exception that is caused by a crash
+   * during the call is ignored.
+   */
   void enter(Runnable call) {
     if (!alive) {
       return;

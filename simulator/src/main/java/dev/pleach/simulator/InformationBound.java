@@ -1,17 +1,23 @@
 package dev.pleach.simulator;
 
-/** What nobody can go below: log2 of the number of ways in which the difference can lie. */
+/**
+ * Computes the information-theoretic lower bound for encoding the difference between two peers:
+ * log2 of the number of possible differences.
+ */
 final class InformationBound {
   private static final int STATE_BYTES = 8;
 
   private InformationBound() {}
 
-  /** Which blocks of a document are missing, bytes. */
+  /** Returns the bytes needed to identify the missing blocks of a document. */
   static long document(int blocks, int missing) {
     return bytes(blocks, missing);
   }
 
-  /** Which documents of a collection have changed, and 8 bytes of state for each. */
+  /**
+   * Returns the bytes needed to identify the changed documents of a collection, plus 8 bytes of
+   * state for each changed document.
+   */
   static long collection(int documents, int changed) {
     return bytes(documents, changed) + (long) STATE_BYTES * changed;
   }
@@ -21,7 +27,10 @@ final class InformationBound {
     return (long) Math.ceil(nats / Math.log(2) / 8);
   }
 
-  /** Stirling's series; exact enough from 2 on. */
+  /**
+   * Approximates the natural logarithm of n! with Stirling's series, which is accurate enough for n
+   * of 2 or more.
+   */
   private static double logFactorial(int n) {
     return n < 2 ? 0 : n * Math.log(n) - n + Math.log(2 * Math.PI * n) / 2 + 1 / (12.0 * n);
   }

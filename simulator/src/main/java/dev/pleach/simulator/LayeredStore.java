@@ -23,11 +23,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * What one peer has, on top of a {@link SyntheticCollection} that it shares with others. Documents
- * that it writes in are copied to a disk of its own; the rows of any other are made anew whenever
- * they are asked for, by the engine's own loader.
+ * Stores the changes of one peer on top of a shared {@link SyntheticCollection}. A document is
+ * copied to the peer's own disk when the peer first writes to the document. The rows of all other
+ * documents are regenerated on demand by the engine's store loader.
  *
- * <p>It stays when the engine on it closes. For the thread of the simulation alone.
+ * <p>The store remains usable after the engine closes. Only the simulation thread may use the
+ * store.
  */
 final class LayeredStore implements Store {
   private static final String BY_SCOPE = "scope";
@@ -37,10 +38,13 @@ final class LayeredStore implements Store {
   private final SimulatedDisk disk = SimulatedDisk.empty();
   private final Store own = disk.open();
 
-  /** Ranks of the documents that are on the disk. */
+  /** The ranks of the documents that have been copied to the disk. */
   private final BitSet copied = new BitSet();
 
-  /** The document asked for last: questions come several at a time. */
+  /**
+   * The rank of the most recently read document, which is cached because reads of one document come
+   * in bursts.
+   */
   private int lastRank = -1;
 
   private Store last = own;
@@ -49,12 +53,12 @@ final class LayeredStore implements Store {
     this.base = base;
   }
 
-  /** Returns true if a block is here, in whatever form. */
+  /** Returns true if the block is on the disk or in the base collection. */
   boolean holds(Cid cid) {
     return disk.blocks().containsKey(cid) || base.rankOf(cid).isPresent();
   }
 
-  /** Returns true if the documents on this disk have the same heads elsewhere. */
+  /** Returns true if every document on this store's disk has the same heads in the other store. */
   boolean hasHeadsOf(LayeredStore other) {
     return disk.heads().entrySet().stream()
         .allMatch(moved -> other.headsOf(moved.getKey()).equals(moved.getValue()));
@@ -67,7 +71,10 @@ final class LayeredStore implements Store {
         : own.heads().heads(document);
   }
 
-  /** Returns the rank of the document that a key begins with, unless it is on the disk. */
+  /**
+   * Returns the rank of the document whose id starts the key, or empty if the document is unknown
+   * or has been copied to the disk.
+   */
   private OptionalInt restingRank(byte[] key) {
     OptionalInt rank = key.length < ID ? OptionalInt.empty() : base.rank(Arrays.copyOf(key, ID));
     return rank.isPresent() && copied.get(rank.getAsInt()) ? OptionalInt.empty() : rank;
@@ -95,7 +102,7 @@ final class LayeredStore implements Store {
     loader.finish();
   }
 
-  /** Returns the store that has the rows of the document that a key begins with. */
+  /** Returns the store that contains the rows of the document whose id starts the key. */
   private Store storeOf(byte[] key) {
     OptionalInt rank = restingRank(key);
     if (rank.isEmpty()) {
@@ -185,7 +192,10 @@ final class LayeredStore implements Store {
     };
   }
 
-  /** The documents of the scope are those of the collection: nobody adds any. */
+  /**
+   * Scans the scope index. The scope contains exactly the documents of the base collection, because
+   * no peer adds documents.
+   */
   private void scanScope(
       byte[] scope, byte[] from, BiPredicate<? super byte[], ? super byte[]> visitor) {
     byte[] first = from.length > ID ? Arrays.copyOfRange(from, ID, from.length) : new byte[0];

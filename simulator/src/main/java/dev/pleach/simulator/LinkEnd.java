@@ -9,15 +9,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a simulated connection: it sends to the other end and counts what is under way there.
+ * One end of a simulated connection, which sends frames to the other end and tracks the bytes in
+ * flight.
  *
- * <p>The window works with loss inside a connection too: what is lost gives its bytes back when it
- * would have been dealt with, and what arrives twice does not count twice.
+ * <p>The flow-control window also works when frames are lost inside the connection. A lost frame
+ * releases its bytes at the time when the frame would have been consumed, and a duplicated frame is
+ * not counted twice.
  */
 final class LinkEnd implements Connection {
   static final int FRAME_BYTES_MAX = 65_536;
 
-  /** What waits beyond the window; a sender who does not wait loses the connection. */
+  /**
+   * The maximum bytes queued beyond the window. A sender that exceeds this limit is disconnected.
+   */
   static final long WAITING_BYTES_MAX = 4L << 20;
 
   private static final int SECOND_NANOS = 1_000_000_000;
@@ -30,7 +34,10 @@ final class LinkEnd implements Connection {
   private final long begunNanos;
   private @Nullable LinkEnd other;
 
-  /** The end whose place this one takes; it is open until this one is reported. */
+  /**
+   * The connection end that this end replaces. The replaced end stays open until this end is
+   * reported to the listener.
+   */
   private Optional<LinkEnd> older = Optional.empty();
 
   private @Nullable ConnectionListener listener;
@@ -50,7 +57,7 @@ final class LinkEnd implements Connection {
     this.begunNanos = network.timeline().nanos();
   }
 
-  /** Opens a connection whose dial has just come to the acceptor. */
+  /** Opens a connection after the dial has reached the acceptor. */
   static void connect(
       SimulatedNetwork network, SimulatedTransport dialler, SimulatedTransport acceptor) {
     LinkEnd near = new LinkEnd(network, dialler, acceptor.self(), true);
@@ -61,7 +68,7 @@ final class LinkEnd implements Connection {
     far.older = acceptor.add(far);
     long nearOpens = network.timeline().nanos() + network.handshakePassage().toNanos();
     long farOpens = nearOpens + network.handshakePassage().toNanos();
-    near.lastArrivalNanos = farOpens; // nothing arrives at an end before it is there
+    near.lastArrivalNanos = farOpens; // no frame arrives before its end is open
     far.lastArrivalNanos = nearOpens;
     network.timeline().at(nearOpens, near::report);
     network.timeline().at(farOpens, far::report);
@@ -87,7 +94,7 @@ final class LinkEnd implements Connection {
     listener = heard;
   }
 
-  /** Returns true if the listener has been told of this end. */
+  /** Returns true if this end has been reported to the transport listener. */
   boolean isReported() {
     return listener != null;
   }
@@ -99,7 +106,7 @@ final class LinkEnd implements Connection {
   private LinkEnd peer() {
     LinkEnd end = other;
     if (end == null) {
-      throw new IllegalStateException("a connection has two ends");
+      throw new IllegalStateException("the other end of the connection has not been set");
     }
     return end;
   }
@@ -126,7 +133,7 @@ final class LinkEnd implements Connection {
   @Override
   public boolean send(byte[] frame) {
     if (frame.length == 0 || frame.length > FRAME_BYTES_MAX) {
-      throw new IllegalArgumentException("a frame of " + frame.length + " bytes");
+      throw new IllegalArgumentException("invalid frame length: " + frame.length + " bytes");
     }
     if (!open) {
       return true;
@@ -170,7 +177,7 @@ final class LinkEnd implements Connection {
     network.timeline().at(once, () -> arrive(frame));
     if (network.chance().chance(conditions.duplication())) {
       network.countDuplicated();
-      byte[] copy = frame.clone(); // the receiver owns what it is given
+      byte[] copy = frame.clone(); // the receiver owns each array it receives
       network.timeline().at(once + network.passage().toNanos(), () -> arrive(copy));
     }
   }
@@ -192,7 +199,7 @@ final class LinkEnd implements Connection {
     network.timeline().at(heardOf, () -> giveBack(frame.length));
   }
 
-  /** A frame of ours reaches the other end. */
+  /** Delivers a frame from this end to the other end, unless the peers are partitioned. */
   private void arrive(byte[] frame) {
     if (network.isSeparated(self(), remote)) {
       lose(frame, network.timeline().nanos());
@@ -236,7 +243,9 @@ final class LinkEnd implements Connection {
     }
   }
 
-  /** Ends this end alone, at once; the other one knows already or is gone. */
+  /**
+   * Closes only this end, immediately. The other end has already been notified or no longer exists.
+   */
   void endHere(String reason) {
     endOlder(reason);
     if (open) {
@@ -246,13 +255,18 @@ final class LinkEnd implements Connection {
     }
   }
 
-  /** Ends both ends, the other one later; nothing passes between them from now on. */
+  /**
+   * Closes this end immediately and the other end after a delay. No further frames are delivered.
+   */
   void tear(String reason, Duration later) {
     endHere(reason);
     network.timeline().after(later, () -> peer().endHere(reason));
   }
 
-  /** Power is gone: nothing is heard here any more, and the other end finds out. */
+  /**
+   * Closes this end after a power failure. The local listener is not notified, and the other end
+   * detects the failure later.
+   */
   void vanish() {
     if (open) {
       leave();

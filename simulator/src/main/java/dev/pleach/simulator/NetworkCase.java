@@ -10,32 +10,36 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Many peers write in one collection while connections break, the network parts once and the power
- * goes here and there; then all is mended. Of the result, {@code rtts} counts from the mending
- * until all agree, {@code simulatedMillis} from the beginning, and the missing blocks are what each
- * peer had to get from others.
+ * Simulates many peers that write to one collection while connections break, the network is
+ * partitioned once and some peers lose power. All faults are then repaired.
  *
- * @param seed of all chance
- * @param peers how many
- * @param documents that they write in
- * @param writes by anybody; each makes one to three blocks
- * @param hostile how many peers join that follow a {@link HostileScript} instead of the protocol
- * @param conditions of the network while all is not mended
+ * <p>In the result, {@code rtts} is measured from the repair until all peers converge, {@code
+ * simulatedMillis} is measured from the start, and the missing blocks are the blocks that each peer
+ * had to receive from other peers.
+ *
+ * @param seed the seed of all randomness
+ * @param peers the number of peers
+ * @param documents the number of documents that the peers write to
+ * @param writes the total number of writes, each of which creates one to three blocks
+ * @param hostile the number of additional peers that follow a {@link HostileScript} instead of the
+ *     protocol
+ * @param conditions the network conditions until the faults are repaired
  */
 public record NetworkCase(
     long seed, int peers, int documents, int writes, int hostile, CaseConditions conditions) {
   private static final Duration PER_WRITE = Duration.ofMillis(200);
   private static final Duration BUSY_LEAST = Duration.ofSeconds(10);
 
-  /** Checks that the numbers fit together. */
+  /** Checks that the numbers are consistent. */
   public NetworkCase {
     if (peers < 2 || documents < 1 || writes < 0 || hostile < 0) {
       throw new IllegalArgumentException(
-          "2 peers at least, 1 document, and no negative writes or hostile peers");
+          "at least 2 peers and 1 document are required; writes and hostile must not be"
+              + " negative");
     }
   }
 
-  /** Returns what is drawn. */
+  /** Returns the options from which the simulation generates its scenario. */
   SimulationOptions options() {
     Duration busy = PER_WRITE.multipliedBy(writes);
     return new SimulationOptions(
@@ -53,9 +57,9 @@ public record NetworkCase(
   }
 
   /**
-   * Runs the story.
+   * Runs the scenario.
    *
-   * @throws SimulationFailedException if a checker finds fault
+   * @throws SimulationFailedException if a checker detects a violation
    */
   public CaseResult run() {
     EnginePeer.Setting setting = EnginePeer.Setting.of(documents);
@@ -72,7 +76,7 @@ public record NetworkCase(
         .tap(
             (nanos, from, to, frame) -> {
               if (!others.contains(from) && !others.contains(to)) {
-                meter.sent(nanos, from, to, frame); // it trusts what it reads
+                meter.sent(nanos, from, to, frame); // the meter does not validate its input
               }
             });
     SimulationResult result = simulation.run(replay());
@@ -98,7 +102,7 @@ public record NetworkCase(
         .anyMatch(host -> host.disk().blocks().containsKey(cid));
   }
 
-  /** Returns the one command that runs this again. */
+  /** Returns the command that reproduces this run. */
   public String replay() {
     return "pleach simulate --case network --peers "
         + peers

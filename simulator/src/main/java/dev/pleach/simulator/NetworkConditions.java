@@ -3,22 +3,24 @@ package dev.pleach.simulator;
 import java.time.Duration;
 
 /**
- * How the simulated network behaves, alike for every pair of peers.
+ * The latency, bandwidth and fault rates of the simulated network, which are the same for every
+ * pair of peers.
  *
- * <p>Loss, duplication and reordering strike single frames inside an open connection. That is worse
- * than {@link dev.pleach.port.Transport} allows a transport to be, and on purpose: the exchange of
- * heads says of itself that these cost it time only.
+ * <p>Loss, duplication and reordering affect individual frames inside an open connection. This is
+ * deliberately worse than the contract of {@link dev.pleach.port.Transport} allows, because the
+ * head exchange protocol is designed so that these faults only cost time.
  *
- * @param latency one way
- * @param jitter added to the latency, drawn from nothing up to this
- * @param bytesPerSecond of one direction of one connection; {@link #UNLIMITED} if sending takes no
- *     time
- * @param loss probability that a frame never arrives
- * @param duplication probability that a frame arrives a second time, later
- * @param reordering probability that a frame is held up, so that later ones overtake it
- * @param reorderDelayMax how long it is held up at most
- * @param windowBytes what a sender may have under way before it waits for the receiver to say
- *     {@code consumed}; {@link #UNLIMITED} for no back-pressure
+ * @param latency the one-way latency
+ * @param jitter the maximum random delay that is added to the latency
+ * @param bytesPerSecond the bandwidth of one direction of one connection, or {@link #UNLIMITED} if
+ *     sending takes no time
+ * @param loss the probability that a frame never arrives
+ * @param duplication the probability that a frame arrives a second time, later
+ * @param reordering the probability that a frame is delayed, so that later frames overtake the
+ *     frame
+ * @param reorderDelayMax the maximum delay of a reordered frame
+ * @param windowBytes the bytes that a sender may have in flight before the sender waits for the
+ *     receiver to call {@code consumed}, or {@link #UNLIMITED} for no back-pressure
  */
 public record NetworkConditions(
     Duration latency,
@@ -29,13 +31,16 @@ public record NetworkConditions(
     double reordering,
     Duration reorderDelayMax,
     long windowBytes) {
-  /** No limit of bytes. */
+  /** The value for an unlimited bandwidth or window. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
-  /** What most transports grant: 256 KiB under way. */
+  /** The window that most transports grant: 256 KiB in flight. */
   public static final long WINDOW_BYTES_DEFAULT = 262_144;
 
-  /** Checks that times are not negative and probabilities are such. */
+  /**
+   * Checks that no duration is negative, that the probabilities are in range, and that bandwidth
+   * and window are positive.
+   */
   public NetworkConditions {
     if (latency.isNegative() || jitter.isNegative() || reorderDelayMax.isNegative()) {
       throw new IllegalArgumentException("latency, jitter and delay must not be negative");
@@ -50,11 +55,14 @@ public record NetworkConditions(
 
   private static void checkProbability(String what, double value) {
     if (!(value >= 0 && value < 1)) {
-      throw new IllegalArgumentException(what + " must be from 0 to below 1, got " + value);
+      throw new IllegalArgumentException(
+          what + " must be at least 0 and less than 1, got " + value);
     }
   }
 
-  /** Returns a network that does nothing but take half a round trip each way. */
+  /**
+   * Returns conditions without faults or limits, and with a one-way latency of half the round trip.
+   */
   public static NetworkConditions ideal(Duration roundTrip) {
     return new NetworkConditions(
         roundTrip.dividedBy(2), Duration.ZERO, UNLIMITED, 0, 0, 0, Duration.ZERO, UNLIMITED);
@@ -65,7 +73,7 @@ public record NetworkConditions(
         latency, jitter, bytesPerSecond, lost, doubled, late, delayMax, windowBytes);
   }
 
-  /** Returns these conditions with another one-way latency and jitter. */
+  /** Returns a copy with the given one-way latency and jitter. */
   public NetworkConditions withLatency(Duration oneWay, Duration jitterMax) {
     return new NetworkConditions(
         oneWay,
@@ -78,39 +86,39 @@ public record NetworkConditions(
         windowBytes);
   }
 
-  /** Returns these conditions with another loss. */
+  /** Returns a copy with the given probability of loss. */
   public NetworkConditions withLoss(double probability) {
     return with(probability, duplication, reordering, reorderDelayMax);
   }
 
-  /** Returns these conditions with another duplication. */
+  /** Returns a copy with the given probability of duplication. */
   public NetworkConditions withDuplication(double probability) {
     return with(loss, probability, reordering, reorderDelayMax);
   }
 
-  /** Returns these conditions with another reordering. */
+  /** Returns a copy with the given probability and maximum delay of reordering. */
   public NetworkConditions withReordering(double probability, Duration delayMax) {
     return with(loss, duplication, probability, delayMax);
   }
 
-  /** Returns these conditions with another bandwidth. */
+  /** Returns a copy with the given bandwidth. */
   public NetworkConditions withBytesPerSecond(long bytes) {
     return new NetworkConditions(
         latency, jitter, bytes, loss, duplication, reordering, reorderDelayMax, windowBytes);
   }
 
-  /** Returns these conditions with another window. */
+  /** Returns a copy with the given flow-control window. */
   public NetworkConditions withWindowBytes(long bytes) {
     return new NetworkConditions(
         latency, jitter, bytesPerSecond, loss, duplication, reordering, reorderDelayMax, bytes);
   }
 
-  /** Returns these conditions with no frame lost, doubled or held up any more. */
+  /** Returns a copy without loss, duplication and reordering. */
   public NetworkConditions calm() {
     return with(0, 0, 0, Duration.ZERO);
   }
 
-  /** Returns a round trip without jitter. */
+  /** Returns the round-trip time without jitter. */
   public Duration roundTrip() {
     return latency.multipliedBy(2);
   }

@@ -2,11 +2,11 @@ package dev.pleach.simulator;
 
 import dev.pleach.port.StoreException;
 
-/** The simulated disk is out of reach for a while; the engine lives on. */
+/** Thrown while a simulated disk is temporarily unavailable. The engine keeps running. */
 final class OutOfReachException extends StoreException {
   private static final long serialVersionUID = 1;
 
   OutOfReachException() {
-    super("the simulated disk is out of reach");
+    super("the simulated disk is unavailable");
   }
 }

@@ -9,15 +9,16 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * The body of a pack or push, read once more by the words of docs/SPEC.md, for {@link WireMeter}.
- * It trusts the engine that wrote it.
+ * Decodes the body of a pack or push message for {@link WireMeter}. This is an independent
+ * implementation that follows only docs/SPEC.md, and that does not validate its input.
  *
- * @param document 32 bytes, or none if nobody has said which document it is
- * @param encoding 0 plain, 1 compact, 2 columns
- * @param rawLength length inflated; 0 if not deflated
- * @param body as it came
+ * @param document the 32-byte document id, or an empty array if no message has identified the
+ *     document
+ * @param encoding 0 for plain, 1 for compact, 2 for columns
+ * @param rawLength the inflated length, or 0 if the body is not deflated
+ * @param body the body as received
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 record PackReading(byte[] document, long encoding, long rawLength, byte[] body) {
   /** Returns the canonical bytes of the blocks. */
   List<byte[]> blocks() {
@@ -41,7 +42,7 @@ record PackReading(byte[] document, long encoding, long rawLength, byte[] body) 
       }
       return raw;
     } catch (DataFormatException e) {
-      throw new IllegalStateException("a pack that does not inflate", e);
+      throw new IllegalStateException("cannot inflate the pack body", e);
     } finally {
       inflater.end();
     }

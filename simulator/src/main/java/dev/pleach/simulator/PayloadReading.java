@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** One payload out of columns, for {@link ColumnReading}. */
+/** Decodes one payload from the columnar format for {@link ColumnReading}. */
 final class PayloadReading {
   private static final int RUNS = 2;
   private static final int KINDS = 3;
@@ -31,7 +31,7 @@ final class PayloadReading {
   private long characters;
   private long next;
 
-  /** The container of the first position, in which {@link #next} is. */
+  /** The container of the first position, to which {@link #next} refers. */
   private long followed;
 
   PayloadReading(ByteBuffer[] columns, Supplier<Cid> links) {
@@ -39,7 +39,7 @@ final class PayloadReading {
     this.links = links;
   }
 
-  /** Returns where the author's next payload is thought to begin. */
+  /** Returns the predicted start position of the author's next payload. */
   long next() {
     return next;
   }
@@ -67,7 +67,7 @@ final class PayloadReading {
     return out.toByteArray();
   }
 
-  /** Reads a run and returns how many ops it is. */
+  /** Reads one run and returns the number of ops in the run. */
   private long run(long left, boolean isLast) {
     long kind = columns[KINDS].get() & 0xff;
     boolean isOps = (kind & 0x44) == 0x40;
@@ -136,7 +136,7 @@ final class PayloadReading {
     return out.toByteArray();
   }
 
-  /** As docs/spec/data.md has it, "RLE". */
+  /** Run-length encodes the values, as specified under "RLE" in docs/spec/data.md. */
   private static byte[] runLengths(List<Long> values, boolean areBytes) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     List<Long> literals = new ArrayList<>();

@@ -3,11 +3,12 @@ package dev.pleach.simulator;
 import java.util.Set;
 
 /**
- * What a peer has to show to the checkers.
+ * The items that a peer stores, as reported to the checkers.
  *
- * @param held names of all that is held and can be served: blocks by their CIDs, say
- * @param received how many of such things came from other peers in this life
- * @param duplicates how many of them were here already
+ * @param held the identifiers of all items that the peer stores and can serve, for example the CIDs
+ *     of blocks
+ * @param received the number of items received from other peers since the peer last started
+ * @param duplicates the number of received items that the peer already had
  */
 public record PeerHoldings(Set<String> held, long received, long duplicates) {
   /** Copies the set. */

@@ -9,16 +9,16 @@ import dev.pleach.port.Transport;
 import dev.pleach.port.WallClock;
 
 /**
- * All that an engine is given for one life, from a start to a stop or crash. After a crash every
- * port is dead: the store throws, tasks are dropped, nothing is sent or heard.
+ * The ports that an engine receives for one run, from a start until a stop or crash. After a crash
+ * every port stops working: the store throws, tasks are dropped, and nothing is sent or received.
  *
- * @param store what was durable at the end of the last life
- * @param keys the same in every life
- * @param scheduler the one lane of this peer
- * @param ticker virtual time
- * @param wallClock the time of day, wrong by some skew
- * @param entropy chance out of the seed, other in every life
- * @param transport not started yet
+ * @param store contains the data that was durable at the end of the previous run
+ * @param keys the keys, which are the same in every run
+ * @param scheduler the single serial executor of this peer
+ * @param ticker the virtual time
+ * @param wallClock the time of day, with some skew
+ * @param entropy randomness derived from the seed, which differs in every run
+ * @param transport a transport that has not been started
  */
 public record PeerPorts(
     Store store,
@@ -28,7 +28,7 @@ public record PeerPorts(
     WallClock wallClock,
     Entropy entropy,
     Transport transport) {
-  /** Returns these with another store. */
+  /** Returns a copy with the given store. */
   PeerPorts with(Store other) {
     return new PeerPorts(other, keys, scheduler, ticker, wallClock, entropy, transport);
   }

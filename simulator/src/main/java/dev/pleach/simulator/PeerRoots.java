@@ -1,9 +1,9 @@
 package dev.pleach.simulator;
 
 /**
- * Two hashes by which the checkers compare peers.
+ * The two hashes that the checkers use to compare peers.
  *
- * @param stateRoot equal on two peers if they hold the same history
- * @param contentHash equal on two peers if they show the same data
+ * @param stateRoot equal on two peers if the peers have the same history
+ * @param contentHash equal on two peers if the peers have the same visible data
  */
 public record PeerRoots(String stateRoot, String contentHash) {}

@@ -2,7 +2,10 @@ package dev.pleach.simulator;
 
 import dev.pleach.port.StoreException;
 
-/** Power went away inside a commit: this unwinds whatever the dead engine was doing. */
+/**
+ * Thrown when a simulated power failure occurs during a commit, to unwind the stack of the crashed
+ * engine.
+ */
 final class PowerCutException extends StoreException {
   private static final long serialVersionUID = 1;
 

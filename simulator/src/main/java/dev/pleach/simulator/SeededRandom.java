@@ -6,12 +6,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Chance that follows from a seed, the same on every runtime: SplitMix64 (Steele, Lea, Flood: Fast
- * Splittable Pseudorandom Number Generators, OOPSLA 2014), all in 64-bit integers.
+ * Generates deterministic pseudorandom numbers from a seed, with the same results on every runtime.
+ * The algorithm is SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators,
+ * OOPSLA 2014), computed entirely in 64-bit integers.
  *
- * <p>Splitting depends on the seed and the name alone, not on what was drawn before. So a stream of
- * its own for each purpose keeps one new draw from changing all that comes after it. Not for
- * several threads at once, and no secret must hang on it.
+ * <p>A split stream depends only on the seed and the name, not on the numbers generated earlier.
+ * Using a separate stream for each purpose therefore prevents one additional random number from
+ * changing all later behaviour.
+ *
+ * <p>Not thread-safe, and not suitable for generating secrets.
  */
 public final class SeededRandom implements Entropy {
   private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
@@ -26,12 +29,15 @@ public final class SeededRandom implements Entropy {
     this.state = seed;
   }
 
-  /** Begins the stream of a seed; any number will do. */
+  /** Creates the stream for a seed. Any number is a valid seed. */
   public static SeededRandom of(long seed) {
     return new SeededRandom(mix(seed + GOLDEN_GAMMA));
   }
 
-  /** Returns the stream of this name, from its beginning: equal names give equal streams. */
+  /**
+   * Returns the stream with the given name, positioned at its start. Equal names give equal
+   * streams.
+   */
   public SeededRandom split(String name) {
     long hash = FNV_OFFSET;
     for (byte unit : name.getBytes(StandardCharsets.UTF_8)) {
@@ -40,47 +46,50 @@ public final class SeededRandom implements Entropy {
     return new SeededRandom(mix(seed ^ mix(hash)));
   }
 
-  /** Returns the stream of this number, from its beginning. */
+  /** Returns the stream with the given number, positioned at its start. */
   public SeededRandom split(long number) {
     return split(Long.toString(number));
   }
 
-  /** Returns the next 64 bits. */
+  /** Returns the next 64 random bits. */
   public long nextLong() {
     state += GOLDEN_GAMMA;
     return mix(state);
   }
 
-  /** Returns a number from 0 up to, but not, the bound. */
+  /** Returns a number from 0 (inclusive) to the bound (exclusive). */
   public int nextInt(int bound) {
     if (bound < 1) {
       throw new IllegalArgumentException("a bound must be positive, got " + bound);
     }
-    // 63 bits against an int: the bias stays below 2^-32, which no simulation can see.
+    // Reducing 63 bits modulo an int gives a bias below 2^-32, which no simulation can detect.
     return (int) ((nextLong() >>> 1) % bound);
   }
 
-  /** Returns a number from {@code least} to {@code greatest}, both included. */
+  /** Returns a number from {@code min} to {@code max}, both inclusive. */
   public int between(int least, int greatest) {
     return least + nextInt(greatest - least + 1);
   }
 
-  /** Returns a duration from {@code least} to {@code greatest}, both included. */
+  /** Returns a duration from {@code min} to {@code max}, both inclusive. */
   public Duration between(Duration least, Duration greatest) {
     return least.plusNanos((long) (nextDouble() * greatest.minus(least).toNanos()));
   }
 
-  /** Returns a number from 0 up to, but not, 1. */
+  /** Returns a number from 0 (inclusive) to 1 (exclusive). */
   public double nextDouble() {
     return (nextLong() >>> 11) * 0x1.0p-53;
   }
 
-  /** Returns true with this probability; draws nothing if it is 0 or less. */
+  /**
+   * Returns true with the given probability. Consumes no random number if the probability is 0 or
+   * less.
+   */
   public boolean chance(double probability) {
     return probability > 0 && nextDouble() < probability;
   }
 
-  /** Returns one of the values, each alike. */
+  /** Returns one of the values, chosen uniformly at random. */
   public <T> T pick(List<T> values) {
     return values.get(nextInt(values.size()));
   }

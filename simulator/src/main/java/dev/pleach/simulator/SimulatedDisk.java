@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a simulated peer keeps over crashes, and the crashes themselves: the power can be made to go
- * at any commit, right before or right after it. Engines work on a {@link Store} of it, one at a
- * time.
+ * Simulates the durable storage of a peer and injects crashes. A power failure can be scheduled
+ * immediately before or after any commit. An engine accesses the disk through a {@link Store}, and
+ * only one store can be open at a time.
  *
- * <p>Everything is in memory. For the thread of the simulation alone.
+ * <p>All data is in memory. Only the simulation thread may use the disk.
  */
 public final class SimulatedDisk {
   private final DiskContents contents;
@@ -45,20 +45,21 @@ public final class SimulatedDisk {
     this.contents = contents;
   }
 
-  /** Returns a disk with nothing on it. */
+  /** Returns an empty disk. */
   public static SimulatedDisk empty() {
     return new SimulatedDisk(new DiskContents());
   }
 
-  /** Returns another disk with the same contents and no crash ahead. */
+  /** Returns a new disk with the same contents and no scheduled crash. */
   public SimulatedDisk copy() {
     return new SimulatedDisk(contents.copy());
   }
 
   /**
-   * Returns a store of these contents.
+   * Opens a store on this disk.
    *
-   * @throws StoreException if the last one was not closed, and the power did not go either
+   * @throws StoreException if the previous store is still open, which means that it was not closed
+   *     and no power failure occurred
    */
   public Store open() {
     if (inUse != null && inUse.isOpen()) {
@@ -69,7 +70,10 @@ public final class SimulatedDisk {
     return store;
   }
 
-  /** Takes the power away now: the open store is dead, what was committed stays. */
+  /**
+   * Simulates an immediate power failure. The open store stops working, and committed data is
+   * retained.
+   */
   public void losePower() {
     onPowerCut = null;
     closeStore();
@@ -83,39 +87,40 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Takes the power away at a coming commit.
+   * Schedules a power failure at a future commit.
    *
-   * @param commitsFromNow 1 for the very next
-   * @param point before or after it is durable
-   * @param then called with the power gone, before the commit throws
+   * @param commitsFromNow the position of the commit, where 1 is the next commit
+   * @param point whether the failure occurs before or after the commit is durable
+   * @param then runs after the power failure and before the commit throws
    */
   public void crashAt(int commitsFromNow, CrashPoint point, Runnable then) {
     if (commitsFromNow < 1) {
-      throw new IllegalArgumentException("the next commit is number 1");
+      throw new IllegalArgumentException(
+          "commitsFromNow must be at least 1, which is the next commit");
     }
     commitsUntilCrash = commitsFromNow;
     crashPoint = point;
     onPowerCut = then;
   }
 
-  /** Forgets a crash that lies ahead. */
+  /** Cancels the scheduled crash, if there is one. */
   public void crashNoMore() {
     onPowerCut = null;
   }
 
   /**
-   * Goes out of reach at a coming commit, as a server that is started again: calls throw until
-   * {@link #comeBack}.
+   * Makes the disk unavailable at a future commit, like a database server that restarts. Calls then
+   * throw until {@link #comeBack} is called.
    *
-   * @param commitsFromNow 1 for the very next
-   * @param point before or after it is durable
+   * @param commitsFromNow the position of the commit, where 1 is the next commit
+   * @param point whether the outage starts before or after the commit is durable
    */
   void leaveAt(int commitsFromNow, CrashPoint point) {
     commitsUntilLeave = commitsFromNow;
     leavePoint = point;
   }
 
-  /** Goes out of reach now. */
+  /** Makes the disk unavailable immediately. */
   void leave() {
     isOutOfReach = true;
   }
@@ -131,17 +136,17 @@ public final class SimulatedDisk {
     }
   }
 
-  /** Has every batch shown to a watcher once it is durable. */
+  /** Sets the listener that receives each batch after the batch has become durable. */
   public void watch(Consumer<? super Batch> next) {
     watcher = next;
   }
 
-  /** Returns how many batches were written. */
+  /** Returns the number of batches that have been written. */
   public long commits() {
     return commits;
   }
 
-  /** Returns the durable blocks, in the order in which they came; a view. */
+  /** Returns an unmodifiable view of the durable blocks, in the order of arrival. */
   public Map<Cid, SignedBlock> blocks() {
     return Collections.unmodifiableMap(contents.all);
   }
@@ -157,7 +162,7 @@ public final class SimulatedDisk {
         .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(wanted));
   }
 
-  /** Returns the durable heads, in the order of the documents' ids. */
+  /** Returns the durable heads, ordered by document id. */
   public Map<DocumentId, Frontier> heads() {
     return new TreeMap<>(contents.heads);
   }
@@ -223,7 +228,7 @@ public final class SimulatedDisk {
     return new PowerCutException(commits, crashPoint);
   }
 
-  /** The blocks of this disk and others in one map. */
+  /** Returns the blocks of all given disks in one map. */
   static Map<Cid, SignedBlock> union(Iterable<SimulatedDisk> disks) {
     Map<Cid, SignedBlock> all = new LinkedHashMap<>();
     disks.forEach(disk -> all.putAll(disk.contents.all));

@@ -1,11 +1,11 @@
 package dev.pleach.simulator;
 
-/** Brings an engine to life on ports; the same one makes all peers of a simulation. */
+/** Creates running peers from their ports. One instance creates all peers of a simulation. */
 @FunctionalInterface
 public interface SimulatedEngine {
   /**
-   * Starts a peer on what its store holds, and the transport with it. Called again with the same
-   * contents after a stop or a crash.
+   * Starts a peer on the contents of its store, and starts the transport. This method is called
+   * again with the same contents after a stop or a crash.
    */
   SimulatedPeer open(PeerPorts ports);
 }

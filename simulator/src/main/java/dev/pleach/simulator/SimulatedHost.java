@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A device with a disk, two keys and a clock, on which an engine starts, stops and crashes. */
+/**
+ * Simulates a device with a disk, two keys and a clock, on which an engine can start, stop and
+ * crash.
+ */
 public final class SimulatedHost {
   private final SimulatedWorld world;
   private final String name;
@@ -50,7 +53,10 @@ public final class SimulatedHost {
     disk.watch(this::check);
   }
 
-  /** Puts in another disk while the host is down: a loss of all data, or a backup. */
+  /**
+   * Replaces the disk while the host is down, to simulate total data loss or a restore from a
+   * backup.
+   */
   public void replaceDisk(SimulatedDisk next) {
     if (life != null) {
       throw new IllegalStateException(name + " is up");
@@ -65,21 +71,21 @@ public final class SimulatedHost {
     try {
       checker.committed(batch);
     } catch (SimulationFailedException e) {
-      world.fail(e); // the engine might catch what its own commit throws
+      world.fail(e); // the engine might catch an exception from its commit
     }
   }
 
-  /** Returns the name, for messages. */
+  /** Returns the name that identifies this host in messages. */
   public String name() {
     return name;
   }
 
-  /** Returns who this is on the network. */
+  /** Returns the id of this host on the network. */
   public PeerId peerId() {
     return peerId;
   }
 
-  /** Returns where this is dialled. */
+  /** Returns the address at which other peers dial this host. */
   public PeerAddress address() {
     return SimulatedNetwork.addressOf(peerId());
   }
@@ -126,18 +132,21 @@ public final class SimulatedHost {
       life = new Life(incarnation, transport, peer);
       follows.forEach(peer::follow);
     } catch (PowerCutException e) {
-      transport.crash(); // at a commit of the start itself, before there was a life to end
+      transport.crash(); // a commit during startup crashed, so there is no run to end
     }
   }
 
-  /** An engine's thread logs what a task lets out, and goes on. */
+  /**
+   * Fails the simulation for an uncaught exception, except for a disk outage. A real engine thread
+   * logs the exception of a task and continues.
+   */
   private void uncaught(Throwable failure) {
     if (!(failure instanceof OutOfReachException)) {
       world.fail(name, failure);
     }
   }
 
-  /** Stops the engine in good order; time goes on meanwhile. */
+  /** Stops the engine gracefully. Virtual time advances during the call. */
   public void stop() {
     Life ending = requireLife();
     world.await(ending.peer.stop());
@@ -147,16 +156,16 @@ public final class SimulatedHost {
     disk.losePower();
   }
 
-  /** Takes the power away now. */
+  /** Simulates an immediate power failure. */
   public void crash() {
     disk.losePower();
     endLife();
   }
 
   /**
-   * Takes the power away at a coming commit.
+   * Schedules a power failure at a future commit.
    *
-   * @param commitsFromNow 1 for the very next
+   * @param commitsFromNow the position of the commit, where 1 is the next commit
    */
   public void crashAtCommit(int commitsFromNow, CrashPoint point) {
     disk.crashAt(commitsFromNow, point, this::endLife);
@@ -184,14 +193,17 @@ public final class SimulatedHost {
     return requireLife().peer;
   }
 
-  /** Keeps in touch with another host, now and after every start. */
+  /** Keeps this host connected to another host, now and after every start. */
   public void follow(SimulatedHost other) {
     if (follows.add(other.address()) && life != null) {
       life.peer.follow(other.address());
     }
   }
 
-  /** Writes something by chance; what is acknowledged in time is remembered for the checkers. */
+  /**
+   * Makes a random write. If the engine acknowledges the write before the engine stops or crashes,
+   * the write is recorded for the checkers.
+   */
   public CompletionStage<List<String>> write(SeededRandom what) {
     Life writing = requireLife();
     return ask(() -> writing.peer.write(what))
@@ -203,7 +215,7 @@ public final class SimulatedHost {
             });
   }
 
-  /** Calls the engine; a power cut inside the call is an answer that never comes. */
+  /** Calls the engine, and converts a power failure during the call into a failed future. */
   private static <T> CompletionStage<T> ask(Supplier<CompletionStage<T>> question) {
     try {
       return question.get();
@@ -212,26 +224,30 @@ public final class SimulatedHost {
     }
   }
 
-  /** Returns the names of all that was ever acknowledged here. */
+  /** Returns the identifiers of all items that this host has acknowledged. */
   public Set<String> acknowledged() {
     return Set.copyOf(acknowledged);
   }
 
-  /** Returns how often the power went. */
+  /** Returns the number of power failures so far. */
   public int crashes() {
     return crashes;
   }
 
   /**
-   * Checks the whole disk.
+   * Checks the entire disk.
    *
-   * @throws SimulationFailedException if it holds what no honest engine may keep
+   * @throws SimulationFailedException if the disk contains data that a correct engine must not
+   *     store
    */
   public void checkDisk() {
     checker.checkWhole();
   }
 
-  /** Returns an acknowledged name that is not held, if there is one. */
+  /**
+   * Returns the identifier of an acknowledged item that the peer no longer stores, or empty if no
+   * item is lost.
+   */
   Optional<String> lostFrom(PeerHoldings holdings) {
     return acknowledged.stream().filter(item -> !holdings.held().contains(item)).findFirst();
   }

@@ -8,25 +8,25 @@ import dev.pleach.port.PeerId;
 /**
  * The two keys of a simulated device.
  *
- * @param peerKey who it is on the network
- * @param authorKey signs its blocks
+ * @param peerKey identifies the device on the network
+ * @param authorKey signs the blocks of the device
  */
 public record SimulatedKeys(SigningKey peerKey, SigningKey authorKey) implements KeyStore {
   private static final int SEED_BYTES = 32;
 
-  /** Draws both. */
+  /** Generates both keys from the given entropy. */
   public static SimulatedKeys draw(Entropy entropy) {
     return new SimulatedKeys(drawKey(entropy), drawKey(entropy));
   }
 
-  /** Draws one key. */
+  /** Generates one key from the given entropy. */
   static SigningKey drawKey(Entropy entropy) {
     byte[] seed = new byte[SEED_BYTES];
     entropy.fill(seed);
     return SigningKey.ofSeed(seed);
   }
 
-  /** Returns the name on the network. */
+  /** Returns the id of the device on the network. */
   public PeerId peer() {
     return new PeerId(peerKey.publicKey());
   }

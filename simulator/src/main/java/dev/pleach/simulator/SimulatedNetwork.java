@@ -15,21 +15,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Connects simulated transports, and does to their frames what {@link NetworkConditions} say, each
- * by the chance of one seed.
+ * Connects simulated transports and applies the {@link NetworkConditions} to their frames, using
+ * randomness from one seed.
  *
- * <p>A connection needs one round trip on the dialler's side and half a one more on the other's, as
- * with a handshake of three messages. Peers that are {@linkplain #separate separated} lose every
- * frame; their connections end only after {@link #SILENCE_MAX}, as with a cable pulled out. A
- * {@link #cut} ends a connection at once, with all that is under way.
+ * <p>Opening a connection takes one round trip on the dialling side and half a round trip more on
+ * the accepting side, like a three-message handshake. Between peers that are {@linkplain #separate
+ * partitioned}, every frame is lost, and the connection closes only after {@link #SILENCE_MAX}, as
+ * if a cable were unplugged. A {@link #cut} closes a connection immediately and discards all frames
+ * in flight.
  *
- * <p>Addresses read {@code /simulated/PEER-ID}.
+ * <p>Addresses have the form {@code /simulated/PEER-ID}.
  */
 public final class SimulatedNetwork {
-  /** How long a connection stays open on which nothing gets through. */
+  /** The time after which a connection closes if no frame gets through. */
   public static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
-  /** How long a dial waits for an answer. */
+  /** The timeout of a dial. */
   public static final Duration DIAL_MAX = Duration.ofSeconds(10);
 
   private static final String ADDRESS_PREFIX = "/simulated/";
@@ -46,14 +47,14 @@ public final class SimulatedNetwork {
   private NetworkConditions conditions;
   private Faults faults = Faults.NONE;
 
-  /** Makes a network without peers. */
+  /** Creates a network without peers. */
   public SimulatedNetwork(Timeline timeline, SeededRandom chance, NetworkConditions conditions) {
     this.timeline = timeline;
     this.chance = chance;
     this.conditions = conditions;
   }
 
-  /** Returns the address at which a peer is dialled, whether it is up or not. */
+  /** Returns the address at which a peer is dialled, whether or not the peer is running. */
   public static PeerAddress addressOf(PeerId peer) {
     return new PeerAddress(ADDRESS_PREFIX + peer);
   }
@@ -69,7 +70,7 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Returns a new transport for a peer; one at a time is started. */
+  /** Creates a transport for a peer. Only one transport of a peer may be started at a time. */
   public SimulatedTransport transport(PeerId self) {
     return new SimulatedTransport(this, self, new Incarnation(SimulatedNetwork::rethrow));
   }
@@ -82,22 +83,22 @@ public final class SimulatedNetwork {
     return new SimulatedTransport(this, self, incarnation);
   }
 
-  /** Returns the present conditions. */
+  /** Returns the current conditions. */
   public NetworkConditions conditions() {
     return conditions;
   }
 
-  /** Changes the conditions for all that is sent from now on. */
+  /** Changes the conditions for all frames that are sent from now on. */
   public void setConditions(NetworkConditions next) {
     conditions = next;
   }
 
-  /** Adds one who sees every frame. */
+  /** Adds an observer that receives every sent frame. */
   public void tap(FrameTap tap) {
     taps.add(tap);
   }
 
-  /** Has a filter decide which frames are lost from now on, replacing the one before. */
+  /** Sets the filter that selects frames to drop from now on, replacing the previous filter. */
   public void loseIf(FrameFilter next) {
     filter = next;
   }
@@ -106,12 +107,17 @@ public final class SimulatedNetwork {
     return filter.loses(from, to, frame) || chance.chance(conditions.loss());
   }
 
-  /** Ends the connection of two peers at once, if there is one; they may connect again. */
+  /**
+   * Closes the connection between two peers immediately, if there is one. The peers may reconnect.
+   */
   public void cut(PeerId one, PeerId other) {
     cut(one, other, Duration.ZERO);
   }
 
-  /** As {@link #cut(PeerId, PeerId)}, but the other one is told of it only after a while. */
+  /**
+   * Closes the connection between two peers like {@link #cut(PeerId, PeerId)}, but notifies the
+   * second peer only after a delay.
+   */
   public void cut(PeerId one, PeerId other, Duration later) {
     connection(one, other)
         .ifPresent(
@@ -121,7 +127,7 @@ public final class SimulatedNetwork {
             });
   }
 
-  /** Returns true if both ends hold a connection to each other. */
+  /** Returns true if the connection between the two peers is open at both ends. */
   public boolean isConnected(PeerId one, PeerId other) {
     return connection(one, other).filter(LinkEnd::isUpAtBothEnds).isPresent();
   }
@@ -130,13 +136,13 @@ public final class SimulatedNetwork {
     return Optional.ofNullable(transports.get(one)).flatMap(transport -> transport.end(other));
   }
 
-  /** Lets nothing through between two peers until {@link #heal}. */
+  /** Partitions two peers, so that no frame passes between them until {@link #heal} is called. */
   public void separate(PeerId one, PeerId other) {
     faults = faults.plus(new Faults(0, 0, 0, 0, 1, 0, 0));
     part(one, other);
   }
 
-  /** Lets nothing through between a group and all other peers until {@link #heal}. */
+  /** Partitions a group of peers from the other peers until {@link #heal} is called. */
   public void separate(Collection<PeerId> group, Collection<PeerId> others) {
     faults = faults.plus(new Faults(0, 0, 0, 0, 1, 0, 0));
     group.forEach(one -> others.forEach(other -> part(one, other)));
@@ -158,53 +164,53 @@ public final class SimulatedNetwork {
         });
   }
 
-  /** Lets everything through again. */
+  /** Removes all partitions. */
   public void heal() {
     separated.clear();
   }
 
-  /** Lets frames through between two peers again. */
+  /** Removes the partition between two peers. */
   public void heal(PeerId one, PeerId other) {
     separated.remove(new Route(one, other));
     separated.remove(new Route(other, one));
   }
 
-  /** Returns true if no frame gets through between two peers. */
+  /** Returns true if the two peers are partitioned. */
   public boolean isSeparated(PeerId one, PeerId other) {
     return separated.contains(new Route(one, other));
   }
 
-  /** Returns what one peer has sent to another. */
+  /** Returns the traffic that one peer has sent to another peer. */
   public Traffic traffic(PeerId from, PeerId to) {
     return traffic.getOrDefault(new Route(from, to), Traffic.NONE);
   }
 
-  /** Returns all that was sent. */
+  /** Returns the total traffic of all peers. */
   public Traffic traffic() {
     return traffic.values().stream().reduce(Traffic.NONE, Traffic::plus);
   }
 
-  /** Returns the faults of this network so far. */
+  /** Returns the faults that this network has injected so far. */
   public Faults faults() {
     return faults;
   }
 
   /**
-   * Returns a hash over every byte sent so far, when and by whom, and over every connection that
-   * came and went. Equal seeds give equal hashes, on every runtime.
+   * Returns a hash of every byte sent so far, with its time and sender, and of every opening and
+   * closing of a connection. Equal seeds give equal hashes on every runtime.
    */
   public Digest traceHash() {
     return trace.hash();
   }
 
-  /** Returns the last events as lines of text. */
+  /** Returns the most recent events as lines of text. */
   public List<String> traceTail() {
     return trace.tail();
   }
 
   void listen(SimulatedTransport transport) {
     if (transports.putIfAbsent(transport.self(), transport) != null) {
-      throw new TransportException("peer " + transport.self() + " listens already");
+      throw new TransportException("peer " + transport.self() + " is already listening");
     }
   }
 
@@ -247,14 +253,17 @@ public final class SimulatedNetwork {
     faults = faults.plus(new Faults(0, 0, 1, 0, 0, 0, 0));
   }
 
-  /** Draws how long a message takes, one way. */
+  /** Returns a random one-way delay for a message. */
   Duration passage() {
     return conditions.jitter().isZero()
         ? conditions.latency()
         : conditions.latency().plus(chance.between(Duration.ZERO, conditions.jitter()));
   }
 
-  /** The same for a message of a handshake, which is repeated when it is lost. */
+  /**
+   * Returns a random one-way delay for a handshake message, including the retransmissions after
+   * losses.
+   */
   Duration handshakePassage() {
     Duration passage = passage();
     while (chance.chance(conditions.loss())) {

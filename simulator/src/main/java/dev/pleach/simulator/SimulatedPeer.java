@@ -5,30 +5,45 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A running engine, as the simulator sees it: all that a stranger's engine must offer to be tried.
+ * The interface through which the simulator drives a running engine. A third-party engine needs to
+ * implement only this interface to be tested.
  *
- * <p>Calls come on the simulation's one thread, outside the engine's tasks. Results complete when
- * virtual time goes on, on the same thread. There is no call for a crash: the ports just die.
+ * <p>All calls are made on the single simulation thread, outside the tasks of the engine. Results
+ * complete on the same thread as virtual time advances. There is no method for a crash; the ports
+ * simply stop working.
  */
 public interface SimulatedPeer {
-  /** Keeps in touch with the peer at an address from now on; said again after every start. */
+  /**
+   * Stays connected to the peer at the given address from now on. This method is called again after
+   * every start.
+   */
   void follow(PeerAddress address);
 
   /**
-   * Writes something.
+   * Makes a random write.
    *
-   * @param chance decides what
-   * @return names of what was written (as in {@link PeerHoldings#held}), once it is durable here:
-   *     no crash may take it away any more. A failure means that nothing is promised
+   * @param chance determines the content of the write
+   * @return the identifiers of the written items (as in {@link PeerHoldings#held}), available once
+   *     the write is durable on this peer and must survive any crash. If the stage fails, nothing
+   *     is guaranteed about the write
    */
   CompletionStage<List<String>> write(SeededRandom chance);
 
-  /** Returns the hashes of what the peer holds and shows now; asked often. */
+  /**
+   * Returns the hashes of the peer's current history and visible data. The simulator calls this
+   * method often.
+   */
   CompletionStage<PeerRoots> roots();
 
-  /** Returns what the peer holds now; asked in the end. */
+  /**
+   * Returns the items that the peer currently stores. The simulator calls this method at the end of
+   * a run.
+   */
   CompletionStage<PeerHoldings> holdings();
 
-  /** Ends in good order; store and transport are closed afterwards by who opened them. */
+  /**
+   * Stops the peer gracefully. The caller that opened the store and the transport closes them
+   * afterwards.
+   */
   CompletionStage<Void> stop();
 }

@@ -71,7 +71,10 @@ final class SimulatedScheduler implements Scheduler {
     }
   }
 
-  /** Returns a worker whose failures go to the simulation, which is stricter than a log. */
+  /**
+   * Returns a worker that reports its failures to the simulation, which is stricter than logging
+   * them.
+   */
   @Override
   public Scheduler newWorker(String name, Consumer<Throwable> failures) {
     return new SimulatedScheduler(timeline, incarnation, true);

@@ -23,7 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** One engine's use of a {@link SimulatedDisk}, until it closes or the power goes. */
+/**
+ * Gives one engine access to a {@link SimulatedDisk} until the store is closed or the power fails.
+ */
 final class SimulatedStore implements Store {
   private final SimulatedDisk disk;
   private final DiskContents contents;

@@ -16,11 +16,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's way into a {@link SimulatedNetwork}. It keeps the promises of {@link Transport}, but
- * for what the network's conditions do to frames. For the thread of the simulation alone.
+ * Connects one peer to a {@link SimulatedNetwork}. The transport fulfils the contract of {@link
+ * Transport}, except for the frame faults that the network conditions inject. Only the simulation
+ * thread may use the transport.
  */
 public final class SimulatedTransport implements Transport {
-  /** From a refused dial until it fails: the connection that stays may still be on its way. */
+  /**
+   * The delay before a refused dial fails. During the delay, the winning connection may still
+   * arrive.
+   */
   private static final Duration OTHER_AWAITED = Duration.ofSeconds(1);
 
   private final SimulatedNetwork network;
@@ -45,7 +49,7 @@ public final class SimulatedTransport implements Transport {
   @Override
   public void start(TransportListener heard) {
     if (listener != null) {
-      throw new IllegalStateException("the transport of " + self + " was started before");
+      throw new IllegalStateException("the transport of " + self + " has already been started");
     }
     network.listen(this);
     listener = heard;
@@ -81,21 +85,21 @@ public final class SimulatedTransport implements Transport {
       network.timeline().after(network.handshakePassage(), () -> knock(peer));
     } else if (end.isReported()) {
       after(Duration.ZERO, () -> succeed(peer));
-    } // an end that is about to be reported ends the dial
+    } // a connection that is about to be reported completes the dial
     after(SimulatedNetwork.DIAL_MAX, () -> fail(dial, peer, "no answer from "));
     return dial;
   }
 
-  /** Our dial has come to the other side. */
+  /** Handles the arrival of this transport's dial at the remote peer. */
   private void knock(PeerId peer) {
     if (!open || network.isSeparated(self, peer)) {
-      return; // the dial runs into its limit
+      return; // the dial will time out
     }
     Optional<SimulatedTransport> target = network.listening(peer);
     if (target.isEmpty()) {
-      failLater(peer, Duration.ZERO, "nobody listens at ");
+      failLater(peer, Duration.ZERO, "no peer is listening at ");
     } else if (target.get().refuses(self)) {
-      failLater(peer, OTHER_AWAITED, "another connection stays with ");
+      failLater(peer, OTHER_AWAITED, "another connection takes precedence for ");
     } else {
       LinkEnd.connect(network, this, target.get());
     }
@@ -109,9 +113,10 @@ public final class SimulatedTransport implements Transport {
   }
 
   /**
-   * Returns true if a new connection of a dialler is given up for the one that we hold: both may
-   * have dialled at once, and then that of the smaller peer stays. Any other is replaced, since who
-   * dials again has lost it.
+   * Returns true if a new connection from the dialler is refused in favour of the existing
+   * connection. If both peers dialled at the same time, the connection from the peer with the
+   * smaller id wins. In all other cases the existing connection is replaced, because a peer that
+   * dials again has lost the connection.
    */
   private boolean refuses(PeerId dialler) {
     LinkEnd held = ends.get(dialler);
@@ -142,7 +147,10 @@ public final class SimulatedTransport implements Transport {
     return Optional.ofNullable(ends.get(remote));
   }
 
-  /** Takes in a new end; returns the one whose place it takes as soon as it is reported. */
+  /**
+   * Registers a new connection end. Returns the previous end, which is replaced as soon as the new
+   * end is reported.
+   */
   Optional<LinkEnd> add(LinkEnd end) {
     return Optional.ofNullable(ends.put(end.remote(), end));
   }
@@ -151,17 +159,18 @@ public final class SimulatedTransport implements Transport {
     ends.remove(end.remote(), end);
     CompletableFuture<PeerId> dial = dials.get(end.remote());
     if (dial != null && !end.isReported()) {
-      after(Duration.ZERO, () -> fail(dial, end.remote(), "the handshake broke off with "));
+      after(Duration.ZERO, () -> fail(dial, end.remote(), "the handshake was aborted with "));
     }
   }
 
-  /** Tells the listener of a connection, then whoever has dialled. */
+  /** Reports a connection to the listener, and then completes the pending dial. */
   void report(LinkEnd end) {
     incarnation.enter(
         () -> {
           TransportListener heard = listener;
           if (heard == null) {
-            throw new IllegalStateException("a transport that was not started is not connected");
+            throw new IllegalStateException(
+                "a transport that has not been started cannot accept a connection");
           }
           network.trace().connected(network.timeline().nanos(), self, end.remote());
           end.hearWith(heard.connected(end));
@@ -173,7 +182,10 @@ public final class SimulatedTransport implements Transport {
     incarnation.enter(call);
   }
 
-  /** Closes as the port says: the other ends hear of it, and so do our own listeners. */
+  /**
+   * Closes the transport as the port specifies: both the remote ends and the local listeners are
+   * notified.
+   */
   @Override
   public void close() {
     if (open) {
@@ -185,7 +197,10 @@ public final class SimulatedTransport implements Transport {
     }
   }
 
-  /** Falls silent in the middle of whatever it does; the other ends find out. */
+  /**
+   * Stops the transport abruptly, without notifying local listeners. The remote ends detect the
+   * failure later.
+   */
   public void crash() {
     incarnation.end();
     open = false;

@@ -14,17 +14,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Time, a network and the hosts on it, out of one seed. Tests tell stories with it; {@link
- * Simulation} draws them.
+ * Contains the virtual time, the network and the hosts of one simulation, all derived from one
+ * seed. Tests use this class to script scenarios, and {@link Simulation} uses it to run random
+ * scenarios.
  *
- * <p>Whatever moves time on throws {@link SimulationFailedException} as soon as an engine throws or
- * writes what it must not.
+ * <p>Every method that advances time throws {@link SimulationFailedException} as soon as an engine
+ * throws or writes invalid data.
  */
 public final class SimulatedWorld {
-  /** How long a single answer of a peer may take, in virtual time. */
+  /** The timeout of a single call to a peer, in virtual time. */
   public static final Duration ANSWER_MAX = Duration.ofMinutes(1);
 
-  /** How often {@link #awaitAgreement} looks. */
+  /** The interval at which {@link #awaitAgreement} polls the hosts. */
   public static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
   private final SeededRandom chance;
@@ -35,13 +36,13 @@ public final class SimulatedWorld {
   private final List<SimulationFailedException> failures = new ArrayList<>();
   private Faults faults = Faults.NONE;
 
-  /** Makes a world without hosts. */
+  /** Creates a world without hosts. */
   public SimulatedWorld(long seed, NetworkConditions conditions) {
     this.chance = SeededRandom.of(seed);
     this.network = new SimulatedNetwork(timeline, chance.split("network"), conditions);
   }
 
-  /** Returns the time. */
+  /** Returns the timeline. */
   public Timeline timeline() {
     return timeline;
   }
@@ -51,22 +52,22 @@ public final class SimulatedWorld {
     return network;
   }
 
-  /** Returns the stream of chance of this name. */
+  /** Returns the random number stream with the given name. */
   public SeededRandom chance(String name) {
     return chance.split("world").split(name);
   }
 
-  /** Adds a host with an empty disk; it is not started. */
+  /** Adds a host with an empty disk, without starting the host. */
   public SimulatedHost host(String name, SimulatedEngine engine) {
     return host(name, engine, SimulatedDisk.empty());
   }
 
-  /** Adds a host with a given disk; it is not started. */
+  /** Adds a host with the given disk, without starting the host. */
   public SimulatedHost host(String name, SimulatedEngine engine, SimulatedDisk disk) {
     SimulatedHost host =
         new SimulatedHost(this, name, engine, chance.split("host").split(name), disk);
     if (hosts.putIfAbsent(name, host) != null) {
-      throw new IllegalArgumentException("there is a host " + name + " already");
+      throw new IllegalArgumentException("a host named " + name + " already exists");
     }
     return host;
   }
@@ -76,12 +77,12 @@ public final class SimulatedWorld {
     return List.copyOf(hosts.values());
   }
 
-  /** Returns all faults so far. */
+  /** Returns all faults that have been injected so far. */
   public Faults faults() {
     return faults.plus(network.faults());
   }
 
-  /** Returns the signed blocks that were found right, on any disk. */
+  /** Returns the blocks whose signatures have been verified on any disk. */
   Set<SignedBlock> verified() {
     return verified;
   }
@@ -108,7 +109,7 @@ public final class SimulatedWorld {
     }
   }
 
-  /** Lets time go on. */
+  /** Advances virtual time by the given duration. */
   public void runFor(Duration span) {
     Duration end = timeline.elapsed().plus(span);
     timeline.runUntil(this::hasFailed, span);
@@ -120,7 +121,10 @@ public final class SimulatedWorld {
     return !failures.isEmpty();
   }
 
-  /** Lets time go on until a condition holds; returns false if it does not within the bound. */
+  /**
+   * Advances virtual time until the condition is true. Returns false if the condition does not
+   * become true within the timeout.
+   */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
     boolean done = timeline.runUntil(() -> hasFailed() || condition.getAsBoolean(), bound);
     checkFailures();
@@ -128,9 +132,9 @@ public final class SimulatedWorld {
   }
 
   /**
-   * Lets time go on until a result is there.
+   * Advances virtual time until the result is available, and returns the result.
    *
-   * @throws SimulationFailedException if it fails, or takes longer than {@link #ANSWER_MAX}
+   * @throws SimulationFailedException if the result fails or takes longer than {@link #ANSWER_MAX}
    */
   public <T> T await(CompletionStage<T> result) {
     CompletableFuture<T> future = result.toCompletableFuture();
@@ -144,12 +148,12 @@ public final class SimulatedWorld {
     }
   }
 
-  /** Returns the hashes of each host that is up, in the order of the hosts. */
+  /** Returns the hashes of each running host, in the order in which the hosts were added. */
   public Map<SimulatedHost, PeerRoots> roots() {
     return ask(SimulatedPeer::roots);
   }
 
-  /** Returns what each host that is up holds, in the order of the hosts. */
+  /** Returns the stored items of each running host, in the order in which the hosts were added. */
   public Map<SimulatedHost, PeerHoldings> holdings() {
     return ask(SimulatedPeer::holdings);
   }
@@ -165,35 +169,37 @@ public final class SimulatedWorld {
   }
 
   /**
-   * Lets time go on until some hosts have the same blocks on their disks.
+   * Advances virtual time until the given hosts have the same blocks on their disks.
    *
-   * @throws SimulationFailedException if they do not within the bound
+   * @throws SimulationFailedException if the disks still differ after the timeout
    */
   public void awaitDisks(List<SimulatedHost> some, Duration bound) {
     Set<?> first = some.get(0).disk().blocks().keySet();
     if (!runUntil(
         () -> some.stream().allMatch(host -> host.disk().blocks().keySet().equals(first)), bound)) {
-      throw new SimulationFailedException("no equal disks within " + bound + ": " + some);
+      throw new SimulationFailedException(
+          "the disks did not converge within " + bound + ": " + some);
     }
   }
 
-  /** Returns true if all hosts are up and hold and show the same. */
+  /** Returns true if all hosts are running and have the same history and the same visible data. */
   public boolean agree() {
     return hosts.values().stream().allMatch(SimulatedHost::isUp)
         && roots().values().stream().distinct().count() <= 1;
   }
 
   /**
-   * Lets time go on until all hosts agree.
+   * Advances virtual time until all hosts have converged.
    *
-   * @return how long it took, to the next {@link #LOOK_EVERY}
-   * @throws SimulationFailedException if they do not within the bound
+   * @return the elapsed time, rounded up to a multiple of {@link #LOOK_EVERY}
+   * @throws SimulationFailedException if the hosts do not converge within the timeout
    */
   public Duration awaitAgreement(Duration bound) {
     Duration begin = timeline.elapsed();
     while (!agree()) {
       if (timeline.elapsed().minus(begin).compareTo(bound) > 0) {
-        throw new SimulationFailedException("no agreement within " + bound + ":" + differences());
+        throw new SimulationFailedException(
+            "the hosts did not converge within " + bound + ":" + differences());
       }
       runFor(LOOK_EVERY);
     }
@@ -206,14 +212,16 @@ public final class SimulatedWorld {
     holdings()
         .forEach(
             (host, holdings) ->
-                text.append("\n  ").append(host).append(" holds ").append(holdings.held().size()));
+                text.append("\n  ").append(host).append(" stores ").append(holdings.held().size()));
     return text.toString();
   }
 
   /**
-   * Checks what must hold of every host at any time, beyond what is checked as they write.
+   * Checks the safety invariants that every host must satisfy at any time, in addition to the
+   * invariants that are checked at each commit.
    *
-   * @throws SimulationFailedException naming the first breach
+   * @throws SimulationFailedException if an invariant is violated; the message describes the first
+   *     violation
    */
   public void checkSafety() {
     holdings()

@@ -10,13 +10,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A drawn story: peers write while the network, the power and the clocks fail; then all is mended,
- * and they must come to agree. The same seed, options and engine give the same story, byte for
- * byte.
+ * Runs a random scenario and checks that the peers converge. The peers write while network faults,
+ * power failures and clock jumps are injected, and then all faults are repaired. The same seed,
+ * options and engine give the same run, byte for byte.
  *
- * <p>Checked all along: nothing uncaught, no block on a disk without its ancestors, none that is
- * broken, heads that are the heads. Checked in the end: all agree in time, nothing that was ever
- * acknowledged is missing anywhere, every block is covered by a signature.
+ * <p>Throughout the run, the simulation checks that no exception is uncaught, that every stored
+ * block is valid and has its ancestors, and that the stored heads are correct. At the end, the
+ * simulation checks that all peers converge in time, that every peer has every acknowledged write,
+ * and that every block is covered by a signature.
  */
 public final class Simulation {
   private static final int WRITES_FOLLOWED_MAX = 3;
@@ -39,11 +40,11 @@ public final class Simulation {
   }
 
   /**
-   * Runs a simulation to its end.
+   * Runs a simulation to completion.
    *
-   * @param replay the one command that runs it again, for the message of a failure
-   * @throws SimulationFailedException if a checker finds fault; the message gives seed, options,
-   *     replay command and the last events
+   * @param replay the command that reproduces the run, for the failure message
+   * @throws SimulationFailedException if a checker detects a violation; the message contains the
+   *     seed, the options, the replay command and the last events
    */
   public static SimulationResult run(
       SimulatedEngine engine, SimulationOptions options, String replay) {
@@ -102,13 +103,16 @@ public final class Simulation {
     return plan.between(options.skewMax().negated(), options.skewMax());
   }
 
-  /** Everybody follows the one before, so that all are connected, and some more by chance. */
+  /**
+   * Connects each host to the previous host, so that the network is connected, and adds some random
+   * connections.
+   */
   private void drawFollowing() {
     for (int i = 1; i < hosts.size(); i++) {
       hosts.get(i).follow(hosts.get(i - 1));
       if (plan.chance(0.5)) {
         SimulatedHost other = plan.pick(hosts.subList(0, i));
-        other.follow(hosts.get(i)); // both ways at once now and then
+        other.follow(hosts.get(i)); // sometimes both peers dial each other
       }
     }
   }
@@ -146,7 +150,10 @@ public final class Simulation {
     world.timeline().after(parted, world.network()::heal);
   }
 
-  /** Lets the power go at one of the next commits, or a second later if there is none. */
+  /**
+   * Schedules a power failure at one of the next commits, or within a second if that commit does
+   * not occur.
+   */
   private void crash(SeededRandom chance) {
     SimulatedHost host = chance.pick(hosts);
     if (!host.isUp()) {
@@ -195,7 +202,8 @@ public final class Simulation {
     holdings.forEach(
         (host, held) -> {
           if (!held.held().containsAll(acknowledged)) {
-            throw new SimulationFailedException(host + " lacks what somebody had acknowledged");
+            throw new SimulationFailedException(
+                host + " lacks an item that a peer had acknowledged");
           }
         });
     return new SimulationResult(

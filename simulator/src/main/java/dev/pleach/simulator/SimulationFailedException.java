@@ -1,15 +1,18 @@
 package dev.pleach.simulator;
 
-/** A checker has found fault; the message says which, and how to see it again. */
+/**
+ * Thrown when a checker of the simulation detects a violation. The message describes the violation
+ * and how to reproduce it.
+ */
 public final class SimulationFailedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what is wrong. */
+  /** Creates an exception with a description of the violation. */
   public SimulationFailedException(String message) {
     super(message);
   }
 
-  /** Says what is wrong, and what was thrown. */
+  /** Creates an exception with a description of the violation and its cause. */
   public SimulationFailedException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -3,21 +3,21 @@ package dev.pleach.simulator;
 import java.time.Duration;
 
 /**
- * What a drawn simulation does; with the seed it says everything.
+ * The parameters of a random simulation, which together with the seed determine the entire run.
  *
- * @param seed of all chance
- * @param peers how many
- * @param writes how many, by anybody that is up
- * @param busy the time over which writes and faults are spread
- * @param conditions of the network while busy; afterwards they are {@linkplain
- *     NetworkConditions#calm calm}
- * @param cuts connections that break
- * @param partitions times that a group is parted from the rest, for up to a quarter of the busy
- *     time
- * @param crashes power cuts, each at a commit, with a restart afterwards
- * @param clockJumps wall clocks set to another time
- * @param skewMax how wrong a wall clock may be
- * @param settleMax the longest time from the last fault until all agree
+ * @param seed the seed of all randomness
+ * @param peers the number of peers
+ * @param writes the number of writes, each made by a random peer if that peer is running
+ * @param busy the period over which the writes and faults are spread
+ * @param conditions the network conditions during the busy period; afterwards the network is
+ *     {@linkplain NetworkConditions#calm free of faults}
+ * @param cuts the number of connections that break
+ * @param partitions the number of times that a group is partitioned from the other peers, each time
+ *     for up to a quarter of the busy period
+ * @param crashes the number of power failures, each at a commit and followed by a restart
+ * @param clockJumps the number of wall clock jumps
+ * @param skewMax the maximum skew of a wall clock
+ * @param settleMax the maximum time from the last fault until all peers converge
  */
 public record SimulationOptions(
     long seed,
@@ -31,25 +31,29 @@ public record SimulationOptions(
     int clockJumps,
     Duration skewMax,
     Duration settleMax) {
-  /** Default of {@code settleMax}: past one round of anti-entropy of the sync protocol. */
+  /**
+   * The default for {@code settleMax}, which is longer than one anti-entropy round of the sync
+   * protocol.
+   */
   public static final Duration SETTLE_MAX_DEFAULT = Duration.ofMinutes(5);
 
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration TEN_YEARS = Duration.ofDays(3_650);
 
-  /** Checks the bounds. */
+  /** Checks that there are at least two peers, and that no count or duration is negative. */
   public SimulationOptions {
     if (peers < 2 || writes < 0 || cuts < 0 || partitions < 0 || crashes < 0 || clockJumps < 0) {
-      throw new IllegalArgumentException("two peers at least, and counts that are not negative");
+      throw new IllegalArgumentException(
+          "at least 2 peers are required, and counts must not be negative");
     }
     if (busy.isNegative() || skewMax.isNegative() || settleMax.isNegative()) {
-      throw new IllegalArgumentException("times must not be negative");
+      throw new IllegalArgumentException("durations must not be negative");
     }
   }
 
   /**
-   * Draws everything from a seed. Each kind of fault is left out of half of the simulations, since
-   * some bugs show only where others do not get in their way.
+   * Generates random options from a seed. Each kind of fault is omitted from half of the
+   * simulations, because some bugs appear only when other faults do not interfere.
    */
   public static SimulationOptions draw(long seed, int peersMax) {
     SeededRandom chance = SeededRandom.of(seed).split("options");
@@ -83,7 +87,7 @@ public record SimulationOptions(
     return chance.chance(0.5) ? chance.between(1, most) : 0;
   }
 
-  /** Returns these options with nothing that goes wrong. */
+  /** Returns a copy without any faults. */
   public SimulationOptions calm() {
     return new SimulationOptions(
         seed, peers, writes, busy, conditions.calm(), 0, 0, 0, 0, Duration.ZERO, settleMax);

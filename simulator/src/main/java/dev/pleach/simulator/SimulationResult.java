@@ -4,18 +4,19 @@ import dev.pleach.dag.Digest;
 import java.time.Duration;
 
 /**
- * What a simulation that found no fault came to.
+ * The outcome of a simulation in which no checker detected a violation.
  *
- * @param options what it did
- * @param traceHash over every byte sent ({@link SimulatedNetwork#traceHash})
- * @param stateRoot on which all agree in the end
- * @param simulated virtual time from beginning to end
- * @param settled virtual time from the last fault until all agreed
- * @param acknowledged items that were acknowledged, all of which every peer holds
- * @param traffic all that was sent
- * @param faults all that went wrong
- * @param duplicates items that peers received though they had them, as far as the last lives tell
- * @param events how many events have run
+ * @param options the options of the simulation
+ * @param traceHash a hash of every byte sent ({@link SimulatedNetwork#traceHash})
+ * @param stateRoot the state root on which all peers converged
+ * @param simulated the virtual time from start to end
+ * @param settled the virtual time from the last fault until all peers converged
+ * @param acknowledged the number of acknowledged items, all of which every peer stores
+ * @param traffic the total traffic
+ * @param faults all injected faults
+ * @param duplicates the number of items that peers received although they already had them, counted
+ *     since each peer last started
+ * @param events the number of events that ran
  */
 public record SimulationResult(
     SimulationOptions options,

@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Very many documents of one signed block each, of which only the names are kept, 76 bytes a
- * document, and signatures, 64: a block is made anew whenever it is asked for. What it holds does
- * not change, so that several disks can share it. For the thread of the simulation alone.
+ * Represents a very large collection of single-block documents in little memory. The collection
+ * stores only the identifiers (76 bytes per document) and the signatures (64 bytes per document),
+ * and regenerates each block on demand. The contents never change, so several stores can share one
+ * instance. Only the simulation thread may use the collection.
  */
 final class SyntheticCollection {
   private static final int ID = 32;
@@ -35,18 +36,21 @@ final class SyntheticCollection {
   private final AuthorId author;
   private final Payload payload;
 
-  /** Ids in ascending order; the place of a document here is its rank. */
+  /** The document ids in ascending order. The index of a document in this order is its rank. */
   private final byte[] ids;
 
   private final byte[] digests;
   private final int[] numbers;
 
-  /** Signatures of blocks that were asked for, each where its digest stands; it takes long. */
+  /** The cached signatures of the requested blocks, indexed by rank, because signing is slow. */
   private final byte[] signatures;
 
   private final BitSet signed = new BitSet();
 
-  /** Ranks by digest of the block, in open addressing; 0 is free, else rank + 1. */
+  /**
+   * An open-addressing hash table from block digest to rank. A slot contains 0 if it is empty,
+   * otherwise rank + 1.
+   */
   private final int[] byDigest;
 
   SyntheticCollection(EnginePeer.Setting setting, SigningKey key) {
@@ -111,12 +115,15 @@ final class SyntheticCollection {
     return setting.document(numbers[rank]);
   }
 
-  /** Returns the name of a document's one block. */
+  /** Returns the CID of the only block of a document. */
   Cid head(int rank) {
     return Cid.ofBlock(Digest.of(Arrays.copyOfRange(digests, rank * ID, (rank + 1) * ID)));
   }
 
-  /** Returns a document's block; it is signed once, for all who share this. */
+  /**
+   * Returns the signed block of a document. Each block is signed only once for all stores that
+   * share this collection.
+   */
   SignedBlock block(int rank) {
     int at = rank * Signature.BYTES;
     if (signed.get(rank)) {
@@ -135,7 +142,10 @@ final class SyntheticCollection {
     return make(rank);
   }
 
-  /** Adds a block of a writer to each of these documents, in a store that stands on this. */
+  /**
+   * Appends one block by the writer to each of the documents, in a store that is layered on this
+   * collection.
+   */
   List<Block> grow(LayeredStore store, SigningKey writer, List<Integer> ranks) {
     List<Block> grown = new ArrayList<>();
     StoreLoader loader = new StoreLoader(store);
@@ -156,7 +166,9 @@ final class SyntheticCollection {
     return grown;
   }
 
-  /** Returns the rank of the first document whose id is not below these bytes. */
+  /**
+   * Returns the rank of the first document whose id is greater than or equal to the given bytes.
+   */
   int ceiling(byte[] from) {
     int low = 0;
     int high = size();
@@ -179,7 +191,10 @@ final class SyntheticCollection {
     return isHere ? OptionalInt.of(rank) : OptionalInt.empty();
   }
 
-  /** Returns the rank of the document that a block is of. */
+  /**
+   * Returns the rank of the document that the block belongs to, or empty if the block is not in
+   * this collection.
+   */
   OptionalInt rankOf(Cid cid) {
     Digest digest = cid.digest();
     ByteBuffer wanted = ByteBuffer.wrap(digest.bytes());

@@ -9,15 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Virtual time and all that is going to happen in it. Events run one at a time in the order of
- * their times, those of one time in the order in which they were handed in; nothing takes time but
- * waiting.
+ * Runs scheduled events in virtual time. Events run one at a time in the order of their times, and
+ * events with the same time run in the order of submission. Running an event takes no virtual time.
  *
- * <p>For the one thread that made it: a call from another would bring the machine's own chance in,
- * so it throws.
+ * <p>Only the thread that created the timeline may use it. Scheduling from another thread throws,
+ * because the call would make the simulation nondeterministic.
  */
 public final class Timeline implements Ticker {
-  /** Events without time going on, after which something is held to be turning in circles. */
+  /**
+   * The maximum number of events at one instant. Exceeding this number is treated as a livelock.
+   */
   public static final int EVENTS_PER_INSTANT_MAX = 5_000_000;
 
   private final Thread owner = Thread.currentThread();
@@ -31,7 +32,7 @@ public final class Timeline implements Ticker {
   private long run;
   private int runThisInstant;
 
-  /** Begins at 0 nanoseconds with nothing to do. */
+  /** Creates a timeline at time 0 with no events. */
   public Timeline() {}
 
   @Override
@@ -39,26 +40,26 @@ public final class Timeline implements Ticker {
     return nanos;
   }
 
-  /** Returns the time since the beginning. */
+  /** Returns the virtual time since the start. */
   public Duration elapsed() {
     return Duration.ofNanos(nanos);
   }
 
-  /** Returns how many events have run. */
+  /** Returns the number of events that have run. */
   public long eventsRun() {
     return run;
   }
 
   /**
-   * Lets something happen after a delay, a negative one counting as none.
+   * Schedules an action after a delay. A negative delay is treated as zero.
    *
-   * @throws IllegalStateException if called by another thread
+   * @throws IllegalStateException if called from another thread
    */
   public Scheduler.Cancellation after(Duration delay, Runnable action) {
     return at(endOf(delay), action);
   }
 
-  /** Lets something happen at a time, a past one counting as now. */
+  /** Schedules an action at an absolute time. A time in the past is treated as the current time. */
   Scheduler.Cancellation at(long when, Runnable action) {
     return add(when, false, action);
   }
@@ -68,7 +69,7 @@ public final class Timeline implements Ticker {
     return add(endOf(delay), true, action);
   }
 
-  /** Returns the time at which a span from now ends, and saturates instead of overflowing. */
+  /** Returns the current time plus the duration, saturating instead of overflowing. */
   private long endOf(Duration span) {
     return nanos
         + Math.min(Long.MAX_VALUE - nanos, Math.max(0, TimeUnit.NANOSECONDS.convert(span)));
@@ -77,9 +78,9 @@ public final class Timeline implements Ticker {
   private Scheduler.Cancellation add(long when, boolean isBackground, Runnable action) {
     if (Thread.currentThread() != owner) {
       throw new IllegalStateException(
-          "a simulation has one thread, "
+          "a simulation has one thread, but the call came from "
               + Thread.currentThread()
-              + " is another; make all calls on the thread that created the simulation");
+              + "; make all calls on the thread that created the simulation");
     }
     handedIn++;
     Event event = new Event(Math.max(nanos, when), isBackground, handedIn, action);
@@ -88,10 +89,10 @@ public final class Timeline implements Ticker {
   }
 
   /**
-   * Runs the next event, moving the time on to it.
+   * Advances the time to the next event and runs the event.
    *
-   * @return false if there is none
-   * @throws RuntimeException what the event throws
+   * @return false if there is no event
+   * @throws RuntimeException if the event throws it
    */
   public boolean step() {
     Event event = queue.poll();
@@ -106,13 +107,16 @@ public final class Timeline implements Ticker {
     runThisInstant++;
     if (runThisInstant > EVENTS_PER_INSTANT_MAX) {
       throw new IllegalStateException(
-          EVENTS_PER_INSTANT_MAX + " events at " + elapsed() + " and time does not go on");
+          EVENTS_PER_INSTANT_MAX
+              + " events at "
+              + elapsed()
+              + " and virtual time does not advance");
     }
     event.action.run();
     return true;
   }
 
-  /** Runs all events of this span and moves the time to its end. */
+  /** Runs all events within the given duration and advances the time to the end of the duration. */
   public void runFor(Duration span) {
     long end = endOf(span);
     while (nextIsAtMost(end)) {
@@ -122,10 +126,10 @@ public final class Timeline implements Ticker {
   }
 
   /**
-   * Runs events until a condition holds, asked after each event.
+   * Runs events until the condition is true. The condition is evaluated after each event.
    *
-   * @param bound the longest span; the time does not pass it
-   * @return true if the condition holds; false if the bound was reached or nothing is left to do
+   * @param bound the timeout, beyond which the time does not advance
+   * @return true if the condition is true; false if the timeout was reached or no events remain
    */
   public boolean runUntil(BooleanSupplier condition, Duration bound) {
     long end = endOf(bound);
@@ -171,7 +175,7 @@ public final class Timeline implements Ticker {
     @Override
     public void cancel() {
       cancelled = true;
-      action = () -> {}; // what it holds may be large, and its time may be far away
+      action = () -> {}; // release the action, which may be large, early
     }
   }
 }

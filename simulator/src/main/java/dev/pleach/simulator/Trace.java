@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What has happened on the network, as a hash over every byte of it, and its end as text.
+ * Records all network events in a running hash, and retains the most recent events as text.
  *
- * <p>Layout of the hashed records: kind (1 byte: 0 sent, 1 connected, 2 closed), virtual
- * nanoseconds (8, big-endian), key of the one peer (32), key of the other (32), number of bytes
- * (4), the bytes (a frame, or the UTF-8 text of a reason).
+ * <p>Each hashed record has this layout: the kind (1 byte: 0 sent, 1 connected, 2 closed), the
+ * virtual nanoseconds (8 bytes, big-endian), the key of the first peer (32 bytes), the key of the
+ * second peer (32 bytes), the length of the data (4 bytes), and the data (a frame, or the UTF-8
+ * text of a close reason).
  */
 final class Trace {
   private static final int TAIL_MAX = 60;
@@ -37,7 +38,7 @@ final class Trace {
 
   void closed(long nanos, PeerId self, PeerId remote, String reason) {
     record(2, nanos, self, remote, reason.getBytes(StandardCharsets.UTF_8));
-    note(nanos, self, remote, "hears (" + reason + ") the end of");
+    note(nanos, self, remote, "is disconnected (" + reason + ") from");
   }
 
   private void record(int kind, long nanos, PeerId one, PeerId other, byte[] bytes) {
@@ -52,7 +53,10 @@ final class Trace {
     hash.update(bytes);
   }
 
-  /** Keeps what is said in pieces: most of it falls off the tail before anybody reads it. */
+  /**
+   * Retains an event without formatting it, because most events are evicted before anyone reads
+   * them.
+   */
   private void note(long nanos, PeerId one, PeerId other, String what) {
     if (tail.size() == TAIL_MAX) {
       tail.removeFirst();
@@ -76,7 +80,7 @@ final class Trace {
     try {
       return Digest.of(((MessageDigest) hash.clone()).digest());
     } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the JDK's SHA-256 can be copied", e);
+      throw new IllegalStateException("the JDK's SHA-256 digest must be cloneable", e);
     }
   }
 

@@ -18,27 +18,27 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Reads along on the wire and counts, by its own reading of the wire format (docs/SPEC.md) and with
- * none of the engine's code for it: how many bytes are blocks and signatures, how many are there
- * because of them, and which blocks were sent to somebody who had them.
+ * Decodes the frames on the simulated network and counts the bytes of blocks and signatures, the
+ * bytes of protocol overhead, and the blocks sent to a peer that already had them. The meter
+ * implements the wire format (docs/SPEC.md) independently and does not use the engine's codec.
  *
- * <p>Frames lost on the way count as sent. Frames are expected from one connection at a time per
- * direction; of a message that was cut off in the middle nothing is counted.
+ * <p>Lost frames are counted as sent. The meter expects frames from one connection at a time in
+ * each direction. A message that is interrupted before its last frame is not counted.
  */
 public final class WireMeter implements FrameTap {
-  /** Number of the message that greets. */
+  /** The type number of the handshake message. */
   public static final int HELLO = 0;
 
-  /** Number of the answer to a scope's documents. */
+  /** The type number of the response that reports the differing documents of a scope. */
   public static final int SCOPE_DIFF = 10;
 
-  /** Number of the message that opens an exchange over a document. */
+  /** The type number of the message that opens an exchange for a document. */
   public static final int DOC_OPEN = 16;
 
-  /** Number of a pack of blocks. */
+  /** The type number of a pack of blocks. */
   public static final int PACK = 21;
 
-  /** Number of a live push. */
+  /** The type number of a live push. */
   public static final int PUSH = 32;
 
   private static final int NESTING_MAX = 8;
@@ -55,10 +55,10 @@ public final class WireMeter implements FrameTap {
 
   private record Route(PeerId from, PeerId to) {}
 
-  /** An exchange between two peers, in whichever direction. */
+  /** Identifies an exchange between two peers, regardless of direction. */
   private record Exchange(Set<PeerId> peers, long xid) {}
 
-  /** A message of which some frames have been seen. */
+  /** A message of which only some frames have been observed. */
   private static final class Half {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private long beganNanos;
@@ -67,15 +67,18 @@ public final class WireMeter implements FrameTap {
   }
 
   /**
-   * What was counted.
+   * The totals that a meter has counted.
    *
-   * @param messages messages sent
-   * @param bytes bytes of all their frames, with the length before each
-   * @param packs packs and pushes, those without blocks and those within other messages included
-   * @param packBytes of the bytes, bodies and signatures of packs and pushes
-   * @param blocks blocks in these bodies
-   * @param blockBytes their canonical bytes
-   * @param duplicates of these blocks, those whose receiver held them or had been sent them before
+   * @param messages the number of messages sent
+   * @param bytes the bytes of all their frames, including the length prefix of each frame
+   * @param packs the number of packs and pushes, including empty ones and ones embedded in other
+   *     messages
+   * @param packBytes the part of {@code bytes} that consists of the bodies and signatures of packs
+   *     and pushes
+   * @param blocks the number of blocks in these bodies
+   * @param blockBytes the canonical bytes of these blocks
+   * @param duplicates the number of these blocks that the receiver already had or had already been
+   *     sent
    */
   public record Counts(
       long messages,
@@ -85,7 +88,7 @@ public final class WireMeter implements FrameTap {
       long blocks,
       long blockBytes,
       long duplicates) {
-    /** Returns all bytes that are neither blocks nor signatures. */
+    /** Returns the number of bytes that are neither blocks nor signatures. */
     public long overheadBytes() {
       return bytes - packBytes;
     }
@@ -103,28 +106,32 @@ public final class WireMeter implements FrameTap {
   }
 
   /**
-   * Counts from the first message of certain numbers on.
+   * Creates a meter that starts counting at the first message of one of the given types.
    *
-   * @param beginsWith these numbers; empty to count everything. {@link #SCOPE_DIFF} counts as one
-   *     only if it opens an exchange or carries packs
-   * @param holds whether a peer holds a block now
+   * @param beginsWith the message types that start the counting, or an empty set to count
+   *     everything. A {@link #SCOPE_DIFF} starts the counting only if it opens an exchange or
+   *     carries packs
+   * @param holds tests whether a peer currently has a block
    */
   public WireMeter(Set<Integer> beginsWith, BiPredicate<PeerId, Cid> holds) {
     this.beginsWith = Set.copyOf(beginsWith);
     this.holds = holds;
   }
 
-  /** Returns what was counted so far. */
+  /** Returns the totals so far. */
   public Counts counts() {
     return counts;
   }
 
-  /** Returns messages and bytes by the number of the message, from the beginning of counting. */
+  /** Returns the traffic for each message type since the counting started. */
   public SortedMap<Integer, Traffic> byType() {
     return new TreeMap<>(byType);
   }
 
-  /** Returns when the first byte counted was sent. */
+  /**
+   * Returns the time at which the first counted byte was sent, or empty if the counting has not
+   * started.
+   */
   public OptionalLong beganNanos() {
     return beganNanos;
   }
@@ -172,7 +179,7 @@ public final class WireMeter implements FrameTap {
     countBlocks(type, fields, new Route(from, to));
   }
 
-  /** Remembers of which document an exchange is, as whoever begins it says. */
+  /** Records the document of an exchange, which the initiator of the exchange specifies. */
   private void learn(int type, List<Value> fields, PeerId from, PeerId to) {
     if (type == DOC_OPEN || (type == PACK && fields.get(2).kind() == Value.Kind.BYTES)) {
       documents.put(new Exchange(Set.of(from, to), number(fields.get(1))), bytes(fields.get(2)));
