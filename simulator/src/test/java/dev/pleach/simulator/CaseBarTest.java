@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The bars are the goals as they were set, so that nothing else moves them. */
+/**
+ * Tests that the limits of {@link CaseBar} equal the design goals, so that no other change can
+ * alter the limits unnoticed.
+ */
 class CaseBarTest {
   @Test
   void oneBehind_hasFramingForEachPack() {

@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The measured cases, held against what the design promises of the exchange of heads. */
+/**
+ * Tests that the measured cases stay within the costs that the design of the head exchange
+ * guarantees.
+ */
 class CasesTest {
   private static final CaseConditions COLD = CaseConditions.DEFAULT;
   private static final Digest NO_TRACE = Digest.sha256(new byte[0]);
@@ -85,7 +88,7 @@ class CasesTest {
     }
   }
 
-  /** Nobody knows at first how far away a peer is. */
+  /** A peer does not know the round-trip time when a connection opens. */
   @Test
   void peersFarAway_areSentNoBlockTwice() {
     for (int millis : new int[] {900, 1_500, 2_400}) {

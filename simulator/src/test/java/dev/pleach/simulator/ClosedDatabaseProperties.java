@@ -12,14 +12,17 @@ import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Whatever the members of a closed database do, in whatever order they hear of it. */
+/**
+ * Tests that the devices of a private database converge and lose no data, for any actions of the
+ * members and any order of delivery.
+ */
 class ClosedDatabaseProperties {
-  @Provide
+  @Provide("scenarios")
   Arbitrary<List<Integer>> stories() {
     return stories(false);
   }
 
-  @Provide
+  @Provide("scenariosWithLimitedReaders")
   Arbitrary<List<Integer>> storiesWithLimitedReaders() {
     return stories(true);
   }
@@ -33,32 +36,32 @@ class ClosedDatabaseProperties {
   }
 
   @Property(tries = 40, edgeCases = EdgeCasesMode.NONE)
-  void everybodyComesToTheSame_andLosesNothing(@ForAll("stories") List<Integer> moves) {
+  void everybodyComesToTheSame_andLosesNothing(@ForAll("scenarios") List<Integer> moves) {
     ClosedStory.tell(moves);
   }
 
   @Tag("soak")
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void manyMoreStories_endSoAsWell(@ForAll("stories") List<Integer> moves) {
+  void manyMoreStories_endSoAsWell(@ForAll("scenarios") List<Integer> moves) {
     ClosedStory.tell(moves);
   }
 
   @Property(tries = 30, edgeCases = EdgeCasesMode.NONE)
   void limitedReaders_seeAllOfTheirCollections_andGetNoOtherKey(
-      @ForAll("storiesWithLimitedReaders") List<Integer> moves) {
+      @ForAll("scenariosWithLimitedReaders") List<Integer> moves) {
     ClosedStory.tell(moves);
   }
 
   @Tag("soak")
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
   void manyMoreWithLimitedReaders_endSoAsWell(
-      @ForAll("storiesWithLimitedReaders") List<Integer> moves) {
+      @ForAll("scenariosWithLimitedReaders") List<Integer> moves) {
     ClosedStory.tell(moves);
   }
 
   /**
-   * An admin takes somebody out, and the owner the admin, apart from that: what was written between
-   * is sealed under a key that the first has not got.
+   * An admin removes a device while the owner concurrently revokes the admin. The data written in
+   * between is encrypted with a key that the first device does not have.
    */
   @Test
   void readerWhoLacksAKey_getsIt_thoughNobodyWrites() {
@@ -73,7 +76,10 @@ class ClosedDatabaseProperties {
             1741));
   }
 
-  /** A log that was ahead of the store had new keys written without end. */
+  /**
+   * Regression test: a member log that was ahead of the store caused new keys to be written
+   * endlessly.
+   */
   @Test
   @Tag("long")
   void entryOfAPeerThatTheDiskDidNotTake_leavesTheLog() {
@@ -90,7 +96,7 @@ class ClosedDatabaseProperties {
     ClosedStory.tell(Stream.of(moves.split(",")).map(Integer::valueOf).toList());
   }
 
-  /** One story again, by the command that a failure names. */
+  /** Replays one scenario, using the command from a failure message. */
   @Test
   @EnabledIfSystemProperty(named = "pleach.simulator.story", matches = ".+")
   void oneStory() {

@@ -23,9 +23,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * What has to hold among the devices of a {@link ClosedStory} once all reach each other.
+ * Checks the invariants that must be true for the devices of a {@link ClosedStory} once all devices
+ * are connected.
  *
- * @param documents gives what a device shows of a collection
+ * @param documents returns the documents of a collection that are visible on a device
  */
 record ClosedEnding(
     SimulatedWorld world,
@@ -35,8 +36,8 @@ record ClosedEnding(
   private static final Duration SETTLE_MAX = Duration.ofMinutes(5);
 
   /**
-   * What the member log says on each device, how it hashes what it has, and whether it shows work
-   * of its own that counts for nobody else.
+   * The state of one device: its members, the heads of its member log, its hashes, and whether the
+   * device has local writes that have no effect on other devices.
    */
   private record Sight(MemberState state, Object log, PeerRoots roots, boolean hasMore) {}
 
@@ -61,7 +62,8 @@ record ClosedEnding(
     Map<SimulatedHost, Sight> sights = sights();
     while (!agree(sights)) {
       if (world.timeline().elapsed().compareTo(end) > 0) {
-        throw new SimulationFailedException("no agreement within " + SETTLE_MAX + text(sights));
+        throw new SimulationFailedException(
+            "the devices did not converge within " + SETTLE_MAX + text(sights));
       }
       world.runFor(Duration.ofSeconds(1));
       sights = sights();
@@ -84,8 +86,8 @@ record ClosedEnding(
   }
 
   /**
-   * Everybody has the same log; members have the same blocks, and readers see the same; limited
-   * ones in their collections.
+   * Returns true if all devices have the same member log, all members have the same blocks, and all
+   * readers see the same data. A limited reader is compared only in its own collections.
    */
   private boolean agree(Map<SimulatedHost, Sight> sights) {
     MemberState state = sights.get(hosts.get(0)).state();
@@ -127,7 +129,10 @@ record ClosedEnding(
         && (only.isEmpty() || only.contains(scope));
   }
 
-  /** The key for what is written from now on in a scope is sealed to its readers alone. */
+  /**
+   * Checks that exactly the readers of each scope can decrypt the key for future writes to that
+   * scope.
+   */
   void checkKeys() {
     ClosedPeer first = peer(hosts.get(0));
     MemberLog log = new MemberLog(home.database());
@@ -139,7 +144,10 @@ record ClosedEnding(
         ScopeId scope = first.collection(name).orElseThrow().scopeId();
         if (keys.has(scope, log.now().key().orElseThrow()) != mayRead(log.now(), host, scope)) {
           throw new SimulationFailedException(
-              host + " has the key of '" + name + "' without the right, or the right without it");
+              host
+                  + " has the wrong access to the key of '"
+                  + name
+                  + "': a device must have the key if and only if it may read");
         }
       }
     }

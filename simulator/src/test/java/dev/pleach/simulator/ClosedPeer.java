@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A device that takes part in one closed database, and joins its collections once it can read. */
+/**
+ * Simulates a device that takes part in one private database and joins the collections as soon as
+ * the device has read access.
+ */
 final class ClosedPeer implements SimulatedPeer {
   static final List<String> COLLECTIONS = List.of("a", "b");
 
@@ -36,7 +39,10 @@ final class ClosedPeer implements SimulatedPeer {
   private final Map<String, ScopeMembership> collections = new TreeMap<>();
   private CompletionStage<MembersHandle> members = new CompletableFuture<>();
 
-  /** Where a story takes place; the id is there once the first device has founded it. */
+  /**
+   * The context that the devices of a scenario share. The database id is available after the first
+   * device has created the database.
+   */
   static final class Home {
     private Optional<DatabaseId> database = Optional.empty();
 
@@ -65,7 +71,7 @@ final class ClosedPeer implements SimulatedPeer {
     home.database.ifPresent(id -> use(replica.members(id)));
   }
 
-  /** Founds the database of a story. */
+  /** Creates the database of the scenario. */
   CompletionStage<?> found(Home home) {
     return found(home, false);
   }
@@ -107,7 +113,10 @@ final class ClosedPeer implements SimulatedPeer {
     }
   }
 
-  /** Returns the entries that name some collections to limited readers. */
+  /**
+   * Returns the member log entries that reveal the names of the given collections to limited
+   * readers.
+   */
   List<byte[]> labels(MemberEntries entries, MemberState state, Set<ScopeId> scopes) {
     return secrets.values().stream()
         .filter(secret -> scopes.contains(collections.get(secret.name()).scopeId()))
@@ -115,7 +124,10 @@ final class ClosedPeer implements SimulatedPeer {
         .toList();
   }
 
-  /** Returns the keys that this device can get out of a log, whatever program it runs. */
+  /**
+   * Returns all keys that this device can extract from a member log, regardless of the software
+   * that the device runs.
+   */
   Keyring keysIn(MemberLog log) {
     Keyring keys = new Keyring(peerKey);
     keys.read(log);
@@ -126,12 +138,12 @@ final class ClosedPeer implements SimulatedPeer {
     return replica;
   }
 
-  /** Asks about the members, or has something about them decided. */
+  /** Runs a query or an update on the members of the database. */
   <T> CompletionStage<T> members(Function<MembersHandle, CompletionStage<T>> question) {
     return members.thenCompose(question);
   }
 
-  /** Returns a collection, once this device can read. */
+  /** Returns a collection, or empty until this device has read access to the collection. */
   Optional<ScopeMembership> collection(String name) {
     return Optional.ofNullable(collections.get(name));
   }
@@ -143,7 +155,7 @@ final class ClosedPeer implements SimulatedPeer {
 
   @Override
   public CompletionStage<List<String>> write(SeededRandom chance) {
-    throw new UnsupportedOperationException("stories of closed databases write by themselves");
+    throw new UnsupportedOperationException("private database scenarios make their own writes");
   }
 
   @Override
@@ -158,7 +170,8 @@ final class ClosedPeer implements SimulatedPeer {
 
   @Override
   public CompletionStage<PeerHoldings> holdings() {
-    throw new UnsupportedOperationException("stories of closed databases look at documents");
+    throw new UnsupportedOperationException(
+        "private database scenarios inspect documents instead of stored blocks");
   }
 
   @Override

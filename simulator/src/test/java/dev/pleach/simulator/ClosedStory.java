@@ -38,11 +38,13 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 
 /**
- * A story of five devices and a closed database: the first founds it and invites the others; then
- * whatever the moves say; in the end all are up and reach each other.
+ * Runs a scenario with five devices and a private database. The first device creates the database
+ * and invites the other devices. The given steps then run, and at the end all devices are running
+ * and connected.
  *
- * <p>A move is four digits or five: its kind in front, then who does it, to whom, and one more. The
- * database has a key per collection if a move limits a reader.
+ * <p>A step is a number of four or five digits. The leading digits select the kind of step, and the
+ * last three digits are the acting device, the target device and an argument. The database has one
+ * key per collection if any step limits a reader.
  */
 final class ClosedStory {
   static final int DEVICES = 5;
@@ -50,10 +52,10 @@ final class ClosedStory {
   private static final Duration AFTERWARDS = Duration.ofSeconds(20);
   private static final int DOCUMENTS = 2;
 
-  /** The last digit of an invite or grant that is for reading one collection. */
+  /** The argument digit of an invite or grant that gives read access to only one collection. */
   private static final int READ_ONE = 3;
 
-  /** What may happen, and how often beside the others. */
+  /** The kinds of step, each with its relative frequency. */
   private enum Kind {
     PASS(4),
     WRITE(10),
@@ -84,16 +86,19 @@ final class ClosedStory {
   private final SimulatedWorld world;
   private final List<SimulatedHost> hosts = new ArrayList<>();
 
-  /** What each device wrote, durably, by collection. */
+  /** The markers that each device has written durably, by collection. */
   private final Map<SimulatedHost, Map<String, Set<String>>> written = new HashMap<>();
 
-  /** What the first device had of somebody when it took a right of theirs away. */
+  /**
+   * The markers of a member that were visible on the first device when that device revoked a right
+   * of the member.
+   */
   private final Map<String, Set<String>> seen = new TreeMap<>();
 
   private boolean isFirstAloneInCharge = true;
   private int marks;
 
-  /** Returns moves as often as their kinds are due. */
+  /** Returns a generator of steps that follows the frequencies of the kinds. */
   static Arbitrary<Integer> anyMove(boolean limitsReaders) {
     List<Tuple.Tuple2<Integer, Integer>> kinds =
         Stream.of(Kind.values())
@@ -113,19 +118,20 @@ final class ClosedStory {
   }
 
   /**
-   * Tells a story.
+   * Runs a scenario.
    *
-   * @throws SimulationFailedException if something is lost or seen differently in the end; the
-   *     message says how to hear the story again
+   * @throws SimulationFailedException if data is lost or the devices differ at the end; the message
+   *     contains the command that replays the scenario
    */
   static void tell(List<Integer> moves) {
     tell(moves, true);
   }
 
   /**
-   * As the other.
+   * Runs a scenario, optionally without the final writes.
    *
-   * @param everybodyWrites whether all who may write do so when they have met
+   * @param everybodyWrites whether every device with write access writes once more after all
+   *     devices have reconnected
    */
   static void tell(List<Integer> moves, boolean everybodyWrites) {
     ClosedStory story = new ClosedStory(moves);
@@ -140,7 +146,7 @@ final class ClosedStory {
     return "\n  "
         + moves.stream().map(ClosedStory::text).collect(Collectors.joining("\n  "))
         + "\nreplay: ./mvnw -pl simulator -am -Dsurefire.failIfNoSpecifiedTests=false"
-        + " -Dtest=ClosedDatabaseProperties -Dpleach.simulator.story="
+        + " -Dtest=PrivateDatabaseProperties -Dpleach.simulator.story="
         + moves.stream().map(String::valueOf).collect(Collectors.joining(","))
         + " test";
   }
@@ -202,7 +208,10 @@ final class ClosedStory {
     world.runFor(Duration.ofSeconds(2));
   }
 
-  /** An admin, two writers and a relay are there at first; or a limited reader for one writer. */
+  /**
+   * Invites the initial members: an admin, two writers and a relay. If the database has one key per
+   * collection, a limited reader replaces one writer.
+   */
   private void inviteAll() {
     List<Role> roles = List.of(Role.ADMIN, Role.WRITE, Role.WRITE, Role.RELAY);
     for (int i = 1; i < DEVICES; i++) {
@@ -276,7 +285,7 @@ final class ClosedStory {
                 .toList());
   }
 
-  /** The disk is out of reach for a while, now or from a coming commit on. */
+  /** Makes the disk temporarily unavailable, either immediately or from a future commit. */
   private void leave(SimulatedHost host, int minutes, int what) {
     if (what % 3 == 0) {
       host.disk().leave();
@@ -311,13 +320,16 @@ final class ClosedStory {
     return Optional.of(Role.values()[what / 2 % Role.values().length]);
   }
 
-  /** Some writers may write one of the collections alone, and some readers read it. */
+  /**
+   * Returns the collections that a role is restricted to. Some writers may write only one
+   * collection, and some readers may read only one collection.
+   */
   private Set<ScopeId> only(SimulatedHost host, int what) {
     boolean isWriter = role(what).equals(Optional.of(Role.WRITE)) && what % 2 == 1;
     return some(host, isWriter || hasKeyPerCollection && what == READ_ONE ? 1 : 0);
   }
 
-  /** Returns collections by one bit for each. */
+  /** Returns the collections that a bit mask selects. */
   private static Set<ScopeId> some(SimulatedHost host, int bits) {
     return IntStream.range(0, 2)
         .filter(i -> (bits >> i & 1) == 1)
@@ -326,7 +338,10 @@ final class ClosedStory {
         .collect(Collectors.toSet());
   }
 
-  /** Returns false if labels that a reader would need are not written. */
+  /**
+   * Writes the labels (collection names) that a limited reader needs. Returns false if required
+   * labels could not be written.
+   */
   private boolean label(SimulatedHost who, Optional<Role> role, Set<ScopeId> only) {
     return only.isEmpty()
         || !role.equals(Optional.of(Role.READ))
@@ -341,7 +356,10 @@ final class ClosedStory {
             .isPresent();
   }
 
-  /** Returns an answer, unless the power or the disk goes, or the members do not allow it. */
+  /**
+   * Calls a device and returns the result. Returns empty if the device is down or crashes, if its
+   * disk is unavailable, or if the device lacks permission.
+   */
   private <T> Optional<T> ask(
       SimulatedHost host, Function<ClosedPeer, CompletionStage<T>> question) {
     if (!host.isUp()) {
@@ -356,7 +374,7 @@ final class ClosedStory {
     int crashes = host.crashes();
     if (!world.runUntil(
         () -> answer.isDone() || host.crashes() > crashes, SimulatedWorld.ANSWER_MAX)) {
-      throw new SimulationFailedException(host + " gives no answer");
+      throw new SimulationFailedException(host + " did not respond");
     }
     if (!answer.isDone() || host.crashes() > crashes) {
       return Optional.empty();
@@ -389,7 +407,9 @@ final class ClosedStory {
         .ifPresent(result -> done.accept(collection));
   }
 
-  /** Each mark is a key of the map, a letter of the text and an element of the list. */
+  /**
+   * Writes a unique marker as a key of the map, a character of the text and an element of the list.
+   */
   private void write(SimulatedHost who, int what) {
     String mark = Character.toString(0x4e00 + marks++);
     edit(
@@ -486,7 +506,10 @@ final class ClosedStory {
             seen.computeIfAbsent(collection, any -> new TreeSet<>()).addAll(some));
   }
 
-  /** Returns what a device shows of what a member's devices wrote. */
+  /**
+   * Returns the markers written by a member's devices that are visible on the given device, by
+   * collection.
+   */
   private Map<String, Set<String>> shown(SimulatedHost at, Member member) {
     Map<String, Set<String>> shown = new TreeMap<>();
     for (String collection : ClosedPeer.COLLECTIONS) {

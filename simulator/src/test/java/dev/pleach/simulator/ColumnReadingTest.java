@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The page that describes columns is enough to read them. */
+/**
+ * Tests that a decoder written only from the specification of the columnar format can read the
+ * engine's output.
+ */
 class ColumnReadingTest {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
@@ -49,7 +52,7 @@ class ColumnReadingTest {
     }
   }
 
-  /** A document that two edit in turns. */
+  /** Returns the blocks of a document that two authors edit sequentially. */
   private List<SignedBlock> history() {
     DocumentCrdt crdt = new DocumentCrdt(ContainerType.MAP);
     DocumentState state = crdt.empty();

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Bugs that other databases had, told with more than two of our engines. The names are those of the
- * list of peers' bugs and stay for ever.
+ * Tests, with more than two engines, that Pleach does not have bugs that other databases had. The
+ * method names come from the list of these bugs and must never change.
  */
 class CrowdStoriesTest {
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -42,7 +42,10 @@ class CrowdStoriesTest {
         .anyMatch(host -> host.disk().blocks().containsKey(cid));
   }
 
-  /** A line of ten: what one end writes reaches the other over all between, each link used once. */
+  /**
+   * Ten peers form a line. A write at one end reaches the other end through all peers in between,
+   * and crosses each link once.
+   */
   @Test
   void defra4010_chainRelays() {
     List<SimulatedHost> line = hosts(10);
@@ -59,7 +62,7 @@ class CrowdStoriesTest {
     assertThat(meter.counts().blocks()).isEqualTo(9L * blocks);
   }
 
-  /** The writers are gone when the newcomer comes. */
+  /** The writers have stopped before the new peer connects. */
   @Test
   void orbit1163_relayedEntriesAreKept() {
     List<SimulatedHost> all = hosts(3);
@@ -80,7 +83,10 @@ class CrowdStoriesTest {
         .isTrue();
   }
 
-  /** The ancestors of what the third node gets are at another node than the block itself. */
+  /**
+   * The third node receives a block whose ancestors were written on a different node than the block
+   * itself.
+   */
   @Test
   void am151_thirdNodeMissingDependency() {
     List<SimulatedHost> all = hosts(3);
@@ -96,7 +102,7 @@ class CrowdStoriesTest {
     world.awaitAgreement(SOON);
   }
 
-  /** Overlapping exchanges of everybody with everybody, some restarting in between. */
+  /** All peers run overlapping exchanges with each other, and some peers restart in between. */
   @Test
   void amrepo17_overlappingSyncs() {
     List<SimulatedHost> all = hosts(5);
@@ -121,7 +127,7 @@ class CrowdStoriesTest {
     world.checkSafety();
   }
 
-  /** Ten writers at a hub, a hundred writes a second each. */
+  /** Ten writers are connected to a hub, and each makes a hundred writes per second. */
   @Test
   @Tag("long")
   void amclassic367_simultaneousWriters() {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The checker must see what it is there for: wrong heads, lacking ancestors and signatures. */
+/** Tests that {@link DiskChecker} detects wrong heads, missing ancestors and missing signatures. */
 class DiskCheckerTest {
   private static final SigningKey FORKER = SimulatedKeys.drawKey(SeededRandom.of(1));
   private static final SigningKey HONEST = SimulatedKeys.drawKey(SeededRandom.of(2));
@@ -120,7 +120,7 @@ class DiskCheckerTest {
       Batch batch = new Batch(List.of(right, top), List.of(move), List.of(), List.of());
       assertThat(other.open().commit(batch)).isNotNull();
       assertThatThrownBy(watching::checkWhole)
-          .hasMessageContaining("holds " + above.block() + " that no signature covers");
+          .hasMessageContaining("stores " + above.block() + " that no signature covers");
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link DocumentHistory} generates valid and reproducible histories. */
 class DocumentHistoryTest {
   private final EnginePeer.Setting setting = EnginePeer.Setting.of(1);
   private final SeededRandom chance = SeededRandom.of(3);

@@ -15,16 +15,16 @@ import java.util.function.LongToIntFunction;
 import java.util.stream.LongStream;
 
 /**
- * Stories of our engine that seeds draw: each runs in one thread, several of them side by side, and
- * a failed one does not keep the others from being told.
+ * Runs random scenarios of the Pleach engine, one for each seed. Each scenario runs in one thread,
+ * several scenarios run in parallel, and a failed scenario does not stop the others.
  */
 final class DrawnStories {
-  /** From the last fault until all are equal, in simulated time. */
+  /** The maximum virtual time from the last fault until all peers have converged. */
   static final Duration SETTLED_MAX = Duration.ofSeconds(30);
 
   private static final int DOCUMENTS = 4;
 
-  /** How one story ended: with a result, or with what the checkers found. */
+  /** The outcome of one scenario: either a result or the failure that a checker detected. */
   record Ending(
       long seed, int peersMax, Optional<SimulationResult> result, Optional<Throwable> found) {
     @Override
@@ -43,10 +43,11 @@ final class DrawnStories {
   private DrawnStories() {}
 
   /**
-   * Runs one story.
+   * Runs one scenario.
    *
-   * @throws SimulationFailedException if a checker of the simulation finds fault
-   * @throws AssertionError if an honest peer is named, or the peers take too long to be equal
+   * @throws SimulationFailedException if a checker of the simulation detects a violation
+   * @throws AssertionError if an honest peer is reported as misbehaving, or if the peers take too
+   *     long to converge
    */
   static SimulationResult run(long seed, int peersMax) {
     Simulation simulation =
@@ -54,9 +55,9 @@ final class DrawnStories {
             EnginePeer.Setting.of(DOCUMENTS).engine(), SimulationOptions.draw(seed, peersMax));
     Named named = Named.in(simulation.world());
     SimulationResult result = simulation.run(replay(seed, peersMax));
-    assertThat(named.causes()).as("seed %s: whom honest peers name", seed).isEmpty();
+    assertThat(named.causes()).as("seed %s: honest peers reported as misbehaving", seed).isEmpty();
     assertThat(result.settled())
-        .as("seed %s, up to %s peers: equal after the last fault", seed, peersMax)
+        .as("seed %s, up to %s peers: time from the last fault until convergence", seed, peersMax)
         .isLessThanOrEqualTo(SETTLED_MAX);
     return result;
   }
@@ -79,10 +80,10 @@ final class DrawnStories {
   }
 
   /**
-   * Runs many stories, one on each processor at a time.
+   * Runs many scenarios, with one thread for each processor.
    *
-   * @param peersMax of each seed
-   * @param ended is shown each ending, in the order of the seeds
+   * @param peersMax returns the maximum number of peers for a seed
+   * @param ended receives each outcome, in the order of the seeds
    */
   static void runAll(LongStream seeds, LongToIntFunction peersMax, Consumer<Ending> ended) {
     ExecutorService threads =
@@ -95,7 +96,7 @@ final class DrawnStories {
         ended.accept(ending.get());
       }
     } catch (InterruptedException | ExecutionException e) {
-      throw new IllegalStateException("a story neither ended nor failed", e);
+      throw new IllegalStateException("could not obtain the outcome of a scenario", e);
     } finally {
       threads.shutdownNow();
     }

@@ -8,11 +8,15 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a single engine without peers retains its acknowledged writes across crashes. */
 @Tag("long")
 class EngineAloneTest {
   private static final int SEEDS = 25;
 
-  /** Power goes at random commits of a writer without peers; what it acknowledged stays. */
+  /**
+   * The power fails at random commits of a writer without peers. All acknowledged writes must
+   * survive.
+   */
   @Test
   void amrepo60_restartWhileWriting() {
     for (long seed = 0; seed < SEEDS; seed++) {

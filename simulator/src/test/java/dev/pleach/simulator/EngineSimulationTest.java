@@ -8,17 +8,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Our engine under drawn faults. */
+/** Tests that Pleach engines converge under random faults. */
 class EngineSimulationTest {
   private static final int PEERS_MAX = 5;
 
-  /** Seeds of two peers that were found by longer runs; they are kept for ever. */
+  /**
+   * Seeds that exposed bugs with two peers in longer runs. The seeds are retained permanently as
+   * regression tests.
+   */
   private static final long[] FOUND = {3436, 3587, 6481, 6898, 8062, 8859, 9047};
 
-  /** The same of up to five peers. */
+  /** Seeds that exposed bugs with up to five peers, which are also retained permanently. */
   private static final long[] FOUND_OF_MORE_PEERS = {20355};
 
-  /** The first seeds of two peers, and the first of up to five. */
+  /**
+   * Runs the first seeds with two peers and the first seeds with up to five peers, and returns the
+   * totals.
+   */
   private static StorySums sums(int ofTwoPeers, int ofMorePeers) {
     StorySums sums = new StorySums();
     DrawnStories.runAll(LongStream.range(0, ofTwoPeers), seed -> 2, sums::add);
@@ -61,7 +67,7 @@ class EngineSimulationTest {
     }
   }
 
-  /** One story again, by the command that a failure names. */
+  /** Replays one scenario, using the command from a failure message. */
   @Test
   @EnabledIfSystemProperty(named = "pleach.simulator.seed", matches = ".+")
   void oneSeed() {

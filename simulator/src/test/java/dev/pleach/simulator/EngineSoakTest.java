@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many stories of our engine, one in five of them with up to five peers. In parts: {@code
- * -Dpleach.soak.from=SEED -Dpleach.soak.count=COUNT}.
+ * Tests the Pleach engine in many random scenarios, of which one in five has up to five peers. To
+ * run a range of seeds, pass {@code -Dpleach.soak.from=SEED -Dpleach.soak.count=COUNT}.
  */
 @Tag("soak")
 class EngineSoakTest {
@@ -16,7 +16,7 @@ class EngineSoakTest {
   private static final long COUNT = Long.getLong("pleach.soak.count", 100_000);
   private static final int PEERS_MAX = 5;
 
-  /** Handed to the threads at a time. */
+  /** The number of seeds that are submitted to the threads at a time. */
   private static final int PART = 500;
 
   @Test
@@ -32,7 +32,10 @@ class EngineSoakTest {
     assertThat(sums.failed()).isEmpty();
   }
 
-  /** A finding is shown at once, and again in the end with all others. */
+  /**
+   * Adds an outcome to the totals. A failure is printed immediately, and reported again with all
+   * other failures at the end.
+   */
   private static void note(DrawnStories.Ending ending, StorySums sums) {
     sums.add(ending);
     ending.found().ifPresent(found -> System.err.println(ending));

@@ -5,8 +5,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever erases, and whatever happens meanwhile: all come to the same, nothing erased is left or
- * comes back, and nothing else is lost.
+ * Tests erasure in random scenarios: regardless of who erases and which faults occur, all devices
+ * converge, no erased data remains or reappears, and no other data is lost.
  */
 class ErasureProperties {
   @Test
@@ -15,7 +15,10 @@ class ErasureProperties {
     (seed == null ? LongStream.range(0, 10) : LongStream.of(seed)).forEach(ErasureStory::tell);
   }
 
-  /** The store had taken a batch that failed, and the device was closed before it found out. */
+  /**
+   * The store wrote a batch whose commit reported a failure, and the device was closed before the
+   * device detected the write.
+   */
   @Test
   void removalOfTheAdmin_thatWasWrittenThoughItFailed_reachesAll() {
     ErasureStory.tell(40);

@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A story of a closed database whose owner and admin erase documents and forget histories, while
- * two writers and a relay are cut off, crash and go on from backups. In the end all meet. A seed
- * draws it.
+ * Runs a random erasure scenario, generated from a seed, on a private database. The owner and the
+ * admin erase documents and purge histories, while two writers and a relay are partitioned, crash
+ * and are restored from backups. At the end, all devices reconnect.
  */
 final class ErasureStory {
   private static final int MOVES = 60;
@@ -44,10 +44,16 @@ final class ErasureStory {
   private static final List<Role> INVITED = List.of(Role.ADMIN, Role.WRITE, Role.WRITE, Role.RELAY);
   private static final Duration SETTLE_MAX = Duration.ofMinutes(5);
 
-  /** An acknowledged write, into the document that a key had after so many erasures. */
+  /**
+   * An acknowledged write. The incarnation is the number of times that the document had been erased
+   * before the write.
+   */
   private record Written(String mark, SimulatedHost by, int document, int life) {}
 
-  /** A disk as it was, and how much had been written then. */
+  /**
+   * A copy of a disk, together with the number of writes that had been made when the copy was
+   * taken.
+   */
   private record Backup(SimulatedDisk disk, int writes) {}
 
   private final Random random;
@@ -58,7 +64,7 @@ final class ErasureStory {
   private final List<Written> written = new ArrayList<>();
   private final Map<SimulatedHost, Backup> backups = new HashMap<>();
 
-  /** Writes that a restored backup has taken from their device. */
+  /** The writes that their device lost when a backup was restored. */
   private final Set<Written> undone = new HashSet<>();
 
   private final int[] erased = new int[DOCUMENTS];
@@ -74,7 +80,7 @@ final class ErasureStory {
     this.mayRemoveAdmin = seed % 4 == 0;
   }
 
-  /** Tells a story; a failure says how to hear it again. */
+  /** Runs a scenario. A failure message contains the command that replays the scenario. */
   static void tell(long seed) {
     ErasureStory story = new ErasureStory(seed);
     try {
@@ -179,14 +185,15 @@ final class ErasureStory {
     world.network().heal();
     world.network().separate(groups.get(true), groups.get(false));
     told.add(
-        "apart: " + hosts.stream().filter(h -> groups.get(true).contains(h.peerId())).toList());
+        "partitioned: "
+            + hosts.stream().filter(h -> groups.get(true).contains(h.peerId())).toList());
   }
 
   private void hurt(SimulatedHost who) {
     int commits = 1 + random.nextInt(5);
     CrashPoint point = CrashPoint.values()[random.nextInt(2)];
     boolean isCrash = random.nextBoolean();
-    told.add(who + (isCrash ? " crashes " : " loses its disk ") + point + " commit " + commits);
+    told.add(who + (isCrash ? " crashes " : " has a disk outage ") + point + " commit " + commits);
     if (!isCrash) {
       who.disk().leaveAt(commits, point);
       world.timeline().after(Duration.ofSeconds(10), who.disk()::comeBack);
@@ -244,16 +251,22 @@ final class ErasureStory {
     return (ClosedPeer) host.peer();
   }
 
-  /** Erasures stand in the list of one scope, and documents in the other. */
+  /**
+   * Returns the named scope. The erasure list is in one scope, and the documents are in the other
+   * scope.
+   */
   private static ScopeMembership scope(ClosedPeer peer, String name) {
-    return peer.collection(name).orElseThrow(() -> new NotAllowedException("not read yet"));
+    return peer.collection(name).orElseThrow(() -> new NotAllowedException("no read access yet"));
   }
 
   private static DocumentName first(ClosedPeer peer, int document) {
     return scope(peer, "b").document("document" + document);
   }
 
-  /** Returns an answer, unless the power or the disk goes, or the members do not allow it. */
+  /**
+   * Calls a device and returns the result. Returns empty if the device is down or crashes, if its
+   * disk is unavailable, or if the device lacks permission.
+   */
   private <T> Optional<T> ask(SimulatedHost host, Function<ClosedPeer, CompletionStage<T>> call) {
     if (!host.isUp()) {
       return Optional.empty();
@@ -263,7 +276,7 @@ final class ErasureStory {
       CompletableFuture<T> answer = call.apply(peer(host)).toCompletableFuture();
       if (!world.runUntil(
           () -> answer.isDone() || host.crashes() > crashes, SimulatedWorld.ANSWER_MAX)) {
-        throw new SimulationFailedException(host + " gives no answer");
+        throw new SimulationFailedException(host + " did not respond");
       }
       return host.crashes() > crashes ? Optional.empty() : Optional.ofNullable(answer.join());
     } catch (RuntimeException e) {
@@ -277,7 +290,9 @@ final class ErasureStory {
     }
   }
 
-  /** Each mark is a key of the map, a letter of the text and an element of the list. */
+  /**
+   * Writes a unique marker as a key of the map, a character of the text and an element of the list.
+   */
   private void write(SimulatedHost who, int document) {
     String mark = Character.toString(0x4e00 + marks++);
     int[] life = {0};
@@ -328,7 +343,7 @@ final class ErasureStory {
                         scope(peer, "a").scopeId(),
                         scope(peer, "b"),
                         List.of(new DocumentEdit(first(peer, document), (editor, now) -> {}))));
-    told.add(who + " forgets the history of " + document + ": " + count);
+    told.add(who + " purges the history of " + document + ": " + count);
   }
 
   private void awaitAgreement(List<SimulatedHost> members) {
@@ -339,7 +354,7 @@ final class ErasureStory {
       assertThat(world.timeline().elapsed())
           .as(
               () ->
-                  "agreement of"
+                  "convergence of"
                       + members.stream().map(this::holdings).collect(Collectors.joining()))
           .isLessThan(end);
       world.runFor(Duration.ofSeconds(1));
@@ -389,7 +404,8 @@ final class ErasureStory {
   private void check(Optional<DocumentSnapshot> state, Set<String> due, Set<String> gone) {
     Set<String> keys = state.map(Marks::fields).map(Map::keySet).orElse(Set.of());
     assertThat(keys).containsAll(due).noneMatch(gone::contains);
-    // Of two editions that were written apart one text shows, and the other is a conflict.
+    // If two history generations were created concurrently, one text is visible and the other text
+    // is a conflict.
     if (forgetters.size() < 2) {
       Marks.check(due, state.stream().toList(), "b");
     }

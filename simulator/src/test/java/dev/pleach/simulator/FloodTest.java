@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a peer that floods leaves to an honest one, by work that is counted. */
+/**
+ * Tests how much throughput an honest peer retains while another peer floods the engine, using
+ * counted work instead of measured time.
+ */
 @Tag("long")
 class FloodTest {
   private static final double LEFT_MIN = 0.9;
@@ -17,7 +20,10 @@ class FloodTest {
   private static final FloodCase.Round ALONE =
       CASE.meet(SEED, Optional.empty(), new CountedLabour());
 
-  /** Whoever writes what is valid has its part of the engine, however useless it is. */
+  /**
+   * The minimum share of throughput next to a peer that writes valid blocks. Such a peer receives
+   * its share of the engine, even if its blocks are useless.
+   */
   private static final double LEFT_BESIDE_WRITER_MIN = 0.25;
 
   private static double left(HostileScript script) {

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Devices of a closed database whose software keeps to no rule. Alice is its owner; whom she
- * invites is honest until the device is turned.
+ * Tests that a private database withstands devices whose software ignores the rules. Alice is the
+ * owner. Every device that she invites is honest until the device is compromised.
  */
 class HostileMembersTest {
   private static final Duration A_WHILE = Duration.ofSeconds(30);
@@ -139,7 +139,7 @@ class HostileMembersTest {
     return host.disk().blocks().containsKey(block.block().cid());
   }
 
-  /** Has the device end as it is, and its keys and data in wrong hands. */
+  /** Stops the device and hands its current keys and data to an attacker. */
   private TurnedDevice turn(SimulatedHost host) {
     host.stop();
     hosts.remove(host);
@@ -156,7 +156,10 @@ class HostileMembersTest {
     world.runFor(Duration.ofMinutes(3));
   }
 
-  /** Honest devices show the same, go on writing, and none of them is named for anything. */
+  /**
+   * Asserts that the honest devices see the same data, can continue to write, and are not reported
+   * as misbehaving.
+   */
   private void honestGoOn(SimulatedHost... readers) {
     write(alice, "after", "on");
     world.runFor(A_WHILE);
@@ -166,7 +169,7 @@ class HostileMembersTest {
       assertThat(world.await(reader.peer().roots())).as("%s", reader).isEqualTo(roots);
     }
     for (SimulatedHost host : hosts) {
-      assertThat(offenders(host)).as("named by %s", host).isSubsetOf(turned);
+      assertThat(offenders(host)).as("misbehaving peers reported by %s", host).isSubsetOf(turned);
     }
   }
 
@@ -193,7 +196,7 @@ class HostileMembersTest {
     revoke(bob);
     SignedBlock late = thief.write(todo("late"), "evil", thief.log().heads());
     thief.push(carol, todos(), todo("late"), List.of(late));
-    assertThat(keys(carol, "late")).containsExactly("evil"); // she cannot know yet
+    assertThat(keys(carol, "late")).containsExactly("evil"); // not yet aware of the revocation
     thief.push(alice, todos(), todo("late"), List.of(late));
     assertThat(keys(alice, "late")).isEmpty();
     meet();
@@ -343,7 +346,7 @@ class HostileMembersTest {
             Role.WRITE, OptionalLong.of(alice.clock().millis() + Duration.ofMinutes(1).toMillis()));
     world.runFor(Duration.ofMinutes(2));
     SimulatedHost eve = host("eve");
-    eve.clock().setSkew(Duration.ofHours(-1)); // it says that it is early
+    eve.clock().setSkew(Duration.ofHours(-1)); // her clock is before the expiry
     eve.start();
     accept(eve, secret);
     assertThat(role(alice, eve)).isEmpty();
@@ -389,7 +392,7 @@ class HostileMembersTest {
     honestGoOn(carol);
   }
 
-  /** A key that somebody made who was taken out is no key for what is written afterwards. */
+  /** A key that a removed member created must not encrypt later writes. */
   @Test
   void keyMadeUnderOldHeads_isReplacedBeforeAnythingIsWritten() {
     SimulatedHost carol = member("carol", Role.WRITE);
@@ -428,7 +431,7 @@ class HostileMembersTest {
     honestGoOn(carol);
   }
 
-  /** The secret of the invite by which it came is on the device still. */
+  /** The stolen device still contains the secret of the invite with which the device joined. */
   @Test
   void stolenDevice_takenOut_bringsNoOtherInByItsOldInvite() {
     SimulatedHost carol = member("carol", Role.WRITE);
@@ -486,7 +489,7 @@ class HostileMembersTest {
     honestGoOn(carol);
   }
 
-  /** Nobody is hostile here: a clock is slow. */
+  /** No device is hostile in this test; one clock is slow. */
   @Test
   void joinThatCameTooLateByTheOthersClocks_isToldToTheDevice_andTheNextInviteWorks() {
     SimulatedHost carol = member("carol", Role.WRITE);

@@ -18,8 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Honest peers among which there are others. To see a seed again: {@code -Plong
- * -Dtest=HostilePeersTest -Dpleach.simulator.seed=SEED}.
+ * Tests that honest peers converge in the presence of hostile peers and report only the hostile
+ * peers. To replay a seed, pass {@code -Plong -Dtest=HostilePeersTest
+ * -Dpleach.simulator.seed=SEED}.
  */
 @Tag("long")
 class HostilePeersTest {
@@ -29,13 +30,16 @@ class HostilePeersTest {
   private static final EnginePeer.Setting SETTING = EnginePeer.Setting.of(DOCUMENTS);
   private static final ReplicaOptions LIMITS = ReplicaOptions.defaults();
 
-  /** Of these one is what a peer is named for, whose script breaks a rule. */
+  /**
+   * Returns the possible causes for reporting a peer whose script violates the protocol. At least
+   * one of the causes must be reported.
+   */
   private static Set<Cause> causesOf(HostileScript script) {
     return switch (script) {
       case DEAF -> EnumSet.of(Cause.STALLING);
       case GARBAGE, TURNED_BITS -> EnumSet.of(Cause.GARBAGE);
       case SYMBOLS ->
-          EnumSet.of(Cause.GARBAGE, Cause.REPETITION); // it opens documents in vain, too
+          EnumSet.of(Cause.GARBAGE, Cause.REPETITION); // also opens documents needlessly
       case ECHO -> EnumSet.of(Cause.CONFUSION);
       case FALSE_HEADS, RESTLESS, CLAIMS, GREED -> EnumSet.of(Cause.REPETITION);
       case ORPHANS -> EnumSet.of(Cause.FLOOD);
@@ -45,10 +49,10 @@ class HostilePeersTest {
     };
   }
 
-  /** For so long a script goes on when the honest peers' story is over. */
+  /** The time for which a script continues after the scenario of the honest peers has ended. */
   private static final Duration GOES_ON = Duration.ofSeconds(20);
 
-  /** A peer that says nothing is named after three minutes. */
+  /** The time to wait after the scenario. A silent peer is reported after three minutes. */
   private static final Duration AFTERWARDS = Duration.ofMinutes(4);
 
   private static SimulationOptions options(long seed) {
@@ -72,7 +76,10 @@ class HostilePeersTest {
         + seed;
   }
 
-  /** A story, and who was seen to be named while it went on and for some time after it. */
+  /**
+   * The result of a scenario, and the peers that were reported as misbehaving during the scenario
+   * and for some time afterwards.
+   */
   private record Told(SimulationResult result, Named named, List<PeerId> hostile) {}
 
   private static Told run(long seed, List<HostileScript> scripts) {
@@ -89,7 +96,10 @@ class HostilePeersTest {
     return new Told(result, named, hostile);
   }
 
-  /** The same for every script, so it is told once for each seed. */
+  /**
+   * The convergence time without hostile peers, by seed. The time is the same for every script, so
+   * it is computed once for each seed.
+   */
   private static final Map<Long, Duration> SETTLED_ALONE = new HashMap<>();
 
   private static Duration settledAlone(long seed) {
@@ -118,7 +128,7 @@ class HostilePeersTest {
           .as("pending bytes")
           .isLessThanOrEqualTo(LIMITS.pendingPeerBytesMax());
       assertThat(beside.named().causes().keySet())
-          .as("seed %s: named in the status for %s", seed, script)
+          .as("seed %s: peers reported in the status for %s", seed, script)
           .isSubsetOf(beside.hostile());
       if (script.breaksRules()) {
         assertThat(beside.named().causes()).containsOnlyKeys(beside.hostile());

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whoever asks for it, no task holds an engine's lane for longer than 10 ms of work, which is
- * counted: so no call waits long for another's work.
+ * Tests that no task occupies the engine thread for more than 10 ms of counted work, regardless of
+ * who requested the work. No call therefore waits long for the work of another call.
  */
 @Tag("long")
 class LaneTimeTest {
@@ -72,7 +72,10 @@ class LaneTimeTest {
     assertThat(next.lane().longest()).isLessThanOrEqualTo(TASK_MAX);
   }
 
-  /** What a long document shows is remembered; the first time it is merged at one go. */
+  /**
+   * The merged state of a long document is cached. Only the first read merges the document in a
+   * single task.
+   */
   @Test
   void hashesOverEverything_onceLongDocumentsWereRead() {
     await(old.engine().replica().roots());

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What the devices of a story write: each mark is a key, a letter and an element of a document. */
+/**
+ * Reads and checks the unique markers that the devices of a scenario write. Each marker is a key, a
+ * text character and a list element of a document.
+ */
 final class Marks {
   static final String TEXT = "text";
   static final String LIST = "list";
@@ -26,7 +29,10 @@ final class Marks {
     return fields(now).get(LIST) instanceof Value.ListValue list ? list.values() : List.of();
   }
 
-  /** Fails unless the documents of a collection show all these marks in all three ways. */
+  /**
+   * Fails unless the documents of a collection contain every expected marker as a key, a character
+   * and a list element.
+   */
   static void check(Set<String> due, List<DocumentSnapshot> documents, String name) {
     Set<String> lostKeys = new TreeSet<>(due);
     Set<String> lostLetters = new TreeSet<>(due);
@@ -42,7 +48,7 @@ final class Marks {
               + name
               + " has lost keys "
               + lostKeys
-              + ", letters "
+              + ", characters "
               + lostLetters
               + ", elements "
               + lostElements

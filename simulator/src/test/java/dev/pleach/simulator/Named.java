@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Looks at the status of all engines once a second: whom it names, and what waits. */
+/**
+ * Polls the status of all engines once per second, and records the peers that are reported as
+ * misbehaving and the size of the pending blocks.
+ */
 final class Named {
   private final SimulatedWorld world;
   private final Map<PeerId, Set<SessionOutput.Cause>> causes = new HashMap<>();
@@ -51,12 +54,12 @@ final class Named {
                     .addAll(offender.causes().keySet()));
   }
 
-  /** Who was named, and for what. */
+  /** Returns the peers that were reported as misbehaving, with the causes. */
   Map<PeerId, Set<SessionOutput.Cause>> causes() {
     return causes;
   }
 
-  /** The most that waited at one peer at a time, in bytes. */
+  /** Returns the largest size of pending blocks on any one peer at any one time, in bytes. */
   long pendingBytes() {
     return pendingBytes;
   }

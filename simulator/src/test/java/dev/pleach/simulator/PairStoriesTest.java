@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Bugs that other databases had, told with two of our engines. The names are those of the list of
- * peers' bugs and stay for ever.
+ * Tests, with two engines, that Pleach does not have bugs that other databases had. The method
+ * names come from the list of these bugs and must never change.
  */
 class PairStoriesTest {
   private static final Duration RTT = Duration.ofMillis(100);
   private static final Duration SOON = Duration.ofSeconds(5);
 
-  /** Past the longest interval between two rounds of anti-entropy. */
+  /** A time longer than the longest interval between two anti-entropy rounds. */
   private static final Duration NEXT_ROUND = Duration.ofSeconds(100);
 
   private final EnginePeer.Setting setting = EnginePeer.Setting.of(3);
@@ -89,7 +89,7 @@ class PairStoriesTest {
     return meter;
   }
 
-  /** A disk with a document of so many blocks by three authors. */
+  /** Returns a disk with one document that has the given number of blocks by three authors. */
   private SimulatedDisk diskWith(int blocks) {
     SimulatedDisk disk = SimulatedDisk.empty();
     SeededRandom chance = SeededRandom.of(9);
@@ -169,7 +169,9 @@ class PairStoriesTest {
     assertThat(total(bob)).isEqualTo(43);
   }
 
-  /** The connection breaks at each frame of a fetch of several packs. */
+  /**
+   * Breaks the connection at each frame, one run per frame, of a fetch that needs several packs.
+   */
   @Test
   @Tag("long")
   void defra2721_partialFetchResumes() {
@@ -206,11 +208,13 @@ class PairStoriesTest {
     long blockBytes =
         full.blocks().values().stream().mapToLong(signed -> signed.block().length()).sum();
     assertThat(meter.counts().bytes())
-        .as("what had come before the cut is not fetched again, but for what was under way")
+        .as("only the data in flight at the disconnect is fetched again")
         .isLessThan(2 * blockBytes);
   }
 
-  /** The power goes at each commit of a fetch, before and after it is durable. */
+  /**
+   * Injects a power failure at each commit of a fetch, both before and after the commit is durable.
+   */
   @Test
   @Tag("long")
   void gods279_crashLeavesNoHole() {
@@ -235,7 +239,7 @@ class PairStoriesTest {
     }
   }
 
-  /** Each of the frames of an exchange is lost in turn, and the connection breaks after it. */
+  /** Drops each frame of an exchange, one run per frame, and then breaks the connection. */
   @Test
   void amrepo206_lostReplyAfterReconnect() {
     for (int lost = 1; lost <= 14; lost++) {
@@ -271,7 +275,7 @@ class PairStoriesTest {
     }
   }
 
-  /** The live push of a new document is lost, and nobody ever touches the document again. */
+  /** The live push of a new document is lost, and the document is never written again. */
   @Test
   void rx8850_lostPingIsRepaired() {
     meet();
@@ -339,7 +343,10 @@ class PairStoriesTest {
     }
   }
 
-  /** The peer that lost its data is the same one for those who remember it. */
+  /**
+   * The peer that lost its data retains its identity, so the other peer still has sync state for
+   * it.
+   */
   @Test
   void amclassic364_peerLostItsData() {
     begin(1, diskWith(200), SimulatedDisk.empty());
@@ -367,7 +374,7 @@ class PairStoriesTest {
     world.awaitAgreement(SOON);
   }
 
-  /** Whenever both say that they are in sync, they are equal. */
+  /** Whenever both peers report that they are in sync, their data is equal. */
   @Test
   void am870_inSyncMeansEqual() {
     long said = 0;

@@ -22,18 +22,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whom a pool waits for: each honest member, and not one that is hostile. */
+/**
+ * Tests that a replication pool waits for every honest member, and does not wait for a hostile
+ * member.
+ */
 class PoolMembersTest {
   private static final EnginePeer.Setting SETTING = EnginePeer.Setting.of(4);
 
-  /** One that says nothing is named after three minutes, others at once. */
+  /**
+   * A silent peer is reported as misbehaving after three minutes, and other hostile peers
+   * immediately.
+   */
   private static final Duration NAMED_WITHIN = Duration.ofMinutes(4);
 
   private final SimulatedWorld world =
       new SimulatedWorld(1, NetworkConditions.ideal(Duration.ofMillis(50)));
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STRANGERS") // it breaks no rule
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STRANGERS") // violates no rule
   @Tag("long")
   void awaitInSync_besideAHostileMember_ends(HostileScript script) {
     SimulatedHost alice = world.host("alice", SETTING.engine());
@@ -50,7 +56,9 @@ class PoolMembersTest {
     assertThat(world.runUntil(inSync::isDone, NAMED_WITHIN)).isTrue();
   }
 
-  /** One member has nothing to do with what was written, the other has to hear of it. */
+  /**
+   * One member does not share the scope of the write, and the other member must receive the write.
+   */
   @Test
   void awaitInSync_afterAQuietTime_waitsForWhoeverIsConcerned() {
     SimulatedHost alice = world.host("alice", SETTING.engine());
@@ -78,7 +86,7 @@ class PoolMembersTest {
     world.await(replica.edit(name, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
     CompletableFuture<Void> inSync = pool.awaitInSync().toCompletableFuture();
     world.runFor(Duration.ofMillis(10));
-    assertThat(inSync).as("carol cannot have heard of it").isNotDone();
+    assertThat(inSync).as("carol cannot have received the write yet").isNotDone();
     assertThat(world.runUntil(inSync::isDone, Duration.ofSeconds(30))).isTrue();
   }
 }

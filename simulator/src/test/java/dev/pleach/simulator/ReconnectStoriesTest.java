@@ -8,24 +8,33 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The connection of two peers ends and is made again many times, with an edit each time. */
+/**
+ * Tests that two peers converge after their connection is closed and reopened many times, with an
+ * edit each time.
+ */
 class ReconnectStoriesTest {
-  /** From the moment when both ends are connected; a round of anti-entropy comes much later. */
+  /**
+   * The time to converge, measured from when both ends are connected. The next anti-entropy round
+   * is much later.
+   */
   private static final Duration EQUAL_WITHIN = Duration.ofSeconds(5);
 
-  /** From a cut, after a connection that has lasted for a second. */
+  /** The time to reconnect after a connection that was open for one second is broken. */
   private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(6);
 
   private static final Duration CONNECTED_AT_ALL = Duration.ofMinutes(2);
 
-  /** Two peers, one seed. */
+  /** Two peers in a world that is generated from one seed. */
   private static final class Story {
     final SimulatedWorld world;
     final SeededRandom chance;
     final SimulatedHost alice;
     final SimulatedHost bob;
 
-    /** A connection is cut at any time up to this one after it was made. */
+    /**
+     * The maximum lifetime of a connection. Each connection is broken at a random time up to this
+     * limit.
+     */
     final Duration lastingMax;
 
     Story(long seed) {
@@ -63,7 +72,7 @@ class ReconnectStoriesTest {
           .isTrue();
     }
 
-    /** The edit comes before the end, at the same time or after it. */
+    /** Closes the connection and makes an edit before, at the same time as, or after the close. */
     void endWithAnEdit(Runnable end) {
       Duration apart = chance.between(Duration.ZERO, Duration.ofMillis(200));
       int order = chance.nextInt(3);
@@ -78,7 +87,10 @@ class ReconnectStoriesTest {
       }
     }
 
-    /** One side may notice later than the other, and be dialled by it meanwhile. */
+    /**
+     * Breaks the connection. One peer may detect the break later, and the other peer may dial it in
+     * the meantime.
+     */
     void cut() {
       SimulatedHost first = either();
       Duration later =
@@ -112,7 +124,10 @@ class ReconnectStoriesTest {
     story.assertEqualSoon();
   }
 
-  /** Nobody has a duty to the other: each connection is asked for by one of the two. */
+  /**
+   * Disconnects and redials repeatedly. Neither peer reconnects automatically; one of the peers
+   * requests each connection explicitly.
+   */
   private static void partedAndDialledAgainAndAgain(long seed, int times) {
     Story story = new Story(seed);
     for (int i = 0; i < times; i++) {

@@ -15,15 +15,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same seeds in another process: what differs from run to run of a JVM (the iteration order of
- * its own immutable sets, identity hashes) or from one JDK to the next must not reach the wire.
+ * Tests that the same seeds give the same trace in another process. Behaviour that differs between
+ * runs of a JVM (the iteration order of its immutable sets, identity hashes) or between JDK
+ * versions must not affect the bytes on the wire.
  */
 @Tag("long")
 class SameTraceElsewhereTest {
   private static final int SEEDS = 8;
   private static final int PEERS_MAX = 4;
 
-  /** Prints the trace hashes; run in the other process. */
+  /** Prints the trace hashes. This method runs in the child process. */
   public static void main(String[] args) {
     System.out.print(hashes());
   }
@@ -34,7 +35,10 @@ class SameTraceElsewhereTest {
         .collect(Collectors.joining("\n", "", "\n" + sketched()));
   }
 
-  /** Traces in which symbols of sketches pass: of a scope's documents, of a document's tips. */
+  /**
+   * Returns the reports of runs that exchange sketch symbols, both for the documents of a scope and
+   * for the tips of a document.
+   */
   private static String sketched() {
     CaseConditions warm = new CaseConditions(Duration.ofMillis(100), 0.01, 0.01, true);
     DocumentCase tips =
@@ -45,7 +49,7 @@ class SameTraceElsewhereTest {
         .collect(Collectors.joining("\n"));
   }
 
-  /** What this process makes of them, for both tests. */
+  /** The hashes that this process computes, which both tests share. */
   private static final class Here {
     private static final String HASHES = hashes();
   }

@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link SeededRandom} is deterministic and has the expected distributions. */
 class SeededRandomTest {
   @Test
   void stream_isTheSameOnEveryRuntime() {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the crash injection, exclusive access and copying of {@link SimulatedDisk}. */
 class SimulatedDiskTest {
   private final SimulatedDisk disk = SimulatedDisk.empty();
 

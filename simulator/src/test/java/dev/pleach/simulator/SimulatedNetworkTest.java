@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the timing, fault injection and flow control of {@link SimulatedNetwork}. */
 class SimulatedNetworkTest {
   private static final Duration RTT = Duration.ofMillis(100);
 
@@ -24,7 +25,7 @@ class SimulatedNetworkTest {
   private final Ear alice = new Ear(1);
   private final Ear bob = new Ear(2);
 
-  /** A peer that writes down what it hears. */
+  /** A peer that records the events that it receives. */
   private final class Ear implements ConnectionListener {
     private final PeerId id;
     private final List<String> heard = new ArrayList<>();
@@ -113,7 +114,10 @@ class SimulatedNetworkTest {
     assertThat(network.traffic(alice.id, bob.id)).isEqualTo(new Traffic(3, 6));
   }
 
-  /** Whoever dials first: an end may hold the one that goes until it has heard of the other. */
+  /**
+   * Regardless of which peer dials first, an end may have the losing connection open until the end
+   * learns of the winning connection.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void bothDial_oneConnectionStays(boolean isAliceFirst) {
@@ -161,7 +165,7 @@ class SimulatedNetworkTest {
     connect();
     send(alice, 1, 2);
     timeline.runFor(Duration.ofSeconds(1));
-    assertThat(bob.heard).containsExactly("1@300", "2@400"); // 2 bytes each with the length
+    assertThat(bob.heard).containsExactly("1@300", "2@400"); // 2 bytes each, with the prefix
   }
 
   @Test

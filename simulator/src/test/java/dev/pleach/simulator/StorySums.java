@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What stories come to together. */
+/** Accumulates the totals of several scenarios. */
 final class StorySums {
   private final List<DrawnStories.Ending> failed = new ArrayList<>();
   private Faults faults = Faults.NONE;
@@ -24,7 +24,7 @@ final class StorySums {
     settledMax = settledMax.compareTo(result.settled()) < 0 ? result.settled() : settledMax;
   }
 
-  /** Those in which something was found, in the order of their seeds. */
+  /** Returns the outcomes of the failed scenarios, in the order of their seeds. */
   List<DrawnStories.Ending> failed() {
     return failed;
   }
@@ -44,7 +44,8 @@ final class StorySums {
   @Override
   public String toString() {
     return String.format(
-        "%d stories, %.1f simulated hours, %d faults, all equal at most %s after the last, %d failed",
+        "%d scenarios, %.1f simulated hours, %d faults, converged at most %s after the"
+            + " last fault, %d failed",
         stories, simulated.toMillis() / 3.6e6, faults.total(), settledMax, failed.size());
   }
 }

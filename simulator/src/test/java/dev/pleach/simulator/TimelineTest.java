@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** Tests the event ordering, cancellation and error detection of {@link Timeline}. */
 class TimelineTest {
   private final Timeline timeline = new Timeline();
   private final List<String> seen = new ArrayList<>();
@@ -60,6 +61,6 @@ class TimelineTest {
     again[0] = () -> timeline.after(Duration.ZERO, again[0]);
     again[0].run();
     assertThatThrownBy(() -> timeline.runFor(Duration.ofMillis(1)))
-        .hasMessageContaining("time does not go on");
+        .hasMessageContaining("virtual time does not advance");
   }
 }

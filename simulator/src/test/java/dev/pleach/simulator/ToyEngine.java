@@ -20,8 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * A set of words that is gossiped: an engine with nothing of ours in it, to prove that a stranger's
- * fits. It may be given one of some mistakes, which the checkers must then find.
+ * Replicates a set of words by gossip without using the Pleach engine, to prove that the simulator
+ * can test a third-party engine. The engine can be configured with a deliberate bug, which the
+ * checkers must detect.
  */
 final class ToyEngine implements SimulatedEngine {
   enum Mistake {
@@ -134,7 +135,8 @@ final class ToyEngine implements SimulatedEngine {
     }
 
     /**
-     * Words are added and never taken away, so that their number tells whether it is still right.
+     * Returns the cached hash. Words are never removed, so the number of words indicates whether
+     * the cached hash is current.
      */
     private String hash() {
       if (hashed != words.size()) {

@@ -8,6 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * Tests the simulator itself with {@link ToyEngine}: a correct engine converges, runs are
+ * deterministic, and injected bugs are detected.
+ */
 @Tag("long")
 class ToySimulationTest {
   private static final int SEEDS = 200;
@@ -37,7 +41,7 @@ class ToySimulationTest {
     SimulationResult first = run(ToyEngine.Mistake.NONE, 11);
     assertThat(run(ToyEngine.Mistake.NONE, 11)).isEqualTo(first);
     assertThat(run(ToyEngine.Mistake.NONE, 12).traceHash()).isNotEqualTo(first.traceHash());
-    // Written down once: another JDK must come to the same, byte for byte.
+    // A golden value: every JDK must produce the same trace, byte for byte.
     assertThat(first.traceHash().hex())
         .isEqualTo("15328ab6f8c2349ddb3b7b61ae169bef97546afba5756075b76913186f223c2d");
   }

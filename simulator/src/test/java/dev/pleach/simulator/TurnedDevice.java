@@ -25,8 +25,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A device whose software is its thief's: it has the keys and the log of one that took part, as of
- * some time, writes whatever it likes under any heads, and pushes that to anybody.
+ * Simulates a stolen device that runs an attacker's software. The device has the keys of a member
+ * and the member log as of some time. The device can write arbitrary blocks that refer to any
+ * heads, and push the blocks to any peer.
  */
 final class TurnedDevice {
   private static final Duration PUSHING = Duration.ofSeconds(5);
@@ -38,7 +39,7 @@ final class TurnedDevice {
   private final Keyring keyring;
   private final MemberEntries entries;
 
-  /** Takes the keys over, and what stands on a disk. */
+  /** Creates a device from stolen keys and the contents of a disk. */
   TurnedDevice(SimulatedWorld world, DatabaseId database, SimulatedKeys keys, SimulatedDisk disk) {
     this.world = world;
     this.keys = keys;
@@ -65,7 +66,7 @@ final class TurnedDevice {
     return log;
   }
 
-  /** Returns the content keys that it has. */
+  /** Returns the content keys that the device can decrypt. */
   Keyring keyring() {
     keyring.read(log);
     return keyring;
@@ -75,7 +76,10 @@ final class TurnedDevice {
     return entries;
   }
 
-  /** Returns the first block of this author in a document, a map with one key, sealed. */
+  /**
+   * Returns an encrypted first block of this author in a document. The block sets one key of the
+   * map.
+   */
   SignedBlock write(DocumentName document, String key, List<Cid> authority) {
     Payload payload =
         DocumentEditor.on(DocumentCrdt.MAP.empty()).set(Path.of(key), Value.of(true)).finish();
@@ -91,7 +95,7 @@ final class TurnedDevice {
     return SignedBlock.sign(current.seal(clear, authority), keys.authorKey());
   }
 
-  /** Returns an entry on some blocks of the log. */
+  /** Returns a member log entry whose parents are the given blocks. */
   SignedBlock enter(List<Block> parents, byte[] entry) {
     Block block =
         Block.append(
@@ -105,12 +109,12 @@ final class TurnedDevice {
     return SignedBlock.sign(block, keys.authorKey());
   }
 
-  /** Pushes entries of the log. */
+  /** Pushes member log entries to a device. */
   void pushEntries(SimulatedHost to, List<SignedBlock> blocks) {
     push(to, logScope, logScope.memberLogName(), blocks);
   }
 
-  /** Connects to a device, pushes blocks of a document unasked, and goes away. */
+  /** Connects to a device, pushes unsolicited blocks of a document, and disconnects. */
   void push(
       SimulatedHost to, ScopeMembership scope, DocumentName document, List<SignedBlock> blocks) {
     EnginePeer.Setting setting = new EnginePeer.Setting(scope, 1, ReplicaOptions.defaults());
