@@ -1,17 +1,20 @@
 package dev.pleach.testkit.arbitraries;
 
 /**
- * Something a writer does, given what it sees: the shrinkable half of an op.
+ * Produces an op from the state that a writer currently sees. Property tests generate and shrink
+ * changes instead of concrete ops.
  *
- * @param <S> the state the writer sees
- * @param <O> the op it writes
+ * @param <S> the state that the writer sees
+ * @param <O> the op that the writer writes
  */
 @FunctionalInterface
 public interface Change<S, O> {
-  /** Returns the op. It must depend on nothing but the state; the state is not to be changed. */
+  /**
+   * Returns the op. The result must depend only on the state, and the state must not be modified.
+   */
   O on(S state);
 
-  /** Returns a change that writes this op whatever it sees. */
+  /** Returns a change that produces the given op for every state. */
   static <S, O> Change<S, O> of(O op) {
     return new Change<>() {
       @Override

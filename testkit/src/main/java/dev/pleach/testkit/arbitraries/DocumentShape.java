@@ -20,28 +20,39 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Documents of a given size, for measurements and for tests of size: what their authors write, and
- * how much they know of each other meanwhile.
+ * Generates documents of a given size for benchmarks and size tests. Each shape defines what the
+ * authors write and how often the authors sync with each other.
  *
- * <p>{@code MAP} documents have up to 200 keys at the root, of which each block writes one to four.
- * {@code TEXT} documents have a text at {@code body}; each block types or deletes one to four
- * letters at some place.
+ * <p>{@code MAP} documents have up to 200 keys at the root, and each block writes one to four of
+ * the keys. {@code TEXT} documents have a text at {@code body}, and each block inserts or deletes
+ * one to four characters at a random position.
  */
 public enum DocumentShape {
-  /** A map, written in turns: each block stands on all before it. */
+  /** A map with a linear history: each block depends on all earlier blocks. */
   MAP_IN_TURN(false, Meeting.ALWAYS),
-  /** A map, written on one branch for each author, which stand on one first block. */
+  /**
+   * A map with one concurrent branch for each author. All branches start from the same first block.
+   */
   MAP_APART(false, Meeting.NEVER),
-  /** A map; before one block in four its author takes over what another one has. */
+  /**
+   * A map with branches and merges: before one block in four, the author pulls the blocks of
+   * another author.
+   */
   MAP_WOVEN(false, Meeting.SOMETIMES),
-  /** A text, written in turns: each block stands on all before it. */
+  /** A text with a linear history: each block depends on all earlier blocks. */
   TEXT_IN_TURN(true, Meeting.ALWAYS),
-  /** A text, written on one branch for each author, which stand on one first block. */
+  /**
+   * A text with one concurrent branch for each author. All branches start from the same first
+   * block.
+   */
   TEXT_APART(true, Meeting.NEVER),
-  /** A text; before one block in four its author takes over what another one has. */
+  /**
+   * A text with branches and merges: before one block in four, the author pulls the blocks of
+   * another author.
+   */
   TEXT_WOVEN(true, Meeting.SOMETIMES);
 
-  /** Most authors of one document. */
+  /** The maximum number of authors of one document. */
   public static final int AUTHORS_MAX = 100;
 
   private static final Path BODY = Path.of("body");
@@ -63,12 +74,12 @@ public enum DocumentShape {
   }
 
   /**
-   * Makes a document of type {@link DocumentCrdt#MAP}. Equal arguments give equal blocks. The
-   * authors write one after another, {@link History#author} 0 first.
+   * Generates a document of type {@link DocumentCrdt#MAP}. Equal arguments give equal blocks. The
+   * authors write in round-robin order, starting with {@link History#author} 0.
    *
-   * @param blocks how many blocks, at least 1
-   * @param authors how many authors, 1 to {@value #AUTHORS_MAX}
-   * @param seed what chance draws from
+   * @param blocks the number of blocks, at least 1
+   * @param authors the number of authors, 1 to {@value #AUTHORS_MAX}
+   * @param seed the seed of the random edits
    */
   public History<Payload> history(int blocks, int authors, long seed) {
     if (blocks < 1 || authors < 1 || authors > AUTHORS_MAX) {
@@ -120,7 +131,7 @@ public enum DocumentShape {
     }
   }
 
-  /** What authors have who know the same. */
+  /** A replica of the document, shared by all authors who see the same blocks. */
   private static final class Copy {
     private final History<Payload> history;
     private final EventGraph<Payload> graph = new EventGraph<>();

@@ -16,13 +16,13 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /**
- * Things that an application does to a document through its editor. What cannot be done where it is
- * tried is left out, so every edit has an outcome.
+ * A sequence of actions that an application performs on a document through its editor. An action
+ * that is not possible in the current state is skipped, so every edit produces a payload.
  *
- * @param actions what is done, in order
+ * @param actions the actions, in order
  */
 public record Edit(List<Action> actions) implements Change<DocumentState, Payload> {
-  /** What an application can do. */
+  /** The kinds of action that an application can perform. */
   public enum Verb {
     SET_TEXT,
     SET_NUMBER,
@@ -47,11 +47,11 @@ public record Edit(List<Action> actions) implements Change<DocumentState, Payloa
   }
 
   /**
-   * One thing.
+   * One action of an edit.
    *
-   * @param verb what is done
-   * @param path where
-   * @param number with what
+   * @param verb the kind of action
+   * @param path the path that the action applies to
+   * @param number the value or position that the action uses
    */
   public record Action(Verb verb, Path path, int number) {}
 
@@ -60,7 +60,7 @@ public record Edit(List<Action> actions) implements Change<DocumentState, Payloa
     actions = List.copyOf(actions);
   }
 
-  /** Returns edits of documents with this type of root. */
+  /** Returns a generator of edits for documents with the given root type. */
   public static Arbitrary<Change<DocumentState, Payload>> edits(ContainerType rootType) {
     Arbitrary<Path> paths =
         rootType == ContainerType.MAP

@@ -13,18 +13,22 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Makes histories: several replicas that write, meet, forget to meet, and now and then lie. */
+/**
+ * Generates random histories in which several replicas write, sync irregularly and occasionally
+ * equivocate.
+ */
 public final class Histories {
-  /** Most replicas. */
+  /** The maximum number of replicas. */
   public static final int REPLICAS_MAX = 6;
 
   private Histories() {}
 
   /**
-   * Returns scripts of histories. They shrink towards fewer steps and simpler changes.
+   * Returns a generator of scripts that describe histories. Scripts shrink towards fewer steps and
+   * simpler changes.
    *
-   * @param changes what writers do
-   * @param stepsMax most steps
+   * @param changes the generator of the writers' changes
+   * @param stepsMax the maximum number of steps
    */
   public static <S, O> Arbitrary<List<Step<S, O>>> scripts(
       Arbitrary<Change<S, O>> changes, int stepsMax) {
@@ -38,10 +42,10 @@ public final class Histories {
   }
 
   /**
-   * Plays a script.
+   * Runs a script.
    *
-   * @param bytes payload of an op; ops that differ should differ in bytes
-   * @return what each replica holds at the end
+   * @param bytes encodes an op as a payload; different ops should have different payloads
+   * @return the history of each replica at the end
    */
   public static <S, O> List<History<O>> play(
       Crdt<S, O> crdt,
@@ -63,7 +67,7 @@ public final class Histories {
     return players.stream().map(player -> player.history).toList();
   }
 
-  /** One replica at play. */
+  /** One replica that runs its steps of a script. */
   private static final class Player<S, O> {
     private final int number;
     private final Crdt<S, O> crdt;
@@ -92,7 +96,10 @@ public final class Histories {
       catchUp();
     }
 
-    /** Writes beside the last block: on the same back and on nothing else. */
+    /**
+     * Writes a fork of the replica's last block: a block with the same {@code back} and no other
+     * parents.
+     */
     void fork(Change<S, O> change) {
       O op = change.on(state);
       Optional<Block> back =

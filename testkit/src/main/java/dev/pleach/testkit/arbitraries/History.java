@@ -16,10 +16,10 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Blocks of one document with what they carry. Grows at the end only; every block stands behind its
- * ancestors. For one thread.
+ * The blocks of one document, together with their ops. The history is append-only, and every block
+ * comes after its ancestors. Not thread-safe.
  *
- * @param <O> what a block carries
+ * @param <O> the op that a block carries
  */
 public final class History<O> {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
@@ -27,10 +27,10 @@ public final class History<O> {
   private final Map<Cid, Block> blocks = new LinkedHashMap<>();
   private final Map<Cid, O> ops = new LinkedHashMap<>();
 
-  /** Makes an empty history. */
+  /** Creates an empty history. */
   public History() {}
 
-  /** Returns the author that stands for a number in all histories. */
+  /** Returns the author id for a number, which is the same in all histories. */
   public static AuthorId author(int number) {
     byte[] key = new byte[32];
     key[0] = (byte) (number + 1);
@@ -42,7 +42,7 @@ public final class History<O> {
     return List.copyOf(blocks.values());
   }
 
-  /** Returns what the block carries. */
+  /** Returns the op that the block carries. */
   public O op(Block block) {
     O op = ops.get(block.cid());
     if (op == null) {
@@ -52,10 +52,10 @@ public final class History<O> {
   }
 
   /**
-   * Adds an author's block on top of others.
+   * Appends a block by the given author.
    *
-   * @param back the author's block before it
-   * @param parents what else the author had seen
+   * @param back the author's previous block
+   * @param parents the other blocks that the author has seen
    */
   public Block write(
       int author,
@@ -69,7 +69,10 @@ public final class History<O> {
     return block;
   }
 
-  /** Of these blocks those that no other of them stands on, at most as many as a block can name. */
+  /**
+   * Returns the given blocks that no other given block links to, up to the maximum number of links
+   * in a block.
+   */
   private static List<Block> heads(Collection<Block> among) {
     Set<Cid> below = new LinkedHashSet<>();
     among.forEach(block -> below.addAll(block.links()));
@@ -84,24 +87,29 @@ public final class History<O> {
     ops.putIfAbsent(block.cid(), op);
   }
 
-  /** Takes over all blocks of another history that are missing here. */
+  /** Adds all blocks of another history that this history lacks. */
   public void pull(History<O> other) {
     other.blocks().forEach(block -> add(block, other.op(block)));
   }
 
-  /** Returns the graph of all blocks in the order of this history. */
+  /** Returns the event graph of all blocks, in the order of this history. */
   public EventGraph<O> graph() {
     return graph(blocks());
   }
 
-  /** Returns the graph of these blocks in this order; repeated ones do no harm. */
+  /**
+   * Returns the event graph of the given blocks, in the given order. Duplicate blocks are ignored.
+   */
   public EventGraph<O> graph(List<Block> order) {
     EventGraph<O> graph = new EventGraph<>();
     order.forEach(block -> graph.append(block, op(block)));
     return graph;
   }
 
-  /** Returns the blocks in another order that has ancestors first, some of them twice. */
+  /**
+   * Returns the blocks in a random topological order (ancestors first), with some blocks
+   * duplicated.
+   */
   public List<Block> shuffled(Random random) {
     List<Block> waiting = new ArrayList<>(blocks.values());
     Set<Cid> taken = new LinkedHashSet<>();
@@ -128,7 +136,8 @@ public final class History<O> {
       numbers.put(block.cid(), numbers.size());
       List<Integer> links = block.links().stream().map(numbers::get).toList();
       int author = block.author().bytes()[0] - 1;
-      lines.append("\n  " + numbers.get(block.cid()) + " of " + author + " on " + links);
+      lines.append(
+          "\n  " + numbers.get(block.cid()) + " by author " + author + " with links " + links);
       lines.append(": " + op(block));
     }
     return lines.toString();

@@ -16,13 +16,16 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Values, ops and payloads: all that can be written, sensible or not. */
+/**
+ * Provides jqwik generators for all values, ops and payloads that can be encoded, whether or not
+ * they are meaningful.
+ */
 public final class Payloads {
   private static final List<String> KEYS = List.of("a", "b", "é");
 
   private Payloads() {}
 
-  /** Returns values of every kind, nested at most so deep. */
+  /** Returns a generator of values of every kind, up to the given nesting depth. */
   public static Arbitrary<Value> values(int nestingMax) {
     Arbitrary<Value> scalars =
         Arbitraries.oneOf(
@@ -54,7 +57,10 @@ public final class Payloads {
         numbers.map(OpRef::own), Combinators.combine(digests(), numbers).as(OpRef::of));
   }
 
-  /** Returns the root and containers near it, of types known and unknown. */
+  /**
+   * Returns a generator of the root container and containers near the root, of known and unknown
+   * types.
+   */
   public static Arbitrary<ContainerRef> containers() {
     Arbitrary<Integer> types =
         Arbitraries.frequencyOf(
@@ -73,7 +79,7 @@ public final class Payloads {
     return containers;
   }
 
-  /** Returns ops of any of the 256 kinds, those that are known more often. */
+  /** Returns a generator of ops of all 256 kinds, which favours the known kinds. */
   public static Arbitrary<Op> ops(Arbitrary<ContainerRef> containers) {
     Arbitrary<Integer> kinds =
         Arbitraries.frequencyOf(
@@ -108,7 +114,7 @@ public final class Payloads {
         .as(Payloads::op);
   }
 
-  /** Cuts the material to what the kind has a use for. */
+  /** Builds an op from only those generated arguments that its kind uses. */
   private static Op op(
       int kind,
       ContainerRef container,
@@ -132,19 +138,19 @@ public final class Payloads {
         (kind & 0x08) == 0 ? "" : text.substring(0, used));
   }
 
-  /** Returns payloads of up to so many runs. */
+  /** Returns a generator of payloads with up to the given number of runs. */
   public static Arbitrary<Payload> payloads(Arbitrary<Op> ops, int runsMax) {
     return ops.list().ofMaxSize(runsMax).map(Payload::of);
   }
 
-  /** Returns payloads with everything in them. */
+  /** Returns a generator of payloads with all kinds of ops, containers and values. */
   public static Arbitrary<Payload> payloads() {
     return Combinators.combine(
             ops(containers()).list().ofMaxSize(6), Arbitraries.integers().between(1, 5))
         .as(Payloads::repeated);
   }
 
-  /** Repeats each op, so that columns have runs to code. */
+  /** Repeats each op, so that the columns contain runs for the run-length encoding. */
   private static Payload repeated(List<Op> ops, int times) {
     List<Op> all = new ArrayList<>();
     for (Op op : ops) {

@@ -10,34 +10,35 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Every history of up to three replicas and four ops, each op seeing any closed set of earlier ones
- * that holds its author's own: what a table of "who wins" has to be right for.
+ * Enumerates every history of up to three replicas and four ops. Each op may depend on any causally
+ * closed set of earlier ops that includes the earlier ops of its own author. The conflict
+ * resolution table of a data type must be correct for all of these histories.
  *
- * @param <O> what a block carries
+ * @param <O> the op that a block carries
  */
 public final class SmallHistories<O> {
-  /** Most replicas. */
+  /** The maximum number of replicas. */
   public static final int REPLICAS_MAX = 3;
 
-  /** Most ops. */
+  /** The maximum number of ops. */
   public static final int OPS_MAX = 4;
 
   /**
-   * One history.
+   * One enumerated history.
    *
-   * @param <O> what a block carries
-   * @param history its blocks
+   * @param <O> the op that a block carries
+   * @param history the blocks as a history
    * @param blocks the block of each op
    * @param ops the ops, ancestors first
-   * @param past for each op a bit set of the ops in its past
+   * @param past for each op, a bit set of the ops in its causal past
    */
   public record Small<O>(History<O> history, List<Block> blocks, List<O> ops, List<Integer> past) {
-    /** Returns true if the op {@code later} dominates the op {@code earlier}. */
+    /** Returns true if the op {@code earlier} is in the causal past of the op {@code later}. */
     public boolean dominates(int later, int earlier) {
       return (past.get(later) & 1 << earlier) != 0;
     }
 
-    /** Compares two ops by the order key. */
+    /** Compares two ops by their order key: Lamport number, then author, then CID. */
     public int compareKeys(int left, int right) {
       Block l = blocks.get(left);
       Block r = blocks.get(right);
@@ -60,9 +61,9 @@ public final class SmallHistories<O> {
   }
 
   /**
-   * Visits all histories over these ops.
+   * Visits all histories that consist of the given ops.
    *
-   * @return how many there were
+   * @return the number of histories visited
    */
   public static <O> int forEach(List<O> alphabet, Consumer<Small<O>> visitor) {
     SmallHistories<O> all = new SmallHistories<>(alphabet, visitor);
@@ -76,7 +77,7 @@ public final class SmallHistories<O> {
     if (ops.size() == OPS_MAX) {
       return;
     }
-    // A replica that has not written yet is like any other such: the least number stands for all.
+    // Replicas that have not written yet are interchangeable, so only the lowest number is tried.
     int known = new HashSet<>(authors).size();
     for (int author = 0; author < Math.min(REPLICAS_MAX, known + 1); author++) {
       for (int past : pastsOf(author)) {

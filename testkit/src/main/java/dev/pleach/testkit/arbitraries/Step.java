@@ -1,21 +1,24 @@
 package dev.pleach.testkit.arbitraries;
 
 /**
- * One step of a history.
+ * One step in the script of a history.
  *
- * @param kind what happens
- * @param replica who does it
- * @param other whom a pull is from; else of no meaning
- * @param change what is written; a pull does not use it
+ * @param kind the action
+ * @param replica the replica that performs the action
+ * @param other the source replica of a pull; ignored for other kinds
+ * @param change the change to write; ignored for a pull
  */
 public record Step<S, O>(Kind kind, int replica, int other, Change<S, O> change) {
-  /** What can happen. */
+  /** The actions that a replica can perform. */
   public enum Kind {
-    /** The replica writes on top of all it has. */
+    /** The replica writes a block that depends on all of its blocks. */
     WRITE,
-    /** The replica gets all that another one has. */
+    /** The replica receives all blocks of another replica. */
     PULL,
-    /** The replica writes beside its last block, with the same number: it equivocates. */
+    /**
+     * The replica equivocates: it writes another block with the same sequence number as its last
+     * block.
+     */
     FORK
   }
 

@@ -17,6 +17,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that {@link DocumentShape} generates deterministic histories of the requested size and
+ * shape.
+ */
 class DocumentShapeTest {
   private static long heads(List<Block> blocks) {
     Set<Cid> below = new HashSet<>();
