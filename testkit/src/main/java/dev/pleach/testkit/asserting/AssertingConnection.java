@@ -5,7 +5,10 @@ import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Route;
 
-/** Watches whoever uses a connection; {@link AssertingTransport} lists the rules. */
+/**
+ * Wraps a connection and checks that its callers follow the rules that {@link AssertingTransport}
+ * lists.
+ */
 final class AssertingConnection implements Connection {
   private final AssertingTransport transport;
   private final Connection connection;
@@ -46,7 +49,8 @@ final class AssertingConnection implements Connection {
     }
     synchronized (this) {
       if (isOpen && isBlocked && ++framesWhileBlocked > AssertingTransport.CONTROL_FRAMES_MAX) {
-        throw transport.breach("frames are sent on to " + remote() + " though it is blocked");
+        throw transport.breach(
+            "too many frames are sent to " + remote() + " while the connection is blocked");
       }
       boolean isWritable = connection.send(frame);
       if (!isWritable) {
@@ -73,7 +77,7 @@ final class AssertingConnection implements Connection {
     connection.close(reason);
   }
 
-  /** Returns the listener for the connection underneath. */
+  /** Wraps a listener for use with the underlying connection. */
   ConnectionListener listenWith(ConnectionListener listener) {
     return new ConnectionListener() {
       @Override

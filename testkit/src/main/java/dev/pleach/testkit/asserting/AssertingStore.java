@@ -17,28 +17,27 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Watches whoever uses a store. A commit must keep the graph whole:
+ * Wraps a store and checks that its callers keep the block graph consistent. The rules are:
  *
  * <ul>
- *   <li>what a block links to is in the store or in the same batch, and of the same document: no
- *       block is stored before its parents;
- *   <li>a head is a block that is in the store or in the same batch, of the document it is a head
- *       of;
- *   <li>no head of the new frontier is a parent, or the back, of a block of the batch;
- *   <li>a new block of the batch is a head of its document or a link of another new block: none is
- *       left where no walk from the heads finds it;
- *   <li>a block that is dropped was there, and something is written in its place or a document is
- *       removed;
- *   <li>nothing is called after {@code close}.
+ *   <li>Every link of a block refers to a block of the same document in the store or in the same
+ *       batch, so no block is stored before its parents.
+ *   <li>Every head is a block of its document in the store or in the same batch.
+ *   <li>No head of the new frontier is a parent or the {@code back} of a block in the batch.
+ *   <li>Every new block in the batch is a head of its document or is linked by another new block,
+ *       so every block is reachable from the heads.
+ *   <li>A dropped block must have been stored, and the batch must either write a replacement or
+ *       remove a document.
+ *   <li>No method is called after {@code close}.
  * </ul>
  *
- * <p>Breaches throw {@link AssertionError} before the store underneath is touched. Each method may
- * be called by several threads at once if the store's may.
+ * <p>A violation throws {@link AssertionError} before the underlying store is modified. The wrapper
+ * is thread-safe if the underlying store is thread-safe.
  */
 public final class AssertingStore implements ForwardingStore {
   private final Store store;
 
-  /** Blocks that were dropped: each held something, and heads and links may lead to it. */
+  /** The dropped blocks, which heads and links may still refer to. */
   private final Map<Cid, Block> dropped = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -47,7 +46,7 @@ public final class AssertingStore implements ForwardingStore {
     this.store = store;
   }
 
-  /** Watches the users of a store. */
+  /** Wraps a store to check its callers. */
   public static AssertingStore around(Store store) {
     return new AssertingStore(store);
   }
@@ -61,7 +60,7 @@ public final class AssertingStore implements ForwardingStore {
     return open.commit(batch);
   }
 
-  /** Returns the store underneath, as long as it may be used. */
+  /** Returns the underlying store, or throws {@link AssertionError} if this store is closed. */
   @Override
   public Store inner() {
     if (closed) {
@@ -76,7 +75,7 @@ public final class AssertingStore implements ForwardingStore {
     store.close();
   }
 
-  /** The rules for one batch. */
+  /** Checks the rules for one batch. */
   private final class Check {
     private final Batch batch;
     private final Map<Cid, Block> added = new HashMap<>();
@@ -100,20 +99,20 @@ public final class AssertingStore implements ForwardingStore {
       for (Cid cid : added.keySet()) {
         require(
             heads.contains(cid) || linked.contains(cid) || store.blocks().contains(cid),
-            "block " + cid + " is stored where no head leads to it");
+            "block " + cid + " is stored but is not reachable from any head");
       }
     }
 
     Map<Cid, Block> dropped() {
       Map<Cid, Block> gone = new HashMap<>();
       for (Cid cid : batch.dropped()) {
-        gone.put(cid, find(cid, "block " + cid + " is dropped and was never stored"));
+        gone.put(cid, find(cid, "block " + cid + " is dropped but was never stored"));
       }
       require(
           gone.isEmpty()
               || !batch.indexRows().isEmpty()
               || batch.headMoves().stream().anyMatch(move -> move.next().isEmpty()),
-          "blocks are dropped and nothing is written that holds them");
+          "blocks are dropped, but the batch writes no replacement");
       return gone;
     }
 
@@ -122,7 +121,7 @@ public final class AssertingStore implements ForwardingStore {
         Block below = find(link, "block " + block.cid() + " is stored before its link " + link);
         require(
             below.document().equals(block.document()),
-            "block " + block.cid() + " stands on a block of another document");
+            "block " + block.cid() + " links to a block of another document");
       }
     }
 
@@ -130,7 +129,7 @@ public final class AssertingStore implements ForwardingStore {
       Block block = find(head, "head " + head + " of " + document + " is not stored");
       require(
           block.document().equals(document),
-          "head " + head + " is of another document than " + document);
+          "head " + head + " is a block of another document, not of " + document);
       require(!linked.contains(head), "head " + head + " is a link of a block of the same batch");
     }
 

@@ -14,21 +14,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Watches whoever uses a transport:
+ * Wraps a transport and checks that its callers follow the contract. The rules are:
  *
  * <ul>
- *   <li>{@code start} is called once, before {@code dial} and before {@code close};
- *   <li>frames are of an allowed length;
- *   <li>a blocked connection is sent at most {@link #CONTROL_FRAMES_MAX} frames until it is
- *       writable;
- *   <li>{@code consumed} is said for no more bytes than were received.
+ *   <li>{@code start} is called once, before {@code dial} and before {@code close}.
+ *   <li>Every frame has a valid length.
+ *   <li>At most {@link #CONTROL_FRAMES_MAX} frames are sent on a blocked connection until the
+ *       connection becomes writable.
+ *   <li>{@code consumed} reports no more bytes than were received.
  * </ul>
  *
- * <p>A breach throws {@link AssertionError} at the caller and is kept in {@link #breaches}, since
- * callers on other threads may swallow it. May be used by several threads at once.
+ * <p>A violation throws {@link AssertionError} to the caller. The violation is also recorded in
+ * {@link #breaches}, because a caller on another thread may swallow the error. Thread-safe.
  */
 public final class AssertingTransport implements Transport {
-  /** Frames that may be sent to a blocked connection: what is "a few" in the port's contract. */
+  /**
+   * The maximum number of frames that may be sent on a blocked connection. The contract of the port
+   * calls this "a few".
+   */
   public static final int CONTROL_FRAMES_MAX = 16;
 
   private final Transport transport;
@@ -40,12 +43,12 @@ public final class AssertingTransport implements Transport {
     this.transport = transport;
   }
 
-  /** Watches the users of a transport. */
+  /** Wraps a transport to check its callers. */
   public static AssertingTransport around(Transport transport) {
     return new AssertingTransport(transport);
   }
 
-  /** Returns what was done against the contract so far. */
+  /** Returns the contract violations recorded so far. */
   public List<String> breaches() {
     synchronized (breaches) {
       return List.copyOf(breaches);
@@ -68,7 +71,7 @@ public final class AssertingTransport implements Transport {
   public void start(TransportListener listener) {
     synchronized (this) {
       if (started || closed) {
-        throw breach("the transport is started twice or after its end");
+        throw breach("the transport is started twice or after it was closed");
       }
       started = true;
     }

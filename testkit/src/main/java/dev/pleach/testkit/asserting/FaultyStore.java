@@ -8,11 +8,11 @@ import dev.pleach.port.StoreException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A store whose medium fails at one commit, as a disk does that is full or a process that is
- * killed. From then on every commit throws, as the contract demands; reads go on.
+ * Wraps a store and makes a chosen commit fail, to simulate a full disk or a killed process. All
+ * later commits also throw, as the store contract requires. Reads continue to work.
  *
- * <p>A test that runs its script once for every number, with both moments, has tried all crash
- * points: after the failure it opens the store underneath afresh and looks at what is there.
+ * <p>A test covers all crash points if it runs its script once for every commit number and for both
+ * moments. After each failure, the test reopens the underlying store and checks the contents.
  *
  * <pre>{@code
  * for (long n = 1; n <= commitsOfTheScript; n++) {
@@ -22,14 +22,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * }
  * }</pre>
  *
- * <p>May be used by several threads at once. {@link #close} leaves the store underneath open.
+ * <p>Thread-safe. {@link #close} does not close the underlying store.
  */
 public final class FaultyStore implements ForwardingStore {
-  /** When a commit fails. */
+  /** The point at which a commit fails. */
   public enum Moment {
-    /** Nothing of the batch was written. */
+    /** No part of the batch is written. */
     BEFORE_WRITING,
-    /** All of it was written, but the caller is not told so. */
+    /** The entire batch is written, but the commit still throws. */
     AFTER_WRITING
   }
 
@@ -44,17 +44,20 @@ public final class FaultyStore implements ForwardingStore {
     this.moment = moment;
   }
 
-  /** Fails the commit of a number, counted from 1, and all later ones. */
+  /**
+   * Returns a store that fails the commit with the given number, counted from 1, and all later
+   * commits.
+   */
   public static FaultyStore failingAt(long number, Moment moment, Store store) {
     return new FaultyStore(store, number, moment);
   }
 
-  /** Never fails: counts the commits of a script. */
+  /** Returns a store that never fails and only counts the commits of a script. */
   public static FaultyStore counting(Store store) {
     return new FaultyStore(store, Long.MAX_VALUE, Moment.BEFORE_WRITING);
   }
 
-  /** Returns how many commits were begun. */
+  /** Returns the number of commits that have been attempted. */
   public long commits() {
     return begun.get();
   }
@@ -78,7 +81,7 @@ public final class FaultyStore implements ForwardingStore {
     if (number == failing && moment == Moment.AFTER_WRITING) {
       store.commit(batch);
     }
-    throw new StoreException("planted failure at commit " + failing + ", " + moment);
+    throw new StoreException("injected failure at commit " + failing + ", " + moment);
   }
 
   @Override

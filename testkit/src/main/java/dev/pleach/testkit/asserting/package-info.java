@@ -1,5 +1,5 @@
 /**
- * Wrappers around ports: some watch the caller and throw {@link java.lang.AssertionError} at
- * whoever breaks the contract, some hurt the caller with failures at chosen moments.
+ * Provides wrappers for ports. Some wrappers throw {@link java.lang.AssertionError} when a caller
+ * violates the contract of the port, and others inject failures at chosen points.
  */
 package dev.pleach.testkit.asserting;
