@@ -2,7 +2,7 @@ package dev.pleach.testkit.laws;
 
 import java.util.function.Supplier;
 
-/** Says of a broken law which it is, by what example, and what to do. */
+/** Asserts a law, and reports a violation with the law, a counterexample and a remedy. */
 final class Broken {
   private Broken() {}
 

@@ -14,22 +14,25 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /**
- * Law 9, for types that count: the total is the sum over distinct ops.
+ * Tests law 9 for counter types: the total is the sum over all distinct ops.
  *
  * @param <S> the state
  * @param <O> the op
  */
 public abstract class CounterLaws<S, O> extends CrdtLaws<S, O> {
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected CounterLaws() {}
 
-  /** Returns what the op adds. */
+  /** Returns the amount that the op adds. */
   protected abstract BigInteger delta(O op);
 
-  /** Returns what the state has counted. */
+  /** Returns the total of the state. */
   protected abstract BigInteger total(S state);
 
-  /** Law 9: any shape of history, any order and number of deliveries count each op once. */
+  /**
+   * Law 9: each op is counted exactly once, for any shape of history and any order and number of
+   * deliveries.
+   */
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
   void law9_totalIsTheSumOfDistinctOps(
       @ForAll("scripts") List<Step<S, O>> script, @ForAll long seed) {

@@ -21,9 +21,9 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
- * What every replicated data type must keep, over random histories of up to six replicas with
- * forks, merges and equivocations. Subclass it, say which type and what writers do, and jqwik runs
- * the laws:
+ * Tests the laws that every replicated data type must satisfy. The tests use random histories of up
+ * to six replicas with branches, merges and equivocations. A subclass supplies the type and a
+ * generator of changes, and jqwik runs the laws:
  *
  * <pre>{@code
  * class MyTypeTest extends CrdtLaws<MyState, MyOp> {
@@ -32,52 +32,53 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
  * }
  * }</pre>
  *
- * <p>A failure prints the smallest history that was found, and how to repeat it.
+ * <p>A failure prints the smallest failing history that was found, and the command that reproduces
+ * the failure.
  *
  * @param <S> the state
- * @param <O> what one event carries
+ * @param <O> the op that one event carries
  */
 @AddLifecycleHook(SeedReplay.class)
 public abstract class CrdtLaws<S, O> {
   private static final int STEPS_MAX = 40;
   private static final int TRIES = 200;
 
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected CrdtLaws() {}
 
   /** Returns the type under test. */
   protected abstract Crdt<S, O> crdt();
 
-  /** Returns the type as the laws use it. */
+  /** Returns the instance that the laws call, which a subclass may wrap with additional checks. */
   Crdt<S, O> tested() {
     return crdt();
   }
 
-  /** Returns what writers do. */
+  /** Returns the generator of the writers' changes. */
   protected abstract Arbitrary<Change<S, O>> changes();
 
-  /** Returns how many op numbers an op takes. */
+  /** Returns the number of op numbers that the op uses. */
   protected int opCount(O op) {
     return 1;
   }
 
-  /** Returns an op's payload; ops that differ should differ in it. */
+  /** Encodes an op as a payload. Different ops should have different payloads. */
   protected byte[] bytes(O op) {
     return op.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Histories. */
+  /** Returns the generator of history scripts. */
   @Provide
   protected Arbitrary<List<Step<S, O>>> scripts() {
     return Histories.scripts(changes(), STEPS_MAX);
   }
 
-  /** Plays a script. */
+  /** Runs a script and returns the history of each replica. */
   protected final List<History<O>> play(List<Step<S, O>> script) {
     return Histories.play(tested(), script, this::opCount, this::bytes);
   }
 
-  /** Returns the union of histories, in order of the list. */
+  /** Returns the union of the histories, merged in the given order. */
   @SafeVarargs
   protected final History<O> union(History<O>... parts) {
     History<O> union = new History<>();
@@ -87,12 +88,12 @@ public abstract class CrdtLaws<S, O> {
     return union;
   }
 
-  /** Returns the canonical bytes of the replayed history. */
+  /** Replays the graph and returns the canonical bytes of the resulting state. */
   protected final byte[] replayed(EventGraph<O> graph) {
     return tested().canonicalBytes(tested().replay(graph));
   }
 
-  /** Law 1: any order of delivery, with repetitions, gives the same state. */
+  /** Law 1: any order of delivery, including duplicate deliveries, gives the same state. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
   void law1_orderOfDeliveryDoesNotMatter(
       @ForAll("scripts") List<Step<S, O>> script, @ForAll long seed) {
@@ -102,8 +103,8 @@ public abstract class CrdtLaws<S, O> {
           replayed(history.graph()),
           replayed(history.graph(order)),
           "The order of delivery matters: one history gives two states.",
-          "let nothing depend on the numbers of events; compare events by Events.isAncestor and"
-              + " Events.compare.",
+          "do not depend on the numbers of events; compare events with Events.isAncestor"
+              + " and Events.compare.",
           history);
     }
   }
@@ -120,13 +121,17 @@ public abstract class CrdtLaws<S, O> {
       expectSame(
           replayed(merged.graph()),
           replayed(other.graph()),
-          "It matters who is merged with whom first: one history gives two states.",
-          "where ops are concurrent, let Events.compare decide, which is the same everywhere.",
+          "The order of merges matters: one history gives two states.",
+          "order concurrent ops with Events.compare, which gives the same result on every"
+              + " replica.",
           merged);
     }
   }
 
-  /** Law 3: advancing, however the events are cut into batches, gives what replaying gives. */
+  /**
+   * Law 3: advancing incrementally gives the same state as a full replay, for any division of the
+   * events into batches.
+   */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
   void law3_advanceEqualsReplay(@ForAll("scripts") List<Step<S, O>> script, @ForAll long seed) {
     Random random = new Random(seed);
@@ -152,11 +157,12 @@ public abstract class CrdtLaws<S, O> {
     expectSame(
         replayed(graph),
         tested().canonicalBytes(state),
-        "Merging step by step gives another state than merging all at once, after "
+        "Merging incrementally gives a different state than merging all events at once,"
+            + " after "
             + graph.size()
             + " events.",
-        "advance must bring in every event from the given number on, and nothing may be kept"
-            + " between two calls but in the state.",
+        "advance must apply every event from the given number on, and must retain"
+            + " nothing between calls except in the state.",
         history);
   }
 

@@ -13,13 +13,14 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
 /**
- * The laws for documents, by type of the root: edits of applications and ops that make no sense.
+ * Tests the CRDT laws for documents with a given root type, using both application edits and
+ * arbitrary ops that may be meaningless.
  */
 public abstract class DocumentLaws extends CrdtLaws<DocumentState, Payload> {
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected DocumentLaws() {}
 
-  /** Returns the type of the root. */
+  /** Returns the type of the root container. */
   protected abstract ContainerType rootType();
 
   @Override

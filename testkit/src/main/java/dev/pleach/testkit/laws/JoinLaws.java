@@ -19,54 +19,56 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * What a type that {@link Crdt#ofJoin} brings in must keep besides {@link CrdtLaws}: its join finds
- * the least state that has what either has, and its ops only ever lead to greater states. Whatever
- * breaks that loses somebody's changes, sooner or later.
+ * Tests the additional laws for a state-based type that is created with {@link Crdt#ofJoin},
+ * together with the {@link CrdtLaws}. The join must return the least upper bound of two states, and
+ * every op must be inflationary: an op may only lead to a greater state. A type that violates these
+ * laws eventually loses changes.
  *
- * <p>States are equal if their canonical bytes are. Give states and ops a {@code toString} that
- * tells them apart, since examples are printed with it.
+ * <p>Two states are equal if their canonical bytes are equal. States and ops should have a {@code
+ * toString} that distinguishes them, because counterexamples are printed with it.
  *
  * @param <T> the state-based type
- * @param <O> what one event carries
+ * @param <O> the op that one event carries
  */
 public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
   private static final int STEPS_MAX = 6;
   private static final int TRIES = 200;
 
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected JoinLaws() {}
 
-  /** Short histories: their states are joined with each other in every way. */
-  @Provide
+  /** Returns a generator of short scripts, whose states the laws join in every combination. */
+  @Provide("shortScripts")
   Arbitrary<List<Step<Joined<T>, O>>> meetings() {
     return Histories.scripts(changes(), STEPS_MAX);
   }
 
-  /** Joining a state with itself leaves it as it is. */
+  /** Joining a state with itself returns the same state. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void joinIsIdempotent(@ForAll("meetings") List<Step<Joined<T>, O>> script) {
+  void joinIsIdempotent(@ForAll("shortScripts") List<Step<Joined<T>, O>> script) {
     for (Reached<T> a : states(script)) {
       Broken.unless(
           isSame(join(a.state, a.state), a.state),
           "The join is not idempotent: join(a, a) is not a.",
-          "a join must never add up, since what it joins may be the same. To count, keep an entry"
-              + " with a random name for each thing counted, and show how many entries there are.",
+          "a join must never add values, because both arguments may be the same state. To"
+              + " count, store an entry with a random id for each counted item, and return the"
+              + " number of entries.",
           () -> a.as("a"),
           () -> "join(a, a) = " + join(a.state, a.state));
     }
   }
 
-  /** Who is joined with whom does not matter. */
+  /** The order of the two arguments of a join does not matter. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void joinIsCommutative(@ForAll("meetings") List<Step<Joined<T>, O>> script) {
+  void joinIsCommutative(@ForAll("shortScripts") List<Step<Joined<T>, O>> script) {
     List<Reached<T>> all = states(script);
     for (Reached<T> a : all) {
       for (Reached<T> b : all) {
         Broken.unless(
             isSame(join(a.state, b.state), join(b.state, a.state)),
             "The join is not commutative: join(a, b) is not join(b, a).",
-            "no side may be preferred for being the left or the right one. Where one of two"
-                + " values must win, let something in them decide that is the same everywhere.",
+            "the join must not prefer its left or right argument. If one of two values must"
+                + " win, decide by a property of the values that is the same on every replica.",
             () -> a.as("a"),
             () -> b.as("b"),
             () -> "join(a, b) = " + join(a.state, b.state),
@@ -75,9 +77,9 @@ public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
     }
   }
 
-  /** What is joined first does not matter. */
+  /** The grouping of several joins does not matter. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void joinIsAssociative(@ForAll("meetings") List<Step<Joined<T>, O>> script) {
+  void joinIsAssociative(@ForAll("shortScripts") List<Step<Joined<T>, O>> script) {
     List<Reached<T>> all = states(script);
     for (Reached<T> a : all) {
       for (Reached<T> b : all) {
@@ -87,8 +89,8 @@ public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
           Broken.unless(
               isSame(leftFirst, rightFirst),
               "The join is not associative: join(join(a, b), c) is not join(a, join(b, c)).",
-              "a join must keep all that a later one needs to decide. What is computed from both"
-                  + " sides, such as a mean, belongs into what readers see.",
+              "a join must retain all information that later joins need. Compute derived"
+                  + " values, such as a mean, only in the view that readers see.",
               () -> a.as("a"),
               () -> b.as("b"),
               () -> c.as("c"),
@@ -99,53 +101,56 @@ public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
     }
   }
 
-  /** Joining with the state of no events leaves a state as it is. */
+  /** Joining a state with the initial state returns the same state. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void emptyStateIsNeutral(@ForAll("meetings") List<Step<Joined<T>, O>> script) {
+  void emptyStateIsNeutral(@ForAll("shortScripts") List<Step<Joined<T>, O>> script) {
     T empty = parts().initial();
     for (Reached<T> a : states(script)) {
       Broken.unless(
           isSame(join(empty, a.state), a.state),
           "The empty state is not neutral: join(empty, a) is not a.",
-          "the first argument of Crdt.ofJoin must be the state that has nothing in it.",
+          "the first argument of Crdt.ofJoin must be the empty state.",
           () -> "empty = " + empty,
           () -> a.as("a"),
           () -> "join(empty, a) = " + join(empty, a.state));
     }
   }
 
-  /** What an op has done is still there after a join with the state it was applied to. */
+  /** The effect of an op survives a join with the state that the op was applied to. */
   @Property(tries = TRIES, edgeCases = EdgeCasesMode.NONE)
-  void joinLosesNoOp(@ForAll("meetings") List<Step<Joined<T>, O>> script) {
+  void joinLosesNoOp(@ForAll("shortScripts") List<Step<Joined<T>, O>> script) {
     for (Reached<T> after : states(script)) {
       boolean isJudged = isSame(join(after.state, after.state), after.state);
       Broken.unless(
           !isJudged || isSame(join(after.before, after.state), after.state),
           "An op is lost: join(before, after) is not after.",
-          "the state must remember what an op takes away, or whoever has not heard of it brings"
-              + " it back. Keep what was removed beside what was added, both only growing, and"
-              + " leave it out of what readers see.",
+          "the state must record what an op removes, or a replica that has not received"
+              + " the op restores the removed data. Store the removals (tombstones) and the"
+              + " additions in grow-only sets, and omit removed data from the view that readers"
+              + " see.",
           () -> "before = " + after.before,
           () -> after.as("after"),
           () -> "join(before, after) = " + join(after.before, after.state));
     }
   }
 
-  // ---- the type, and the states it reaches
+  // ---- the type under test and its reachable states
 
   /**
-   * A state that an event left behind.
+   * The state after one event.
    *
-   * @param before what its author saw
-   * @param ops what led there; the last one made it of {@code before}
+   * @param before the state that the author of the event saw
+   * @param ops the ops that led to the state; the last op was applied to {@code before}
    */
   private record Reached<T>(T before, T state, List<?> ops) {
     String as(String name) {
-      return name + " = " + state + (ops.isEmpty() ? ", of no op" : ", by the ops " + ops);
+      return name + " = " + state + (ops.isEmpty() ? ", without any op" : ", after the ops " + ops);
     }
   }
 
-  /** The type under test, which watches that it leaves its arguments alone. */
+  /**
+   * Returns the type under test, wrapped to check that its functions do not modify their arguments.
+   */
   @Override
   final Crdt<Joined<T>, O> tested() {
     JoinCrdt<T, O> given = parts();
@@ -161,14 +166,15 @@ public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
     if (crdt() instanceof JoinCrdt<T, O> join) {
       return join;
     }
-    throw new IllegalStateException("JoinLaws are for types made by Crdt.ofJoin; use CrdtLaws");
+    throw new IllegalStateException(
+        "JoinLaws only supports types created by Crdt.ofJoin; use CrdtLaws");
   }
 
   private T join(T left, T right) {
     return call("join", () -> parts().join().apply(left, right), List.of(left, right));
   }
 
-  /** Calls a function of the type and looks whether it leaves its arguments alone. */
+  /** Calls a function of the type and checks that the function does not modify its arguments. */
   private T call(String function, Supplier<T> call, List<T> states) {
     List<String> shown = states.stream().map(String::valueOf).toList();
     List<byte[]> bytes = states.stream().map(parts().bytes()).toList();
@@ -178,15 +184,15 @@ public abstract class JoinLaws<T, O> extends CrdtLaws<Joined<T>, O> {
       String before = shown.get(i);
       Broken.unless(
           Arrays.equals(bytes.get(i), parts().bytes().apply(state)),
-          "The function " + function + " changes a state that it is given.",
-          "it must return a new state, and leave what it was given as it is.",
+          "The function " + function + " modifies a state that is passed to it.",
+          "the function must return a new state and must not modify its arguments.",
           () -> "before the call: " + before,
           () -> "after the call: " + state);
     }
     return result;
   }
 
-  /** The state of no events, then what each event of a history left behind. */
+  /** Returns the initial state, followed by the state after each event of the history. */
   private List<Reached<T>> states(List<Step<Joined<T>, O>> script) {
     JoinCrdt<T, O> type = (JoinCrdt<T, O>) tested();
     History<O> union = new History<>();

@@ -15,31 +15,31 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
- * Law 15, for codecs of payloads: any bytes give ops or void, never an exception, and what is not
- * void has one form.
+ * Tests law 15 for payload codecs: decoding any bytes returns either ops or a rejection and never
+ * throws, and every valid payload has exactly one encoding.
  */
 @AddLifecycleHook(SeedReplay.class)
 public abstract class PayloadLaws {
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected PayloadLaws() {}
 
-  /** Reads a payload of a block that states so many ops. */
+  /** Decodes the payload of a block that declares the given number of ops. */
   protected Decoded<Payload> decode(byte[] bytes, int opCount) {
     return Payload.decode(bytes, opCount);
   }
 
-  /** Writes the ops of a payload. */
+  /** Encodes the ops of a payload. */
   protected byte[] encode(Payload payload) {
     return Payload.of(payload.ops()).bytes();
   }
 
-  /** Payloads with everything in them. */
+  /** Returns a generator of payloads with all kinds of ops, containers and values. */
   @Provide
   protected Arbitrary<Payload> payloads() {
     return Payloads.payloads();
   }
 
-  /** Law 15: what was written reads back equal. */
+  /** Law 15: an encoded payload decodes to equal ops. */
   @Property
   void law15_writtenReadsBack(@ForAll("payloads") Payload payload) {
     Payload read = decode(payload.bytes(), payload.opCount()).orThrow();
@@ -47,13 +47,16 @@ public abstract class PayloadLaws {
     assertThat(encode(read)).isEqualTo(payload.bytes());
   }
 
-  /** Law 15: any bytes give ops or void. */
+  /** Law 15: arbitrary bytes decode to ops or are rejected. */
   @Property
   void law15_anyBytes(@ForAll byte[] bytes, @ForAll @IntRange(max = 65_535) int opCount) {
     checkOneForm(bytes, opCount);
   }
 
-  /** Law 15: damaged bytes too, which come closer to being right. */
+  /**
+   * Law 15: corrupted payloads, which are closer to valid input than arbitrary bytes, also decode
+   * to ops or are rejected.
+   */
   @Property
   void law15_damagedBytes(@ForAll("payloads") Payload payload, @ForAll long seed) {
     Random random = new Random(seed);

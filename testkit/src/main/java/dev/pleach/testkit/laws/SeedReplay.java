@@ -8,8 +8,9 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Repeats a law with the seed that the system property {@value #SEED} gives, and says so where one
- * is broken: the laws stand in a library, where nobody can write a seed into an annotation.
+ * Runs a law with the seed from the system property {@value #SEED}, and adds the replay command to
+ * the message of a failed law. The laws are in a library, so users cannot set the seed in an
+ * annotation.
  */
 final class SeedReplay implements AroundPropertyHook {
   static final String SEED = "pleach.laws.seed";
@@ -34,7 +35,8 @@ final class SeedReplay implements AroundPropertyHook {
 
   private static Throwable withRemedy(Throwable broken, Class<?> laws, String seed) {
     String message =
-        "%s%n%nTo repeat it: mvn test -Dtest=%s -D%s=%s (elsewhere, set the system property %s)"
+        ("%s%n%nTo reproduce the failure: mvn test -Dtest=%s -D%s=%s (without Maven, set"
+                + " the system property %s)")
             .formatted(broken.getMessage(), laws.getSimpleName(), SEED, seed, SEED);
     AssertionError told = new AssertionError(message, broken.getCause());
     told.setStackTrace(broken.getStackTrace());

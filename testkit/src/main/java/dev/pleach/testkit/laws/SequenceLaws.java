@@ -24,9 +24,9 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /**
- * Laws of sequences: the strong list specification (Attiya et al. 2016), intention, and that runs
- * typed concurrently at one place stay whole. Every element inserted is a token of its own, a text
- * of one code point.
+ * Tests the laws for sequence types: the strong list specification (Attiya et al. 2016), intention
+ * preservation, and non-interleaving of runs that are typed concurrently at one position. Every
+ * inserted element is a unique token, which is a string of one code point.
  *
  * @param <S> the state
  * @param <O> the op, one per block
@@ -36,33 +36,36 @@ public abstract class SequenceLaws<S, O> {
   private static final int REPLICAS = 4;
   private static final int TOKENS_FROM = 0x4e00;
 
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected SequenceLaws() {}
 
   /** Returns the type under test. */
   protected abstract Crdt<S, O> crdt();
 
-  /** Returns an insertion of tokens before the element at the index. */
+  /** Returns an op that inserts the tokens before the element at the index. */
   protected abstract O insert(int index, List<String> tokens);
 
-  /** Returns a deletion of so many elements from the index on. */
+  /** Returns an op that deletes the given number of elements, starting at the index. */
   protected abstract O delete(int index, int count);
 
-  /** Returns the tokens in order. */
+  /** Returns the tokens of the state in order. */
   protected abstract List<String> view(S state);
 
-  /** Returns how many op numbers an op takes. */
+  /** Returns the number of op numbers that the op uses. */
   protected abstract int opCount(O op);
 
-  /** Returns an op's payload. */
+  /** Encodes an op as a payload. */
   protected byte[] bytes(O op) {
     return op.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** What a replica does: pulls from {@code at} if negative, else inserts or deletes there. */
+  /**
+   * One action of a replica. Depending on {@code verb}, the replica pulls from the replica that
+   * {@code at} selects, or deletes or inserts at the position {@code at}.
+   */
   record Act(int replica, int verb, int at, int count) {}
 
-  /** Scripts. */
+  /** Returns the generator of action scripts. */
   @Provide
   Arbitrary<List<Act>> acts() {
     Arbitrary<Integer> replicas = Arbitraries.integers().between(0, REPLICAS - 1);
@@ -73,8 +76,9 @@ public abstract class SequenceLaws<S, O> {
   }
 
   /**
-   * Laws 4 and 6: on its own replica an op does just what was meant; everywhere the content is what
-   * was inserted less what was deleted, and no two views differ about the order of two elements.
+   * Laws 4 and 6: on its own replica, an op has exactly the intended effect. On every replica, the
+   * content is the inserted elements minus the deleted elements, and no two views disagree about
+   * the order of two elements.
    */
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
   void law4_strongListSpecification(@ForAll("acts") List<Act> acts) {
@@ -91,7 +95,10 @@ public abstract class SequenceLaws<S, O> {
     session.checkOrder();
   }
 
-  /** Law 5: runs typed at one place, forward or backward, do not mix. */
+  /**
+   * Law 5: runs that are typed concurrently at one position, forward or backward, do not
+   * interleave.
+   */
   @Property(tries = 100)
   void law5_concurrentRunsDoNotInterleave(
       @ForAll boolean firstBackward, @ForAll boolean secondBackward, @ForAll("runs") int length) {
@@ -107,13 +114,13 @@ public abstract class SequenceLaws<S, O> {
     assertThat(all).contains(String.join("", first)).contains(String.join("", second));
   }
 
-  /** Lengths. */
+  /** Returns the generator of run lengths. */
   @Provide
   Arbitrary<Integer> runs() {
     return Arbitraries.integers().between(1, 12);
   }
 
-  /** All that happens in one try. */
+  /** The replicas and observations of one try of a property. */
   private final class Session {
     private final List<String> inserted = new ArrayList<>();
     private final Set<String> deleted = new HashSet<>();
@@ -155,7 +162,10 @@ public abstract class SequenceLaws<S, O> {
       }
     }
 
-    /** The neighbours seen anywhere must fit into one order: a graph without a cycle. */
+    /**
+     * Checks that the adjacent pairs from all views are consistent with one total order, which
+     * means that they form an acyclic graph.
+     */
     void checkOrder() {
       Map<String, Integer> incoming = new HashMap<>();
       behind.values().forEach(all -> all.forEach(t -> incoming.merge(t, 1, Integer::sum)));
@@ -171,11 +181,13 @@ public abstract class SequenceLaws<S, O> {
           }
         }
       }
-      assertThat(ordered).as("elements that fit into one order").isEqualTo(inserted.size());
+      assertThat(ordered)
+          .as("elements that are consistent with one total order")
+          .isEqualTo(inserted.size());
     }
   }
 
-  /** One replica. */
+  /** One replica that edits the sequence. */
   private final class Writer {
     private final int number;
     private final Session session;
@@ -211,7 +223,10 @@ public abstract class SequenceLaws<S, O> {
       assertThat(view()).isEqualTo(meant);
     }
 
-    /** Types one by one, each behind or before the last; returns the tokens in their order. */
+    /**
+     * Inserts tokens one at a time, each after or before the previous token, and returns the tokens
+     * in sequence order.
+     */
     List<String> type(int index, int count, boolean backward) {
       List<String> typed = new ArrayList<>();
       for (int i = 0; i < count; i++) {

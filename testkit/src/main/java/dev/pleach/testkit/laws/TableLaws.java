@@ -12,30 +12,34 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Law 7: a type means what its table says, for every history of up to three replicas and four ops.
- * The table is given once more, from the ops and who saw whom alone, by {@link #expected}.
+ * Tests law 7: a type matches its conflict resolution table for every history of up to three
+ * replicas and four ops. The subclass implements the table independently in {@link #expected},
+ * using only the ops and their causal order.
  *
  * @param <S> the state
- * @param <O> the op; one per block, taking one op number
- * @param <V> what is compared
+ * @param <O> the op; each block has one op, which uses one op number
+ * @param <V> the value that is compared
  */
 public abstract class TableLaws<S, O, V> {
-  /** Made for extension. */
+  /** Constructor for subclasses. */
   protected TableLaws() {}
 
   /** Returns the type under test. */
   protected abstract Crdt<S, O> crdt();
 
-  /** Returns the ops that histories are made of: as few as tell the cases apart. */
+  /**
+   * Returns the ops from which histories are built. The list should be the smallest that
+   * distinguishes all cases.
+   */
   protected abstract List<O> alphabet();
 
-  /** Returns what the state shows. */
+  /** Returns the visible value of the state. */
   protected abstract V shown(S state);
 
-  /** Returns what the table says. */
+  /** Returns the value that the table specifies for the history. */
   protected abstract V expected(SmallHistories.Small<O> history);
 
-  /** All histories, replayed in order. */
+  /** Checks all histories, replayed in their original order. */
   @Test
   void law7_tableHoldsForAllSmallHistories() {
     int visited =
@@ -48,7 +52,7 @@ public abstract class TableLaws<S, O, V> {
     assertThat(visited).isGreaterThan(1_000);
   }
 
-  /** All histories, received in the order in which the later authors come first. */
+  /** Checks all histories, replayed in an order in which the higher authors come first. */
   @Test
   void law7_tableHoldsInAnotherOrder() {
     SmallHistories.forEach(

@@ -1,5 +1,5 @@
 /**
- * Laws that a replicated data type must keep, as abstract test classes: whoever brings a type
- * writes a subclass of three lines and has them run by jqwik.
+ * Provides abstract test classes for the laws that a replicated data type must satisfy. The author
+ * of a type writes a three-line subclass, and jqwik runs the laws.
  */
 package dev.pleach.testkit.laws;

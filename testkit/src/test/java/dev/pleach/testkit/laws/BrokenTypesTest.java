@@ -24,13 +24,16 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** What people get wrong about joins is found, and the message says what it is and what to do. */
+/**
+ * Tests that {@link JoinLaws} detects common mistakes in join functions, and that each failure
+ * message states the violation and a remedy.
+ */
 class BrokenTypesTest {
   private static <T> byte[] text(T state) {
     return state.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Names of the broken laws, with what is said of each. */
+  /** Runs the laws and returns the failure message of each violated law, by the name of the law. */
   private static Map<String, String> broken(Class<?> laws) {
     Map<String, String> messages = new TreeMap<>();
     LauncherDiscoveryRequest request =
@@ -52,7 +55,7 @@ class BrokenTypesTest {
     return messages;
   }
 
-  /** Joins numbers that ops add to. */
+  /** A type whose state is a number that ops add to, with a configurable join. */
   private abstract static class Sums extends JoinLaws<Integer, Integer> {
     private final BinaryOperator<Integer> join;
 
@@ -89,7 +92,7 @@ class BrokenTypesTest {
     }
   }
 
-  /** A cart whose ops are items, with a minus before those that are taken out. */
+  /** A shopping cart whose ops are items. An item with a leading minus is a removal. */
   private abstract static class Carts extends JoinLaws<Set<String>, String> {
     @Override
     protected Crdt<Joined<Set<String>>, String> crdt() {
@@ -169,9 +172,9 @@ class BrokenTypesTest {
                     .startsWith(
                         """
                         The join is not idempotent: join(a, a) is not a.
-                          a = 1, by the ops [1]
+                          a = 1, after the ops [1]
                           join(a, a) = 2
-                        What to do: a join must never add up"""))
+                        What to do: a join must never add values"""))
         .hasSize(1);
   }
 
@@ -186,9 +189,9 @@ class BrokenTypesTest {
                         """
                         An op is lost: join(before, after) is not after.
                           before = [milk]
-                          after = [], by the ops [milk, -milk]
+                          after = [], after the ops [milk, -milk]
                           join(before, after) = [milk]
-                        What to do: the state must remember what an op takes away"""))
+                        What to do: the state must record what an op removes"""))
         .hasSize(1);
   }
 
@@ -199,7 +202,7 @@ class BrokenTypesTest {
     assertThat(broken(StartsWithMilk.class)).containsKey("emptyStateIsNeutral");
     assertThat(broken(ChangesItsArgument.class).values())
         .isNotEmpty()
-        .allMatch(message -> message.startsWith("The function apply changes a state"));
+        .allMatch(message -> message.startsWith("The function apply modifies a state"));
   }
 
   @Test
