@@ -13,9 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The contract of {@link Broadcaster}, rule by rule (docs/spec/ports.md), for transports that have
- * one. Every test also watches rules B1 to B3 throughout. Since a message may get lost, one after
- * another is sent until somebody has heard one.
+ * Tests an implementation of {@link Broadcaster} against the rules in docs/spec/ports.md. The suite
+ * applies to transports that have a broadcaster. Every test also monitors rules B1 to B3
+ * throughout. Because a message may be lost, a test publishes messages repeatedly until one is
+ * received.
  */
 @Timeout(300)
 public abstract class BroadcasterTck extends PeerSuite {
@@ -23,12 +24,12 @@ public abstract class BroadcasterTck extends PeerSuite {
 
   private int numbered;
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected BroadcasterTck() {}
 
   /**
-   * Returns a transport with {@link Transport#broadcaster}, not started. Those of one test can dial
-   * each other. The suite closes it.
+   * Creates a transport that has a {@link Transport#broadcaster} and has not been started. The
+   * transports of one test must be able to dial each other. The suite closes the transport.
    */
   @Override
   protected abstract Transport create(SigningKey key);
@@ -37,16 +38,19 @@ public abstract class BroadcasterTck extends PeerSuite {
     return new Hearer(peer, topic, witness, () -> {});
   }
 
-  /** Returns who sends a message: its number modulo the peers there are tells. */
+  /**
+   * Returns the sender of a message, which is determined by the message number modulo the number of
+   * peers.
+   */
   static PeerId sender(int number) {
     return new PeerId(Samples.key(number % NAMES.size() + 1).publicKey());
   }
 
-  /** Sends one message after another until each of these has heard one. */
+  /** Publishes messages repeatedly until each of the subscribers has received one. */
   private void carry(TestPeer from, Topic topic, int length, Hearer... to) {
     int first = nextNumber(from);
     witness.await(
-        "call of message for what " + from + " publishes",
+        "call of message for the messages that " + from + " publishes",
         () -> {
           if (Arrays.stream(to).allMatch(hearer -> hearer.hasHeard(first))) {
             return true;
@@ -69,21 +73,21 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B1: Who listens under its topic hears it")
+  @DisplayName("B1: The subscribers of a topic receive its messages")
   void required_b1_1_threeListen_twoUnderTheTopic_othersHearNothing() {
     alice().dial(bob());
     alice().dial(carol());
     Topic other = new Topic("hedge");
     Hearer here = hearer(bob(), TOPIC);
     Hearer elsewhere = hearer(carol(), other);
-    carry(alice(), TOPIC, 100, here); // Alice does not listen
+    carry(alice(), TOPIC, 100, here); // Alice is not subscribed
     carry(alice(), other, 100, elsewhere);
     Hearer both = hearer(carol(), TOPIC);
     carry(alice(), TOPIC, 100, here, both);
   }
 
   @Test
-  @DisplayName("B1: A message arrives whole")
+  @DisplayName("B1: A message arrives intact")
   void required_b1_2_messagesOfAnyLength_arriveWhole() {
     alice().dial(bob());
     Hearer there = hearer(bob(), TOPIC);
@@ -93,7 +97,7 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B1: It may come over others")
+  @DisplayName("B1: A message may be forwarded by other peers")
   void required_b1_3_threeInALine_theEndsHearEachOther() {
     alice().dial(bob());
     carol().dial(bob());
@@ -105,7 +109,7 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B1: It reaches each listener at most once")
+  @DisplayName("B1: A message reaches each listener at most once")
   void required_b1_4_threeInATriangle_nobodyHearsOneTwice() {
     alice().dial(bob());
     carol().dial(bob());
@@ -118,7 +122,7 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B2: Our own messages do not come back to us")
+  @DisplayName("B2: A peer does not receive its own messages")
   void required_b2_1_bothListenAndPublish_eachHearsTheOtherOnly() {
     alice().dial(bob());
     Hearer here = hearer(alice(), TOPIC);
@@ -129,7 +133,7 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B3: None comes after close of its subscription returned")
+  @DisplayName("B3: A listener is not called after close of its subscription has returned")
   void required_b3_1_oneOfTwoSubscriptionsIsClosed_itHearsNoMore() {
     alice().dial(bob());
     Hearer closes = hearer(bob(), TOPIC);
@@ -156,7 +160,7 @@ public abstract class BroadcasterTck extends PeerSuite {
             witness,
             () -> {
               calls.countDown();
-              InParallel.awaitBriefly(calls); // until another call has come in
+              InParallel.awaitBriefly(calls); // waits for an overlapping call
             });
     for (int i = 0; i < 3; i++) {
       publish(alice(), TOPIC, 100);
@@ -167,7 +171,8 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B4: Longer ones are refused with IllegalArgumentException and do no harm")
+  @DisplayName(
+      "B4: Oversized messages are rejected with IllegalArgumentException and have no effect")
   void required_b4_1_messageIsTooLong_isRefused() {
     alice().dial(bob());
     Hearer there = hearer(bob(), TOPIC);
@@ -179,7 +184,7 @@ public abstract class BroadcasterTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("B4: Publishing where nobody listens does nothing")
+  @DisplayName("B4: Publishing to a topic without subscribers does nothing")
   void required_b4_2_nobodyListens_publishingReturns() {
     publish(alice(), TOPIC, 100);
     alice().dial(bob());

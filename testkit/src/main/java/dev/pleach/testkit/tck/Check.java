@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Comparisons whose failures can be read without the source of the test. */
+/**
+ * Provides assertions whose failure messages are understandable without the source code of the
+ * test.
+ */
 final class Check {
   private static final int SHOWN_MAX = 16;
 
@@ -21,7 +24,7 @@ final class Check {
     }
   }
 
-  /** Compares by content, arrays too. */
+  /** Asserts that two values are equal, comparing arrays by content. */
   static void equal(String what, Object expected, Object actual) {
     if (Objects.deepEquals(plain(expected), plain(actual))) {
       return;
@@ -37,7 +40,7 @@ final class Check {
     }
   }
 
-  /** Runs what must be refused. */
+  /** Asserts that the call throws an exception of the given type. */
   static void refuses(String what, Class<? extends RuntimeException> refusal, Runnable call) {
     try {
       call.run();

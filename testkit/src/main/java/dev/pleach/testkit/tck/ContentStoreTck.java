@@ -12,27 +12,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of {@link ContentStore}, rule by rule (docs/spec/ports.md). */
+/** Tests an implementation of {@link ContentStore} against the rules in docs/spec/ports.md. */
 @Timeout(300)
 public abstract class ContentStoreTck extends Suite {
   private static final int THREADS = 4;
 
-  /** Where the storage of the running test lies. */
+  /** The location of the storage for the current test. */
   @TempDir Path place;
 
-  /** The storage as one device has it open, and as another has. */
+  /**
+   * The storage as opened by one device. The field {@code other} is the same storage as opened by a
+   * second device.
+   */
   private ContentStore store;
 
   private ContentStore other;
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected ContentStoreTck() {}
 
   /**
-   * Opens the storage of a place; what is opened twice is one storage on two devices.
+   * Opens the storage at a location. Opening the same location twice simulates two devices that
+   * share one storage.
    *
-   * @param place an empty directory the first time. A storage that keeps no files takes its name
-   *     for a name
+   * @param place a directory that is empty on the first call. A storage that does not use files
+   *     should use the name of the directory as its identifier
    */
   protected abstract ContentStore open(Path place);
 
@@ -51,40 +55,41 @@ public abstract class ContentStoreTck extends Suite {
   private static void assertHolds(String what, byte[] content, ContentStore store) {
     Digest name = Digest.sha256(content);
     Check.equal(what, Optional.of(content), store.get(name));
-    Check.equal("has of " + what, true, store.has(name, content.length));
+    Check.equal("has() for " + what, true, store.has(name, content.length));
   }
 
   @Test
-  @DisplayName("H1: Content comes back byte for byte, from none to the longest")
+  @DisplayName("H1: Content is returned unchanged, from 0 bytes to the maximum size")
   void required_h1_1_content_comesBackAsItWas() {
     for (int length : new int[] {0, 1, 1_000, ContentStore.BYTES_MAX}) {
       byte[] content = Samples.randomBytes(length, length);
-      Check.equal("the name that put returned", Digest.sha256(content), store.put(content));
+      Check.equal("the digest that put returned", Digest.sha256(content), store.put(content));
       assertHolds("content of " + length + " bytes", content, store);
     }
   }
 
   @Test
-  @DisplayName("H1: Longer content is refused with IllegalArgumentException")
+  @DisplayName("H1: Oversized content is rejected with IllegalArgumentException")
   void required_h1_2_contentIsTooLong_isRefused() {
     byte[] content = new byte[ContentStore.BYTES_MAX + 1];
     Check.refuses(
         "put of " + content.length + " bytes",
         IllegalArgumentException.class,
         () -> store.put(content));
-    Check.equal("has of refused content", false, store.has(Digest.sha256(content), content.length));
+    Check.equal(
+        "has() for rejected content", false, store.has(Digest.sha256(content), content.length));
   }
 
   @Test
-  @DisplayName("H2: What is not there is empty, and no failure")
+  @DisplayName("H2: Reading absent content returns an empty result and does not fail")
   void required_h2_1_contentIsNotThere_isEmpty() {
     Digest name = Digest.sha256(Samples.ascii("nobody has put this"));
-    Check.equal("get of what is not there", Optional.empty(), store.get(name));
-    Check.equal("has of what is not there", false, store.has(name, 1));
+    Check.equal("get() for absent content", Optional.empty(), store.get(name));
+    Check.equal("has() for absent content", false, store.has(name, 1));
   }
 
   @Test
-  @DisplayName("H3: Another device that has the storage open finds it")
+  @DisplayName("H3: Another device that has the storage open finds the content")
   void required_h3_1_otherDevice_findsWhatWasPut() {
     byte[] content = Samples.randomBytes(1, 1_000);
     store.put(content);
@@ -97,7 +102,7 @@ public abstract class ContentStoreTck extends Suite {
   }
 
   @Test
-  @DisplayName("H3: It may be put again, and by several at once")
+  @DisplayName("H3: The same content may be put repeatedly and concurrently")
   void required_h3_2_severalPutTheSame_itIsThere() {
     byte[] shared = Samples.randomBytes(2, 10_000);
     InParallel.run(
@@ -106,21 +111,21 @@ public abstract class ContentStoreTck extends Suite {
           ContentStore device = number % 2 == 0 ? store : other;
           for (int i = 0; i < 5; i++) {
             device.put(shared);
-            assertHolds("content that several put at once", shared, device);
+            assertHolds("content that several threads put concurrently", shared, device);
             byte[] own = Samples.randomBytes(100L * number + i, 100);
             device.put(own);
-            assertHolds("content put beside other", own, device);
+            assertHolds("content that was put concurrently with other content", own, device);
           }
         });
   }
 
   @Test
-  @DisplayName("H4: Dropped content is whole or not there, and may be put again")
+  @DisplayName("H4: Dropped content is either intact or absent, and may be put again")
   void required_h4_1_contentIsDropped_isWholeOrNotThere() {
     byte[] content = Samples.randomBytes(3, 1_000);
     byte[] beside = Samples.randomBytes(4, 1_000);
     Digest name = Digest.sha256(content);
-    store.drop(name); // what is not there may be dropped too
+    store.drop(name); // dropping absent content is allowed
     store.put(content);
     store.put(beside);
     store.drop(name);

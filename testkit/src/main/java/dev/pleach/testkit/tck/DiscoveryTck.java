@@ -12,19 +12,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The contract of {@link PeerDiscovery}, rule by rule (docs/spec/ports.md), for transports that
- * have one. Every test also watches rules D1 and D2 throughout.
+ * Tests an implementation of {@link PeerDiscovery} against the rules in docs/spec/ports.md. The
+ * suite applies to transports that support discovery. Every test also monitors rules D1 and D2
+ * throughout.
  */
 @Timeout(300)
 public abstract class DiscoveryTck extends PeerSuite {
   private static final Topic TOPIC = new Topic("hedges");
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected DiscoveryTck() {}
 
   /**
-   * Returns a transport with {@link Transport#discovery}, not started. Those of one test find each
-   * other. The suite closes it.
+   * Creates a transport that has a {@link Transport#discovery} and has not been started. The
+   * transports of one test must be able to discover each other. The suite closes the transport.
    */
   @Override
   protected abstract Transport create(SigningKey key);
@@ -34,7 +35,7 @@ public abstract class DiscoveryTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("D1: None comes after close of its gathering returned")
+  @DisplayName("D1: A listener is not called after close of its Gathering has returned")
   void required_d1_1_gatheringIsClosed_itHearsNoMore() {
     Finder left = join(alice(), TOPIC);
     Finder stays = join(alice(), TOPIC);
@@ -56,7 +57,7 @@ public abstract class DiscoveryTck extends PeerSuite {
     Finder there = join(bob(), TOPIC);
     join(carol(), TOPIC);
     there.awaitFound(carol());
-    CountDownLatch calls = new CountDownLatch(3); // reachable, and found twice
+    CountDownLatch calls = new CountDownLatch(3); // one call of reachable, two of found
     Finder slow =
         new Finder(
             alice(),
@@ -64,32 +65,32 @@ public abstract class DiscoveryTck extends PeerSuite {
             witness,
             () -> {
               calls.countDown();
-              InParallel.awaitBriefly(calls); // until another call has come in
+              InParallel.awaitBriefly(calls); // waits for an overlapping call
             });
     slow.awaitFound(bob());
     slow.awaitFound(carol());
   }
 
   @Test
-  @DisplayName("D3: Who names the same topic is found, at an address that can be dialled")
+  @DisplayName("D3: A peer that joins the same topic is found, at an address that can be dialled")
   void required_d3_1_twoJoinOneTopic_theyFindEachOtherAndNobodyElse() {
     Finder elsewhere = join(carol(), new Topic("hedge"));
     Finder here = join(alice(), TOPIC);
     Finder there = join(bob(), TOPIC);
     there.awaitFound(alice());
     PeerAddress address = here.awaitFound(bob());
-    Check.equal("canDial of " + address, true, alice().transport().canDial(address));
+    Check.equal("canDial() for " + address, true, alice().transport().canDial(address));
     var dial = alice().transport().dial(address).toCompletableFuture();
     alice().awaitDial(bob(), dial);
     join(carol(), TOPIC);
     here.awaitFound(carol());
     for (TestPeer peer : List.of(alice(), bob())) {
-      Check.that(!elsewhere.sees(peer), peer + " is found under a topic that it did not name");
+      Check.that(!elsewhere.sees(peer), peer + " is found under a topic that it did not join");
     }
   }
 
   @Test
-  @DisplayName("D3: Who leaves, or whose transport closes, is lost")
+  @DisplayName("D3: A peer that leaves the topic or closes its transport is reported as lost")
   void required_d3_2_peersLeave_theyAreLost() {
     Finder here = join(alice(), TOPIC);
     Finder leaves = join(bob(), TOPIC);
@@ -105,7 +106,7 @@ public abstract class DiscoveryTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("D3: Joining twice gives two gatherings")
+  @DisplayName("D3: Joining twice returns two independent Gathering handles")
   void required_d3_3_joinedTwice_oneMayLeave() {
     Finder one = join(alice(), TOPIC);
     Finder other = join(alice(), TOPIC);
@@ -117,6 +118,8 @@ public abstract class DiscoveryTck extends PeerSuite {
     join(carol(), TOPIC);
     other.awaitFound(carol());
     there.awaitFound(carol());
-    Check.that(there.sees(alice()), "Alice is lost, though one of her two gatherings stays");
+    Check.that(
+        there.sees(alice()),
+        "Alice is reported as lost, although she closed only one of her two handles");
   }
 }

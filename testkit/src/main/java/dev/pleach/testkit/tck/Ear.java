@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Listens to one connection, remembers what it is told, and notes every breach of the rules on
- * calls (T3). All its state is guarded by the witness.
+ * Records the events of one connection and reports every violation of the rules for listener calls
+ * (T3). All state is guarded by the lock of the contract monitor.
  */
 final class Ear implements ConnectionListener {
   private static final String SERIAL = "T3: Calls to one listener are serial: ";
   private static final String LATE =
-      "T3: closed comes exactly once at each end, nothing after it: ";
+      "T3: closed is called exactly once at each end, and no call follows it: ";
 
   private final Witness witness;
   private final Connection connection;
@@ -33,7 +33,7 @@ final class Ear implements ConnectionListener {
     return connection;
   }
 
-  /** Runs inside every later call of {@code frame}. */
+  /** Sets an action that runs inside every later call of {@code frame}. */
   void whileInFrame(Runnable action) {
     synchronized (witness) {
       whileInFrame = action;
@@ -97,14 +97,14 @@ final class Ear implements ConnectionListener {
     }
   }
 
-  /** Stops saying {@code consumed}. */
+  /** Stops calling {@code consumed}. */
   void stopConsuming() {
     synchronized (witness) {
       isConsuming = false;
     }
   }
 
-  /** Says {@code consumed} for all that came and for all that will come. */
+  /** Calls {@code consumed} for all frames that have been received, and for all future frames. */
   void consumeAll() {
     synchronized (witness) {
       isConsuming = true;
@@ -147,7 +147,7 @@ final class Ear implements ConnectionListener {
     }
   }
 
-  /** Sends frames one by one, waiting whenever the connection is blocked. */
+  /** Sends the frames one by one, and waits whenever the connection is blocked. */
   void sendAll(List<byte[]> all) {
     for (byte[] frame : all) {
       long before = writables();
@@ -160,7 +160,10 @@ final class Ear implements ConnectionListener {
     }
   }
 
-  /** Waits for frames, beginning with the one of an index, and compares each as it comes. */
+  /**
+   * Waits for the sent frames to arrive, starting at the given index of the received frames, and
+   * compares each frame on arrival.
+   */
   void expect(List<byte[]> sent, int from) {
     int[] right = new int[1];
     witness.await(

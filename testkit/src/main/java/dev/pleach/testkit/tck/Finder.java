@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** One gathering of a peer, and who is there; its state is guarded by the witness. */
+/**
+ * Joins a discovery topic for one peer, records the peers that are currently found, and reports
+ * violations of rules D1 and D2. All state is guarded by the lock of the contract monitor.
+ */
 final class Finder implements PeerDiscovery.Listener {
   private final TestPeer peer;
   private final Witness witness;
@@ -18,7 +21,7 @@ final class Finder implements PeerDiscovery.Listener {
   private boolean isRunning;
   private boolean hasLeft;
 
-  /** Joins; the action runs inside every call. */
+  /** Joins the topic. The action runs inside every listener call. */
   Finder(TestPeer peer, Topic topic, Witness witness, Runnable whileHearing) {
     this.peer = peer;
     this.witness = witness;
@@ -28,7 +31,7 @@ final class Finder implements PeerDiscovery.Listener {
     this.gathering = discovery.orElseThrow().join(topic, this);
   }
 
-  /** Leaves; nothing may be heard from here on. */
+  /** Leaves the topic. Any later listener call is a violation. */
   void leave() {
     gathering.close();
     synchronized (witness) {
@@ -46,10 +49,11 @@ final class Finder implements PeerDiscovery.Listener {
         "found",
         () -> {
           if (id.equals(peer.id())) {
-            witness.breach("D2: We ourselves are never found: " + peer + " was");
+            witness.breach("D2: The local peer is never found: " + peer + " found itself");
           }
           if (there.put(id, address) != null) {
-            witness.breach("D2: A peer is not found twice without being lost: " + id + " was");
+            witness.breach(
+                "D2: A peer is not found twice without being lost: " + id + " was found twice");
           }
         });
   }
@@ -60,7 +64,8 @@ final class Finder implements PeerDiscovery.Listener {
         "lost",
         () -> {
           if (there.remove(id) == null) {
-            witness.breach("D2: A peer is found before it is lost: " + id + " was not");
+            witness.breach(
+                "D2: A peer is found before it is lost: " + id + " was lost without being found");
           }
         });
   }
@@ -73,10 +78,14 @@ final class Finder implements PeerDiscovery.Listener {
   private void hear(String call, Runnable note) {
     synchronized (witness) {
       if (isRunning) {
-        witness.breach("D1: Calls to one listener are serial: " + call + " came during another");
+        witness.breach(
+            "D1: Calls to one listener are serial: " + call + " was called during another call");
       }
       if (hasLeft) {
-        witness.breach("D1: None comes after close of its gathering returned: " + call + " did");
+        witness.breach(
+            "D1: A listener is not called after close of its Gathering has returned: "
+                + call
+                + " was called");
       }
       isRunning = true;
       note.run();
@@ -88,7 +97,7 @@ final class Finder implements PeerDiscovery.Listener {
     }
   }
 
-  /** Waits until a peer is there, and returns where. */
+  /** Waits until the peer is found, and returns its address. */
   PeerAddress awaitFound(TestPeer other) {
     witness.await("call of found at " + peer + " for " + other, () -> sees(other));
     synchronized (witness) {

@@ -4,11 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Tells what is wrong with a row of frames, in which they are numbered from 1. */
+/**
+ * Compares received frames with sent frames and describes the difference. Failure messages number
+ * the frames from 1.
+ */
 final class Frames {
   private Frames() {}
 
-  /** Fails unless the frame that came is the one whose turn it is. */
+  /** Asserts that the received frame equals the sent frame at the given index. */
   static void compare(List<byte[]> sent, int index, byte[] came) {
     byte[] expected = sent.get(index);
     if (Arrays.equals(expected, came)) {
@@ -21,15 +24,19 @@ final class Frames {
             .findFirst()
             .orElse(-1);
     if (other > index) {
-      throw new AssertionError("frame " + number + " is missing, " + (other + 1) + " came");
+      throw new AssertionError("frame " + number + " is missing, " + (other + 1) + " arrived");
     } else if (other >= 0) {
       throw new AssertionError(
-          "frame " + (other + 1) + " came again, where " + number + " should come");
+          "frame " + (other + 1) + " arrived again instead of frame " + number);
     } else if (came.length != expected.length) {
       throw new AssertionError(
-          "frame " + number + " had " + expected.length + " bytes and came with " + came.length);
+          "frame " + number + " had " + expected.length + " bytes but arrived with " + came.length);
     }
     throw new AssertionError(
-        "frame " + number + " came changed, from byte " + Arrays.mismatch(expected, came) + " on");
+        "frame "
+            + number
+            + " arrived corrupted, from byte "
+            + Arrays.mismatch(expected, came)
+            + " on");
   }
 }

@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One subscription of a peer, and what it has heard; its state is guarded by the witness. Messages
- * of the suite tell their topic and number, and the rest follows from these, so that each can be
- * judged where it arrives.
+ * Subscribes one peer to a topic, and validates and records the received messages. All state is
+ * guarded by the lock of the contract monitor.
+ *
+ * <p>Each test message encodes its topic and number, and its remaining bytes are derived from the
+ * number, so the receiver can validate the message on its own.
  */
 final class Hearer implements Broadcaster.Listener {
   static final int MESSAGE_BYTES_MIN = 8;
@@ -26,7 +28,7 @@ final class Hearer implements Broadcaster.Listener {
   private boolean isRunning;
   private boolean hasClosed;
 
-  /** Subscribes; the action runs inside every call. */
+  /** Subscribes to the topic. The action runs inside every listener call. */
   Hearer(TestPeer peer, Topic topic, Witness witness, Runnable whileHearing) {
     this.peer = peer;
     this.topic = topic;
@@ -47,7 +49,7 @@ final class Hearer implements Broadcaster.Listener {
     return bytes;
   }
 
-  /** Closes; nothing may be heard from here on. */
+  /** Closes the subscription. Any later listener call is a violation. */
   void close() {
     subscription.close();
     synchronized (witness) {
@@ -63,10 +65,12 @@ final class Hearer implements Broadcaster.Listener {
   public void message(PeerId from, byte[] message) {
     synchronized (witness) {
       if (isRunning) {
-        witness.breach("B3: Calls to one listener are serial: one came during another");
+        witness.breach("B3: Calls to one listener are serial: two calls overlapped");
       }
       if (hasClosed) {
-        witness.breach("B3: None comes after close of its subscription returned: one did");
+        witness.breach(
+            "B3: A listener is not called after close of its subscription has returned: a"
+                + " message was delivered");
       }
       isRunning = true;
       judge(from, message);
@@ -80,29 +84,35 @@ final class Hearer implements Broadcaster.Listener {
 
   private void judge(PeerId from, byte[] message) {
     if (from.equals(peer.id())) {
-      witness.breach("B2: Our own messages do not come back to us: one did at " + peer);
+      witness.breach("B2: A peer does not receive its own messages: a message returned to " + peer);
     }
     if (message.length < MESSAGE_BYTES_MIN) {
-      witness.breach("B1: A message arrives whole: one of " + message.length + " bytes came");
+      witness.breach(
+          "B1: A message arrives intact: a message of " + message.length + " bytes arrived");
       return;
     }
     ByteBuffer head = ByteBuffer.wrap(message);
     boolean isOfTopic = head.getInt() == topic.text().hashCode();
     int number = head.getInt();
     if (!isOfTopic) {
-      witness.breach("B1: Who listens under its topic hears it: " + peer + " heard another's");
+      witness.breach(
+          "B1: The subscribers of a topic receive its messages: "
+              + peer
+              + " received a message of another topic");
     } else if (!Arrays.equals(message, message(topic, number, message.length))) {
-      witness.breach("B1: A message arrives whole: number " + number + " has other bytes");
+      witness.breach("B1: A message arrives intact: number " + number + " has different bytes");
     } else if (!heard.add(number)) {
-      witness.breach("B1: It reaches each listener at most once: " + number + " came twice");
+      witness.breach(
+          "B1: A message reaches each listener at most once: " + number + " arrived twice");
     }
     if (!from.equals(BroadcasterTck.sender(number))) {
-      witness.breach("B1: It names who sent it: number " + number + " names " + from);
+      witness.breach(
+          "B1: A message identifies its sender: number " + number + " has the sender " + from);
     }
-    message[0]++; // the array is ours, whoever else has heard it
+    message[0]++; // each listener owns its array and may modify it
   }
 
-  /** Returns whether one of the messages from a number on was heard. */
+  /** Returns true if a message with at least the given number has been received. */
   boolean hasHeard(int first) {
     synchronized (witness) {
       return heard.stream().anyMatch(number -> number >= first);

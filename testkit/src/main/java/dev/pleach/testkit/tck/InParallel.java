@@ -10,13 +10,16 @@ import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Runs a body on several threads at once and fails with the first failure among them, or with the
- * call of the adapter that does not return.
+ * Runs a task on several threads concurrently. The run fails with the first failure of any thread,
+ * or with a description of an adapter call that does not return.
  */
 final class InParallel {
   private static final String SUITE = InParallel.class.getPackageName() + ".";
 
-  /** To the JVM a thread that waits for the network is running, and so is one that writes files. */
+  /**
+   * Matches the JDK's socket classes. The JVM reports a thread that waits for the network as
+   * runnable, just like a thread that writes files.
+   */
   private static final Pattern NETWORK = Pattern.compile("sun\\.nio\\.ch\\.(Net|Socket).*");
 
   private InParallel() {}
@@ -33,7 +36,7 @@ final class InParallel {
                 try {
                   start.await();
                   body.accept(number);
-                } catch (Throwable e) { // handed to the test's own thread
+                } catch (Throwable e) { // rethrown on the test's own thread
                   failure.compareAndSet(null, e);
                 }
               },
@@ -48,8 +51,8 @@ final class InParallel {
   }
 
   /**
-   * Waits for a latch inside a listener, and not for long: a transport with one thread cannot go on
-   * while that thread is in a listener.
+   * Waits briefly for a latch inside a listener. The wait must be short, because a single-threaded
+   * transport cannot make progress while its thread is in a listener.
    */
   static void awaitBriefly(CountDownLatch latch) {
     try {
@@ -81,7 +84,7 @@ final class InParallel {
         } else {
           patience.renew();
         }
-        rethrow(failure); // others may wait for the thread that failed
+        rethrow(failure); // other threads may wait for the failed thread
         if (patience.isOver()) {
           throw new AssertionError(describe(stack) + " has not returned for " + patience);
         }
@@ -106,7 +109,7 @@ final class InParallel {
         .isPresent();
   }
 
-  /** Names the call that the suite made, and the line of the adapter that waits. */
+  /** Describes the call that the suite made, and the line at which the adapter is blocked. */
   private static String describe(StackTraceElement[] stack) {
     StackTraceElement call = stack[0];
     StackTraceElement line = stack[0];

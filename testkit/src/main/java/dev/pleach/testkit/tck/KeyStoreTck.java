@@ -13,24 +13,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of {@link KeyStore}, rule by rule (docs/spec/ports.md). */
+/** Tests an implementation of {@link KeyStore} against the rules in docs/spec/ports.md. */
 @Timeout(60)
 public abstract class KeyStoreTck extends Suite {
-  /** Where the keys of the running test lie. */
+  /** The location of the keys for the current test. */
   @TempDir Path place;
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected KeyStoreTck() {}
 
   /**
-   * Opens the key store of a place, with real chance.
+   * Opens the key store at a location, with a real source of randomness.
    *
-   * @param place a path where nothing is the first time; the same one again gives the same keys, if
-   *     they are durable
+   * @param place a path that does not exist on the first call. A durable key store returns the same
+   *     keys when the same path is opened again
    */
   protected abstract KeyStore open(Path place);
 
-  /** Returns true if keys outlive the object; override it if they do not. */
+  /**
+   * Returns true if the keys persist when the key store is reopened. Override this method if the
+   * keys do not persist.
+   */
   protected boolean isDurable() {
     return true;
   }
@@ -40,7 +43,7 @@ public abstract class KeyStoreTck extends Suite {
   }
 
   private static void assertDiffer(String what, SigningKey one, SigningKey other) {
-    Check.that(!one.publicKey().equals(other.publicKey()), what + " are one: " + one.publicKey());
+    Check.that(!one.publicKey().equals(other.publicKey()), what + " are equal: " + one.publicKey());
   }
 
   @Test
@@ -52,7 +55,7 @@ public abstract class KeyStoreTck extends Suite {
   }
 
   @Test
-  @DisplayName("K1: Later calls return the same keys, also if several threads make the first call")
+  @DisplayName("K1: Later calls return the same keys, even if several threads make the first call")
   void required_k1_2_severalThreadsCallFirst_allGetTheSameKeys() {
     KeyStore keys = open(place.resolve("a"));
     Set<PublicKey> peers = ConcurrentHashMap.newKeySet();
@@ -71,11 +74,11 @@ public abstract class KeyStoreTck extends Suite {
   @DisplayName("K2: The peer key and the author key differ")
   void required_k2_1_peerAndAuthor_haveDifferentKeys() {
     KeyStore keys = open(place.resolve("a"));
-    assertDiffer("they", keys.peerKey(), keys.authorKey());
+    assertDiffer("the two keys", keys.peerKey(), keys.authorKey());
   }
 
   @Test
-  @DisplayName("K2: The keys of two places differ")
+  @DisplayName("K2: The keys of two locations differ")
   void required_k2_2_twoPlaces_haveDifferentKeys() {
     KeyStore one = open(place.resolve("a"));
     KeyStore other = open(place.resolve("b"));
@@ -98,9 +101,9 @@ public abstract class KeyStoreTck extends Suite {
   }
 
   @Test
-  @DisplayName("K3: The keys outlive the object")
+  @DisplayName("K3: The keys persist when the key store is reopened")
   void durable_k3_1_openedAgain_theKeysAreTheSame() {
-    assumeTrue(isDurable(), "K3 is skipped: the key store says that it is not durable");
+    assumeTrue(isDurable(), "K3 is skipped: the key store is not durable");
     KeyStore first = open(place.resolve("a"));
     SigningKey peer = first.peerKey();
     SigningKey author = first.authorKey();
@@ -110,9 +113,9 @@ public abstract class KeyStoreTck extends Suite {
   }
 
   @Test
-  @DisplayName("K3: Several first starts at once make one key")
+  @DisplayName("K3: Concurrent first starts create only one key")
   void durable_k3_2_severalFirstStartsAtOnce_makeOneKey() {
-    assumeTrue(isDurable(), "K3 is skipped: the key store says that it is not durable");
+    assumeTrue(isDurable(), "K3 is skipped: the key store is not durable");
     for (int round = 0; round < 10; round++) {
       Path here = place.resolve("round" + round);
       Set<PublicKey> seen = ConcurrentHashMap.newKeySet();

@@ -20,15 +20,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A process that commits one update after the other to a store until it is killed, and what must be
- * found afterwards: each update whole or not at all, and every one that was acknowledged.
+ * Tests crash safety with a child process that commits updates to a store until the process is
+ * killed. Afterwards, each update must be stored completely or not at all, and every acknowledged
+ * update must be stored.
  */
 final class KilledWriter {
   private static final String DURABLE =
       "S2: When commit returns Committed, the batch survives a crash of the process";
 
   private static final String ATOMIC =
-      "S1: A batch is atomic: after a crash at any moment all of it is there or none";
+      "S1: A batch is atomic: after a crash at any moment it is stored completely or"
+          + " not at all";
 
   private static final String OPENED = "opened";
   private static final String COMMITTED = "committed ";
@@ -42,9 +44,9 @@ final class KilledWriter {
   private KilledWriter() {}
 
   /**
-   * Writes until it is killed.
+   * Commits updates until the process is killed.
    *
-   * @param args the class of the suite, which opens the store, and the place
+   * @param args the name of the suite class that opens the store, and the location of the store
    */
   public static void main(String[] args) throws IOException {
     Store store = open(args[0], Path.of(args[1]));
@@ -53,7 +55,7 @@ final class KilledWriter {
       store.commit(update(i));
       System.out.println(COMMITTED + (i + 1));
     }
-    int unused = System.in.read(); // for ever: the pipe stays open
+    int unused = System.in.read(); // blocks forever, because the pipe stays open
   }
 
   private static Store open(String suite, Path place) {
@@ -87,7 +89,10 @@ final class KilledWriter {
     return store.states().get(NAME).map(value -> ByteBuffer.wrap(value).getInt()).orElse(0);
   }
 
-  /** Lets a process commit some updates, kills it, and returns how many were acknowledged. */
+  /**
+   * Starts a child process, kills the process after the given number of updates, and returns the
+   * number of acknowledged updates.
+   */
   static int run(Class<?> suite, Path place, int updates) {
     try {
       Process process = start(suite, place);
@@ -96,7 +101,7 @@ final class KilledWriter {
       String said = "";
       try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
         for (String line = out.readLine(); line != null; line = out.readLine()) {
-          if (line.matches(COMMITTED + "\\d+")) { // a last line that was cut short says less
+          if (line.matches(COMMITTED + "\\d+")) { // a truncated last line gives a lower number
             committed = Math.max(committed, Integer.parseInt(line.substring(COMMITTED.length())));
           } else if (line.equals(OPENED)) {
             hasOpened = true;
@@ -104,18 +109,18 @@ final class KilledWriter {
             said += line + "\n";
           }
           if (committed >= updates) {
-            process.toHandle().destroyForcibly(); // unlike the process's own, leaves the pipe open
+            process.toHandle().destroyForcibly(); // unlike Process's method, keeps the pipe open
           }
         }
       } finally {
         process.destroyForcibly();
       }
       int exit = process.waitFor();
-      // The suite may need more than its constructor, such as what a test prepares.
+      // The suite may need more setup than its constructor, such as state that a test prepares.
       assumeTrue(hasOpened, "S1 is skipped: another process cannot open the store: " + said);
       Check.that(
           committed >= updates || exit == KILLED,
-          "a process that should write ended by itself, after " + committed + " commits: " + said);
+          "the writer process exited unexpectedly after " + committed + " commits: " + said);
       return committed;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -139,7 +144,7 @@ final class KilledWriter {
         .start();
   }
 
-  /** Looks at what a killed process has left. */
+  /** Verifies the contents of the store after the process was killed. */
   static void judge(Store store, int committed) {
     int count = count(store);
     for (int i = 0; i < Math.min(UPDATES, Math.max(count, committed) + 1); i++) {
@@ -147,12 +152,12 @@ final class KilledWriter {
       boolean hasRow = !store.indexes().get(NAME, bytes(i)).equals(Optional.empty());
       if (i < committed && !(isHere && hasRow && i < count)) {
         throw new AssertionError(
-            DURABLE + ": update " + (i + 1) + " of " + committed + " is not there whole");
+            DURABLE + ": update " + (i + 1) + " of " + committed + " is missing or incomplete");
       }
       boolean isWhole = isHere == i < count && hasRow == i < count;
       Check.that(
           isWhole,
-          ATOMIC + ": the process was killed, and half of update " + (i + 1) + " is there");
+          ATOMIC + ": the process was killed, and half of update " + (i + 1) + " is stored");
     }
     if (!heads(count).equals(store.heads().heads(DOCUMENT))) {
       throw new AssertionError(ATOMIC + ": the heads are not those of update " + count);

@@ -20,28 +20,32 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of {@link NameSystem}, rule by rule (docs/spec/ports.md). */
+/** Tests an implementation of {@link NameSystem} against the rules in docs/spec/ports.md. */
 @Timeout(300)
 public abstract class NameSystemTck extends Suite {
   private static final int THREADS = 4;
   private static final int WRITES = 5;
 
-  /** Where the storage of the running test lies. */
+  /** The location of the storage for the current test. */
   @TempDir Path place;
 
-  /** The storage as one device has it open, and as another has. */
+  /**
+   * The storage as opened by one device. The field {@code other} is the same storage as opened by a
+   * second device.
+   */
   private NameSystem names;
 
   private NameSystem other;
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected NameSystemTck() {}
 
   /**
-   * Opens the storage of a place; what is opened twice is one storage on two devices.
+   * Opens the storage at a location. Opening the same location twice simulates two devices that
+   * share one storage.
    *
-   * @param place an empty directory the first time. A storage that keeps no files takes its name
-   *     for a name
+   * @param place a directory that is empty on the first call. A storage that does not use files
+   *     should use the name of the directory as its identifier
    */
   protected abstract NameSystem open(Path place);
 
@@ -57,10 +61,12 @@ public abstract class NameSystemTck extends Suite {
     other.close();
   }
 
-  /** Writes a record that must be written, and returns its version. */
+  /** Writes a record, asserts that the write succeeds, and returns the new version. */
   private static String write(NameSystem names, String name, byte[] bytes, Optional<String> last) {
     Optional<String> written = names.write(name, bytes, last);
-    Check.that(written.isPresent(), "'" + name + "' was not written, though nobody else writes");
+    Check.that(
+        written.isPresent(),
+        "'" + name + "' was not written, although there is no concurrent write");
     return written.orElseThrow();
   }
 
@@ -72,7 +78,7 @@ public abstract class NameSystemTck extends Suite {
   }
 
   @Test
-  @DisplayName("N1: A record comes back byte for byte, from none to the longest")
+  @DisplayName("N1: A record is returned unchanged, from 0 bytes to the maximum size")
   void required_n1_1_record_comesBackAsItWas() {
     for (int length : new int[] {0, 1, 1_000, NameSystem.RECORD_BYTES_MAX}) {
       byte[] record = Samples.randomBytes(length, length);
@@ -83,18 +89,18 @@ public abstract class NameSystemTck extends Suite {
   }
 
   @Test
-  @DisplayName("N1: What is not there is empty, and no failure")
+  @DisplayName("N1: Reading an absent record returns an empty result and does not fail")
   void required_n1_2_recordIsNotThere_isEmpty() {
-    Check.equal("read of what is not there", Optional.empty(), names.read("no/such"));
-    Check.equal("the names in a folder that is not there", Map.of(), names.list("no"));
+    Check.equal("read() for an absent record", Optional.empty(), names.read("no/such"));
+    Check.equal("the names in an absent folder", Map.of(), names.list("no"));
   }
 
   @Test
-  @DisplayName("N1: Another device that has the storage open finds it")
+  @DisplayName("N1: Another device that has the storage open finds the record")
   void required_n1_3_otherDevice_findsWhatWasWritten() {
     String version = write(names, "a/b", ascii("one"), Optional.empty());
     assertReads("a record that another device has written", other, "a/b", ascii("one"), version);
-    Check.equal("what another device lists", Map.of("a/b", version), other.list("a"));
+    Check.equal("the listing on another device", Map.of("a/b", version), other.list("a"));
     names.close();
     other.close();
     names = open(place);
@@ -105,7 +111,8 @@ public abstract class NameSystemTck extends Suite {
 
   @Test
   @DisplayName(
-      "N2: list gives the names in one folder, in order, with the versions that read gives")
+      "N2: list returns the names in one folder, in order, with the versions that"
+          + " read returns")
   void required_n2_1_list_givesTheNamesOfOneFolder() {
     SortedMap<String, String> expected = new TreeMap<>();
     for (String rest : List.of("10", "2", "a", "a-b", "zz")) {
@@ -120,7 +127,7 @@ public abstract class NameSystemTck extends Suite {
   }
 
   @Test
-  @DisplayName("N3: A record is written only if the version named is the present one")
+  @DisplayName("N3: A record is written only if the expected version is the current version")
   void required_n3_1_versionIsNotThePresentOne_nothingIsWritten() {
     Optional<String> none = Optional.empty();
     String first = write(names, "a/b", ascii("one"), none);
@@ -128,19 +135,19 @@ public abstract class NameSystemTck extends Suite {
     String second = write(other, "a/b", ascii("two"), Optional.of(first));
     Check.that(!first.equals(second), "two records have the version " + first);
     Check.equal(
-        "a write that expects the version before",
+        "a write that expects the previous version",
         none,
         names.write("a/b", ascii("x"), Optional.of(first)));
-    assertReads("the record, after writes that did not fit,", names, "a/b", ascii("two"), second);
+    assertReads("the record, after rejected writes,", names, "a/b", ascii("two"), second);
     Check.equal(
-        "a write that expects a record where none is",
+        "a write that expects a version of an absent record",
         none,
         names.write("a/c", ascii("x"), Optional.of(first)));
     Check.equal("a record that was not written", Optional.empty(), names.read("a/c"));
   }
 
   @Test
-  @DisplayName("N3: Of several that write at once one does, and the others are told")
+  @DisplayName("N3: One of several concurrent writes succeeds, and the others are rejected")
   void required_n3_2_severalWriteAtOnce_noneReplacesWhatItHasNotSeen() {
     AtomicInteger refused = new AtomicInteger();
     InParallel.run(
@@ -153,12 +160,14 @@ public abstract class NameSystemTck extends Suite {
             if (device.write("a/count", ascii(next), last.map(Named::version)).isPresent()) {
               written++;
             } else {
-              Check.that(refused.incrementAndGet() < 10_000, "10,000 writes never fitted");
+              Check.that(
+                  refused.incrementAndGet() < 10_000,
+                  "10,000 writes were rejected because of version conflicts");
             }
           }
         });
     int counted = names.read("a/count").map(record -> record.bytes().length).orElse(0);
-    Check.equal("the number of writes that stand on the one before", THREADS * WRITES, counted);
+    Check.equal("the number of writes that built on the previous write", THREADS * WRITES, counted);
   }
 
   private static String text(byte[] bytes) {
@@ -166,7 +175,7 @@ public abstract class NameSystemTck extends Suite {
   }
 
   @Test
-  @DisplayName("N4: What may not be written is refused with IllegalArgumentException")
+  @DisplayName("N4: Invalid names and records are rejected with IllegalArgumentException")
   void required_n4_1_nameOrRecordIsNone_isRefused() {
     String longest = "f/" + "n".repeat(NameSystem.NAME_CHARS_MAX - 2);
     String version = write(names, longest, ascii("x"), Optional.empty());
@@ -183,13 +192,16 @@ public abstract class NameSystemTck extends Suite {
         "write of " + tooLong.length + " bytes",
         IllegalArgumentException.class,
         () -> names.write("f/n", tooLong, Optional.empty()));
-    Check.equal("the names after that", List.of(longest), List.copyOf(names.list("f").keySet()));
+    Check.equal(
+        "the names after the rejected writes",
+        List.of(longest),
+        List.copyOf(names.list("f").keySet()));
   }
 
   @Test
-  @DisplayName("N5: A deleted record is gone, and may be written again")
+  @DisplayName("N5: A deleted record is absent, and may be written again")
   void required_n5_1_recordIsDeleted_isGone() {
-    names.delete("a/b"); // what is not there may be deleted too
+    names.delete("a/b"); // deleting an absent record is allowed
     write(names, "a/b", ascii("one"), Optional.empty());
     String beside = write(names, "a/c", ascii("two"), Optional.empty());
     names.delete("a/b");

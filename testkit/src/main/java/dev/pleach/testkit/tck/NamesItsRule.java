@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Puts the rule, which is the name that a test displays, before whatever a failure says, and ends
- * tests whose adapter does not return.
+ * Prefixes every failure message with the rule under test, which is the display name of the test.
+ * This JUnit extension also fails a test whose call to the adapter does not return.
  */
 final class NamesItsRule
     implements InvocationInterceptor,

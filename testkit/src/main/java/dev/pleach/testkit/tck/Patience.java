@@ -3,8 +3,8 @@ package dev.pleach.testkit.tck;
 import java.time.Duration;
 
 /**
- * How long nothing may happen while something must. Waiting is counted in short looks, so that a
- * machine that stood still is not taken for an adapter that does.
+ * Limits how long a test waits without any progress. The timeout counts short polls instead of
+ * elapsed time, so that a pause of the entire machine is not mistaken for a stalled adapter.
  */
 final class Patience {
   static final int LOOK_MILLIS = 50;
@@ -17,22 +17,22 @@ final class Patience {
     this.looksMax = looksMax;
   }
 
-  /** Begins a wait for something that should come at once. */
+  /** Starts the default timeout, for an event that should occur immediately. */
   static Patience begin() {
     return of(USUAL);
   }
 
-  /** Begins a wait of a given length. */
+  /** Starts a timeout of the given duration. */
   static Patience of(Duration duration) {
     return new Patience(duration.toMillis() / LOOK_MILLIS);
   }
 
-  /** Counts one look at which nothing had happened. */
+  /** Records one poll that found no progress. */
   void look() {
     looks++;
   }
 
-  /** Something has happened, so that the wait begins anew. */
+  /** Restarts the timeout after progress. */
   void renew() {
     looks = 0;
   }
@@ -41,7 +41,7 @@ final class Patience {
     return looks >= looksMax;
   }
 
-  /** Returns the length of the wait in words. */
+  /** Returns the duration of the timeout in seconds, for messages. */
   @Override
   public String toString() {
     return looksMax * LOOK_MILLIS / 1_000.0 + " s";

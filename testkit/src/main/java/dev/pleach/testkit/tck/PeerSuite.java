@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
-/** What the suites of transports share: up to three peers, and a witness of all that they hear. */
+/**
+ * The base class of the transport suites, which provides up to three peers and a monitor of all
+ * their events.
+ */
 abstract class PeerSuite extends Suite {
   static final List<String> NAMES = List.of("Alice", "Bob", "Carol");
 
@@ -14,10 +17,10 @@ abstract class PeerSuite extends Suite {
   final List<TestPeer> peers = new ArrayList<>();
   private final List<TestPeer> named = new ArrayList<>();
 
-  /** Returns a transport, not started; the suite closes it. */
+  /** Creates a transport that has not been started. The suite closes the transport. */
   protected abstract Transport create(SigningKey key);
 
-  /** Returns how long nothing may be heard while something must. */
+  /** Returns the timeout for waiting for an expected event while no other event occurs. */
   Patience silence() {
     return Patience.begin();
   }
@@ -40,7 +43,10 @@ abstract class PeerSuite extends Suite {
     return named(3);
   }
 
-  /** Starts peers when they are first asked for, always in the same order. */
+  /**
+   * Returns the peer with the given number. Peers are started on first use, always in the same
+   * order.
+   */
   private TestPeer named(int number) {
     while (named.size() < number) {
       named.add(peer(named.size() + 1));
@@ -48,7 +54,7 @@ abstract class PeerSuite extends Suite {
     return named.get(number - 1);
   }
 
-  /** Starts a peer, number 1 to 3. */
+  /** Starts the peer with the given number, from 1 to 3. */
   final TestPeer peer(int number) {
     TestPeer peer = new TestPeer(NAMES.get(number - 1), create(Samples.key(number)), witness);
     peers.add(peer);

@@ -18,9 +18,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Keys, documents and blocks that are the same in every run. */
+/** Provides sample keys, documents and blocks that are the same in every run. */
 final class Samples {
-  /** Making a key costs as much as signing, and tests ask for the same ones all the time. */
+  /**
+   * A cache of keys. Generating a key costs as much as signing, and tests request the same keys
+   * often.
+   */
   private static final Map<Integer, SigningKey> KEYS = new ConcurrentHashMap<>();
 
   private Samples() {}
@@ -44,7 +47,7 @@ final class Samples {
     return bytes;
   }
 
-  /** Returns an author's chain, each block on the one before. */
+  /** Returns an author chain in which each block depends on the previous block. */
   static List<SignedBlock> chain(int author, DocumentId document, int length, int payloadBytes) {
     SigningKey key = key(author);
     List<SignedBlock> chain = new ArrayList<>(length);
@@ -83,7 +86,7 @@ final class Samples {
     return new Batch(List.of(), List.of(moves), List.of(), List.of());
   }
 
-  /** Returns the batch of one update: a block and the heads that it becomes. */
+  /** Returns the batch of one update, which stores the block and makes it the only head. */
   static Batch update(SignedBlock block, Frontier expected) {
     HeadMove move = new HeadMove(block.block().document(), expected, frontier(block));
     return new Batch(List.of(block), List.of(move), List.of(), List.of());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The contract of {@link Scheduler}, rule by rule (docs/spec/ports.md). */
+/** Tests an implementation of {@link Scheduler} against the rules in docs/spec/ports.md. */
 @Timeout(300)
 public abstract class SchedulerTck extends Suite {
   private static final int THREADS = 4;
@@ -20,10 +20,13 @@ public abstract class SchedulerTck extends Suite {
 
   private final Witness witness = new Witness(Patience::begin);
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected SchedulerTck() {}
 
-  /** Returns a scheduler that runs by itself, until the implementor ends it after the test. */
+  /**
+   * Creates a scheduler that runs its tasks without being driven by the test. The implementor stops
+   * the scheduler after the test.
+   */
   protected abstract Scheduler create();
 
   private void awaitTasks(AtomicInteger ran, int expected) {
@@ -59,7 +62,7 @@ public abstract class SchedulerTck extends Suite {
   }
 
   @Test
-  @DisplayName("C1: Tasks run in the order given")
+  @DisplayName("C1: Tasks run in the order of submission")
   void required_c1_2_severalThreadsHandIn_eachOnesOrderIsKeptAndNoneIsLost() {
     Scheduler scheduler = create();
     AtomicInteger ran = new AtomicInteger();
@@ -74,11 +77,11 @@ public abstract class SchedulerTck extends Suite {
                   int turn = next.getAndIncrement();
                   if (turn != number) {
                     witness.breach(
-                        "C1: Tasks run in the order given: task "
+                        "C1: Tasks run in the order of submission: task "
                             + (number + 1)
-                            + " of a thread ran where "
+                            + " of a thread ran where task "
                             + (turn + 1)
-                            + " should");
+                            + " was expected");
                   }
                   ran(ran);
                 });
@@ -88,7 +91,7 @@ public abstract class SchedulerTck extends Suite {
   }
 
   @Test
-  @DisplayName("C1: No task runs inside the call that hands it in")
+  @DisplayName("C1: No task runs inside the call that submits it")
   void required_c1_3_handedInByATask_itWaitsItsTurn() {
     Scheduler scheduler = create();
     List<String> order = new ArrayList<>();
@@ -103,7 +106,8 @@ public abstract class SchedulerTck extends Suite {
           order.add("outer");
         });
     awaitTasks(ran, 1);
-    Check.equal("the order of a task and one it handed in", List.of("outer", "inner"), order);
+    Check.equal(
+        "the order of a task and the task that it submitted", List.of("outer", "inner"), order);
   }
 
   @Test

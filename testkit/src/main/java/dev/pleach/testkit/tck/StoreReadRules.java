@@ -30,20 +30,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rules S7 to S10: what the read sides give back. */
+/** Tests rules S7 to S10 of the store contract, which specify the results of reads. */
 @Timeout(300)
 abstract class StoreReadRules extends Suite {
-  /** Where the store of the running test lies. */
+  /** The location of the store for the current test. */
   @TempDir Path place;
 
-  /** The store under test, empty before each test. */
+  /** The store under test, which is empty before each test. */
   Store store;
 
   /**
-   * Opens the store of a place.
+   * Opens the store at a location.
    *
-   * @param place an empty directory the first time; the same one again gives the same store, if it
-   *     is durable. A store that keeps no files takes its name for a name, or leaves it alone
+   * @param place a directory that is empty on the first call. A durable store has the same contents
+   *     when the same directory is opened again. A store that does not use files may use the name
+   *     of the directory as its identifier, or ignore the directory
    */
   protected abstract Store open(Path place);
 
@@ -63,7 +64,7 @@ abstract class StoreReadRules extends Suite {
 
   final void assertHolds(String what, SignedBlock block) {
     Optional<SignedBlock> stored = store.blocks().get(block.block().cid());
-    Check.that(stored.isPresent(), what + " is not here");
+    Check.that(stored.isPresent(), what + " is missing");
     Check.equal(
         "the bytes of a " + what, block.block().bytes(), stored.orElseThrow().block().bytes());
     Check.equal("signature of a " + what, block.signature(), stored.orElseThrow().signature());
@@ -86,24 +87,24 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S7: A name that is not here is empty")
+  @DisplayName("S7: Looking up an absent CID returns an empty result")
   void required_s7_1_blockThatIsNotHere_isEmptyAndNotContained() {
     Cid absent = Samples.block(1).block().cid();
-    Check.equal("get of a block that is not here", Optional.empty(), store.blocks().get(absent));
-    Check.equal("contains of a block that is not here", false, store.blocks().contains(absent));
+    Check.equal("get() for an absent block", Optional.empty(), store.blocks().get(absent));
+    Check.equal("contains() for an absent block", false, store.blocks().contains(absent));
   }
 
   @Test
-  @DisplayName("S7: A name that no block can have is empty")
+  @DisplayName("S7: Looking up a CID that no block can have returns an empty result")
   void required_s7_2_nameThatNoBlockCanHave_isEmpty() {
     committed(Samples.blocks(Samples.block(1)));
     Cid raw = Cid.ofRaw(Samples.block(1).block().bytes());
-    Check.equal("get of " + raw, Optional.empty(), store.blocks().get(raw));
-    Check.equal("contains of " + raw, false, store.blocks().contains(raw));
+    Check.equal("get() for " + raw, Optional.empty(), store.blocks().get(raw));
+    Check.equal("contains() for " + raw, false, store.blocks().contains(raw));
   }
 
   @Test
-  @DisplayName("S7: Blocks come back byte for byte, with the signature kept for them")
+  @DisplayName("S7: Blocks are returned unchanged, with their stored signature")
   void required_s7_3_blocksOfEverySize_comeBackByteForByte() {
     for (int payloadBytes : new int[] {0, 1, 100, 65_536, Block.PAYLOAD_BYTES_MAX}) {
       SignedBlock block = Samples.chain(payloadBytes, Samples.document(1), 1, payloadBytes).get(0);
@@ -142,7 +143,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S8: A document that is not here has no heads")
+  @DisplayName("S8: An absent document has no heads")
   void required_s8_1_documentThatIsNotHere_hasNoHeads() {
     Check.equal("the heads", Frontier.EMPTY, store.heads().heads(Samples.document(1)));
   }
@@ -169,7 +170,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S8: Heads come back for any number of heads up to 1,024")
+  @DisplayName("S8: A frontier of up to 1,024 heads is returned unchanged")
   void required_s8_3_frontierOfAThousandHeads_comesBack() {
     Frontier wide =
         Frontier.of(
@@ -181,7 +182,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S3: A document that was moved to the empty frontier is gone")
+  @DisplayName("S3: Setting the heads to the empty frontier removes the document")
   void required_s3_5_movedToEmpty_theDocumentIsGone() {
     SignedBlock block = Samples.block(1);
     committed(Samples.update(block, Frontier.EMPTY));
@@ -203,7 +204,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: A scan keeps to its prefix and its beginning")
+  @DisplayName("S9: A scan visits only the keys with its prefix, beginning at its start key")
   void required_s9_2_scan_keepsToPrefixAndBeginning() {
     committed(
         Samples.rows(
@@ -218,7 +219,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: A scan keeps to its prefix and its beginning")
+  @DisplayName("S9: A scan visits only the keys with its prefix, beginning at its start key")
   void required_s9_3_prefixOfHighestBytes_hasAnEndToo() {
     byte[] prefix = {(byte) 0xff, (byte) 0xff};
     byte[] key = {(byte) 0xff, (byte) 0xff, 7};
@@ -231,7 +232,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: A scan down goes the other way")
+  @DisplayName("S9: A reverse scan visits the keys in descending order")
   void required_s9_10_scanDown_beginsBeforeAKey() {
     committed(
         Samples.rows(
@@ -248,7 +249,7 @@ abstract class StoreReadRules extends Suite {
             ascii("b"),
             ascii("bb"),
             (key, value) -> seen.add(new String(key, StandardCharsets.US_ASCII)));
-    Check.equal("scan down of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
+    Check.equal("reverse scan of prefix 'b' before 'bb'", List.of("ba", "b"), seen);
   }
 
   private void assertScanDown(String before, int rowsMax, String... keys) {
@@ -262,18 +263,18 @@ abstract class StoreReadRules extends Suite {
               seen.add(new String(key, StandardCharsets.US_ASCII));
               return seen.size() < rowsMax;
             });
-    Check.equal("scan down before '" + before + "'", List.of(keys), seen);
+    Check.equal("reverse scan before '" + before + "'", List.of(keys), seen);
   }
 
   @Test
-  @DisplayName("S9: A scan stops when told")
+  @DisplayName("S9: A scan stops when the visitor returns false")
   void required_s9_4_visitorHasEnough_theScanEnds() {
     committed(Samples.rows(row("a"), row("b"), row("c"), row("d")));
     assertScan("", "", 2, "a", "b");
   }
 
   @Test
-  @DisplayName("S9: Indexes do not touch each other")
+  @DisplayName("S9: Indexes are independent of each other")
   void required_s9_5_indexes_areApart() {
     committed(
         Samples.rows(
@@ -288,7 +289,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: Of two rows for one key in a batch the later counts")
+  @DisplayName("S9: If a batch has two rows for one key, the later row wins")
   void required_s9_6_twoRowsForOneKeyInABatch_theLaterCounts() {
     committed(
         Samples.rows(
@@ -302,7 +303,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: An empty key and an empty value are no absence")
+  @DisplayName("S9: An empty key and an empty value are stored like any other")
   void required_s9_7_emptyValue_isNoAbsence() {
     committed(Samples.rows(IndexRow.put("x", new byte[0], new byte[0])));
     assertRow("x", new byte[0], Optional.of(new byte[0]));
@@ -319,7 +320,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S9: Arrays given out are the caller's")
+  @DisplayName("S9: The caller may modify the returned arrays")
   void required_s9_9_arraysGivenOut_areTheCallersOwn() {
     committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("value"))));
     store.indexes().get("x", ascii("k")).orElseThrow()[0] = 0;
@@ -351,7 +352,7 @@ abstract class StoreReadRules extends Suite {
   }
 
   @Test
-  @DisplayName("S10: forEach visits them in the order of the names' UTF-8 bytes")
+  @DisplayName("S10: forEach visits state records in the order of the names' UTF-8 bytes")
   void required_s10_2_forEach_keepsToThePrefixInTheOrderOfUtf8() {
     // U+FFFD sorts before U+1F33F in UTF-8 and after it in UTF-16.
     List<String> names = List.of("p", "p/a", "p/b", "p/ß", "p/\uFFFD", "p/\uD83C\uDF3F");
@@ -383,7 +384,7 @@ abstract class StoreReadRules extends Suite {
         scan("rows", ascii(prefix), ascii(from), rowsMax).stream()
             .map(key -> new String(key, StandardCharsets.US_ASCII))
             .toList();
-    String stopped = rowsMax < 100 ? ", told to stop after " + rowsMax : "";
+    String stopped = rowsMax < 100 ? ", limited to " + rowsMax : "";
     Check.equal(
         "scan of prefix '" + prefix + "' from '" + from + "'" + stopped, List.of(keys), seen);
   }

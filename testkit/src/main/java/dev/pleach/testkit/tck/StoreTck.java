@@ -26,7 +26,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract of {@link Store}, rule by rule (docs/spec/ports.md). An implementor's test is
+ * Tests an implementation of {@link Store} against the rules in docs/spec/ports.md. An implementor
+ * writes a subclass:
  *
  * <pre>{@code
  * class MyStoreTest extends StoreTck {
@@ -37,28 +38,36 @@ import org.junit.jupiter.api.Test;
  * }
  * }</pre>
  *
- * <p>Rules named {@code required} hold for every store, those named {@code durable} for stores that
- * say {@link #isDurable()}. What a suite inside one process cannot show, S1 and S2 under a crash
- * and S6, is listed in the specification as untested here.
+ * <p>Tests whose names start with {@code required} apply to every store. Tests whose names start
+ * with {@code durable} apply only if {@link #isDurable()} returns true. The specification lists
+ * what a suite in a single process cannot test: S1 and S2 under a crash, and S6.
  */
 public abstract class StoreTck extends StoreReadRules {
   private static final int THREADS = 4;
   private static final int KILLS = 3;
   private static final int COMMITS_PER_KILL = 10;
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected StoreTck() {}
 
-  /** Returns true if what was acknowledged outlives the object; override it if it does not. */
+  /**
+   * Returns true if acknowledged data persists when the store is reopened. Override this method if
+   * the data does not persist.
+   */
   protected boolean isDurable() {
     return true;
   }
 
-  /** The other process makes the subclass anew; where that does not do, this test is skipped. */
+  /**
+   * The child process creates its own instance of the subclass. If that instance cannot open the
+   * store, this test is skipped.
+   */
   @Test
-  @DisplayName("S1: A batch is atomic: after a crash at any moment all of it is there or none")
+  @DisplayName(
+      "S1: A batch is atomic: after a crash at any moment it is stored completely or"
+          + " not at all")
   void durable_s1_1_processIsKilled_everyAcknowledgedBatchIsThereAndNoneInPart() {
-    assumeTrue(isDurable(), "S1 is skipped: the store says that it is not durable");
+    assumeTrue(isDurable(), "S1 is skipped: the store is not durable");
     int committed = 0;
     for (int kill = 0; kill < KILLS; kill++) {
       store.close();
@@ -71,7 +80,7 @@ public abstract class StoreTck extends StoreReadRules {
   @Test
   @DisplayName("S2: When commit returns Committed, the batch survives")
   void durable_s2_1_closedAndOpenedAgain_everythingIsThere() {
-    assumeTrue(isDurable(), "S2 is skipped: the store says that it is not durable");
+    assumeTrue(isDurable(), "S2 is skipped: the store is not durable");
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
     Frontier before = Frontier.EMPTY;
     for (SignedBlock block : chain) {
@@ -95,7 +104,8 @@ public abstract class StoreTck extends StoreReadRules {
 
   @Test
   @DisplayName(
-      "S3: If one expected frontier is not the present one, nothing of the batch is written")
+      "S3: If any expected frontier differs from the current frontier, no part of the"
+          + " batch is written")
   void required_s3_1_expectedHeadsAreStale_nothingIsWrittenAndTheActualOnesAreNamed() {
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 2, 100);
     committed(Samples.update(chain.get(0), Frontier.EMPTY));
@@ -107,7 +117,7 @@ public abstract class StoreTck extends StoreReadRules {
             List.of(StateRecord.put("name", ascii("value"))));
     assertHeadsMoved(stale, Samples.document(1), Samples.frontier(chain.get(0)));
     Check.equal(
-        "contains of a block of the refused batch",
+        "contains() for a block of the rejected batch",
         false,
         store.blocks().contains(chain.get(1).block().cid()));
     assertRow("x", ascii("k"), Optional.empty());
@@ -116,7 +126,8 @@ public abstract class StoreTck extends StoreReadRules {
 
   @Test
   @DisplayName(
-      "S3: If one expected frontier is not the present one, nothing of the batch is written")
+      "S3: If any expected frontier differs from the current frontier, no part of the"
+          + " batch is written")
   void required_s3_2_oneOfSeveralMovesIsStale_noneIsMade() {
     List<SignedBlock> blocks = List.of(Samples.block(1), Samples.block(2), Samples.block(3));
     List<HeadMove> moves = new ArrayList<>();
@@ -125,7 +136,9 @@ public abstract class StoreTck extends StoreReadRules {
     moves.set(1, new HeadMove(stale, Samples.frontier(blocks.get(0)), Frontier.EMPTY));
     assertHeadsMoved(new Batch(blocks, moves, List.of(), List.of()), stale, Frontier.EMPTY);
     assertNoDocument();
-    store.blocks().forEach(block -> Check.that(false, block.cid() + " of it is here"));
+    store
+        .blocks()
+        .forEach(block -> Check.that(false, block.cid() + " of the rejected batch is stored"));
   }
 
   private void assertHeadsMoved(Batch stale, DocumentId document, Frontier actual) {
@@ -134,11 +147,11 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S3: HeadsMoved names the first such document and its heads")
+  @DisplayName("S3: HeadsMoved reports the first document with stale heads and its current heads")
   void required_s3_6_severalMovesAreStale_theFirstIsNamed() {
     SignedBlock block = Samples.block(9);
     List<HeadMove> moves = new ArrayList<>();
-    for (int i = 5; i > 0; i--) { // in no order of the ids
+    for (int i = 5; i > 0; i--) { // not in the order of the ids
       moves.add(new HeadMove(Samples.document(i), Samples.frontier(block), Frontier.EMPTY));
     }
     assertHeadsMoved(
@@ -146,7 +159,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S3: A document without heads expects the empty frontier")
+  @DisplayName("S3: The expected frontier of a document without heads is the empty frontier")
   void required_s3_3_documentThatIsNotHere_movesFromEmptyOnly() {
     SignedBlock block = Samples.block(1);
     DocumentId document = block.block().document();
@@ -157,7 +170,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S3: Heads move only by compare-and-replace")
+  @DisplayName("S3: Heads change only by compare-and-set")
   void required_s3_4_severalThreadsMoveOneDocument_everyMoveStandsOnTheOneBefore() {
     DocumentId document = Samples.document(9);
     InParallel.run(
@@ -173,7 +186,10 @@ public abstract class StoreTck extends StoreReadRules {
     Check.equal("the number of frontiers that were replaced", THREADS * 50, moves);
   }
 
-  /** Each move adds a row under what it replaced: two moves of one frontier would share a row. */
+  /**
+   * Retries a head update until it succeeds. Each update adds a row whose key is the replaced
+   * frontier, so two updates of the same frontier would share one row.
+   */
   private Frontier moveUntilItFits(DocumentId document, Frontier first, Frontier next) {
     Frontier expected = first;
     for (int attempt = 0; attempt < 100_000; attempt++) {
@@ -190,7 +206,9 @@ public abstract class StoreTck extends StoreReadRules {
         return next;
       }
     }
-    throw new AssertionError("100,000 moves, each from the heads that commit named, never fitted");
+    throw new AssertionError(
+        "100,000 head updates were rejected, although each expected the heads that"
+            + " commit had reported");
   }
 
   private List<String> rows(String index) {
@@ -215,7 +233,9 @@ public abstract class StoreTck extends StoreReadRules {
         1,
         number -> {
           Check.equal(
-              "contains of a committed block", true, store.blocks().contains(block.block().cid()));
+              "contains() for a committed block",
+              true,
+              store.blocks().contains(block.block().cid()));
           assertHolds("committed block", block);
           Check.equal(
               "the heads", Samples.frontier(block), store.heads().heads(block.block().document()));
@@ -225,7 +245,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S4: A batch is visible to no read partly")
+  @DisplayName("S4: No read sees only part of a batch")
   void required_s4_2_readWhileOthersCommit_seesNoPartOfABatch() {
     AtomicBoolean done = new AtomicBoolean();
     InParallel.run(
@@ -271,7 +291,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S4: One scan sees one moment")
+  @DisplayName("S4: A scan sees a consistent snapshot")
   void required_s4_3_committedDuringAScan_theScanDoesNotSeeIt() {
     commitEqualRows(1);
     SignedBlock first = Samples.block(1);
@@ -316,29 +336,29 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S5: A signature that comes later is added")
+  @DisplayName("S5: A signature that arrives later is added to the stored block")
   void required_s5_2_signatureThatComesLater_isAdded() {
     SignedBlock block = Samples.block(1);
     committed(Samples.blocks(Samples.unsigned(block)));
     assertHolds("block without signature", Samples.unsigned(block));
     committed(Samples.blocks(block));
-    assertHolds("block whose signature came later", block);
+    assertHolds("block whose signature arrived later", block);
   }
 
   @Test
-  @DisplayName("S5: A signature that is there is never lost to a block without")
+  @DisplayName("S5: Writing a block without a signature does not remove its stored signature")
   void required_s5_3_signatureThatIsThere_isNotLostToABlockWithout() {
     SignedBlock block = Samples.block(1);
     committed(Samples.blocks(block));
     committed(Samples.blocks(Samples.unsigned(block)));
-    assertHolds("block that came again without signature", block);
+    assertHolds("block that was rewritten without signature", block);
     SignedBlock other = Samples.block(2);
     committed(Samples.blocks(other, Samples.unsigned(other)));
-    assertHolds("block that came again without signature in one batch", other);
+    assertHolds("block that was rewritten without signature in the same batch", other);
   }
 
   @Test
-  @DisplayName("S11: A visitor may call the store, commit too")
+  @DisplayName("S11: A visitor may call any store method, including commit")
   void required_s11_1_visitors_mayReadAndCommit() {
     SignedBlock block = Samples.block(1);
     committed(Samples.update(block, Frontier.EMPTY));
@@ -371,7 +391,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S12: After it every call throws StoreException")
+  @DisplayName("S12: After close, every call throws StoreException")
   void required_s12_2_afterClose_everyCallThrowsStoreException() {
     SignedBlock block = Samples.block(1);
     committed(Samples.update(block, Frontier.EMPTY));
@@ -393,7 +413,7 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S12: close may come while others work: they finish or get a StoreException")
+  @DisplayName("S12: Calls that run concurrently with close complete or throw StoreException")
   void required_s12_3_closeWhileOthersWork_theyFinishOrGetStoreException() {
     AtomicInteger commits = new AtomicInteger();
     AtomicBoolean closing = new AtomicBoolean();
@@ -443,7 +463,7 @@ public abstract class StoreTck extends StoreReadRules {
       List<SignedBlock> chain = Samples.chain(number, Samples.document(number), 50, 200);
       chain.forEach(block -> assertHolds("block that one of several threads committed", block));
       Check.equal(
-          "heads that one of several threads moved",
+          "heads that one of several threads updated",
           Samples.frontier(chain.get(49)),
           store.heads().heads(Samples.document(number)));
     }
@@ -451,7 +471,7 @@ public abstract class StoreTck extends StoreReadRules {
 
   @Test
   @DisplayName(
-      "S14: Of blocks that a batch drops none need stay. Whatever else is in the store stays")
+      "S14: The store may delete the blocks that a batch drops, and retains all other data")
   void required_s14_1_someBlocksAreDropped_theOthersStayAndTheirNamesAreFreeAgain() {
     List<SignedBlock> chain = Samples.chain(1, Samples.document(1), 20, 100);
     Frontier before = Frontier.EMPTY;
@@ -471,7 +491,8 @@ public abstract class StoreTck extends StoreReadRules {
   }
 
   @Test
-  @DisplayName("S15: compact changes nothing that a read sees, while others commit too")
+  @DisplayName(
+      "S15: compact does not change the result of any read, even during concurrent commits")
   void required_s15_1_compactedWhileOthersCommit_allStaysAndNothingComesBack() {
     committed(Samples.rows(IndexRow.put("x", ascii("k"), ascii("v"))));
     committed(Samples.rows(IndexRow.delete("x", ascii("k"))));

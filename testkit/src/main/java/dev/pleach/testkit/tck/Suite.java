@@ -2,6 +2,8 @@ package dev.pleach.testkit.tck;
 
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What all suites share: a failure names its rule. */
+/**
+ * The base class of all contract suites, which makes every failure message state the violated rule.
+ */
 @ExtendWith(NamesItsRule.class)
 abstract class Suite {}

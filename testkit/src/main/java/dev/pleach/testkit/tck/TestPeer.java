@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A started transport, and what it heard; its state is guarded by the witness. */
+/**
+ * Starts a transport under test and records its connections. All state is guarded by the lock of
+ * the contract monitor.
+ */
 final class TestPeer implements TransportListener {
   private final String name;
   private final Transport transport;
@@ -37,11 +40,12 @@ final class TestPeer implements TransportListener {
 
   PeerAddress address() {
     List<PeerAddress> addresses = transport.listenAddresses();
-    Check.that(!addresses.isEmpty(), "a started transport should have a listen address, has none");
+    Check.that(
+        !addresses.isEmpty(), "a started transport should have a listen address but has none");
     return addresses.get(0);
   }
 
-  /** Runs inside every later call of {@code connected}. */
+  /** Sets an action that runs inside every later call of {@code connected}. */
   void whileConnecting(Runnable action) {
     whileConnecting = action;
   }
@@ -52,12 +56,14 @@ final class TestPeer implements TransportListener {
     synchronized (witness) {
       if (openEar(connection.remote()).isPresent()) {
         witness.breach(
-            "T1: Between two peers at most one is open: a second connection was reported at "
+            "T1: At most one connection is open between two peers: a second connection was"
+                + " reported at "
                 + name
                 + " while the first had not closed");
       }
       if (connection.remote().equals(id())) {
-        witness.breach("T1: A dial of an address where we ourselves are fails: it connected");
+        witness.breach(
+            "T1: A dial of the local peer's own address fails: the transport connected to itself");
       }
       ears.add(ear);
       witness.hear();
@@ -80,14 +86,17 @@ final class TestPeer implements TransportListener {
     }
   }
 
-  /** Returns the open connection to a peer, once it is there. */
+  /** Waits for an open connection to the peer, and returns the listener of that connection. */
   Ear ear(TestPeer remote) {
     witness.await(
         "connection to " + remote + " reported at " + this, () -> openEar(remote.id()).isPresent());
     return openEar(remote.id()).orElseThrow();
   }
 
-  /** Dials and waits; the result must be the peer, and its connection reported by then. */
+  /**
+   * Dials a peer and waits for the result. The dial must return that peer, and the connection must
+   * have been reported before the dial completes.
+   */
   Ear dial(TestPeer remote) {
     awaitDial(remote, transport.dial(remote.address()).toCompletableFuture());
     return openEar(remote.id())
@@ -99,7 +108,7 @@ final class TestPeer implements TransportListener {
                         + " completed, and connected had not been called"));
   }
 
-  /** Waits until a dial of somebody who is there completes. */
+  /** Waits until the dial of a listening peer completes successfully. */
   void awaitDial(TestPeer remote, CompletableFuture<PeerId> dial) {
     witness.awaitEnd("end of the dial of " + remote + ", who listens", dial);
     try {

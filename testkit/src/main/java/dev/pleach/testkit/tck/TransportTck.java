@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The contract of {@link Transport}, rule by rule (docs/spec/ports.md). An implementor's test is
+ * Tests an implementation of {@link Transport} against the rules in docs/spec/ports.md. An
+ * implementor writes a subclass:
  *
  * <pre>{@code
  * class MyTransportTest extends TransportTck {
@@ -29,37 +30,41 @@ import org.junit.jupiter.api.Timeout;
  * }
  * }</pre>
  *
- * <p>A failure names the rule, its sentence and what happened. Every test also watches rules T1
- * (one connection a pair) and T3 (calls of the listeners) throughout. What this suite cannot show
- * is listed in the specification.
+ * <p>A failure message states the number and sentence of the rule, and what happened. Every test
+ * also monitors rules T1 (one connection per pair of peers) and T3 (listener calls) throughout. The
+ * specification lists what this suite cannot test.
  */
 @Timeout(300)
 public abstract class TransportTck extends PeerSuite {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int BULK_BYTES = 16 << 20;
 
-  /** What may be under way to a receiver that has stopped, in all buffers together. */
+  /**
+   * The maximum bytes in flight, in all buffers together, to a receiver that has stopped consuming.
+   */
   private static final int BUFFERED_BYTES_MAX = 16 << 20;
 
   private static final int IGNORED_BYTES_MAX = 64 << 20;
   private static final String DIAL_FAILS =
-      "T1: A dial of an address where another peer, nobody or we ourselves are, or of another form,"
-          + " fails";
+      "T1: If the address is unsupported, or belongs to a different peer, to no peer"
+          + " or to the local peer, the dial fails";
 
-  /** Made by an implementor's subclass. */
+  /** Constructor for the subclass of an implementor. */
   protected TransportTck() {}
 
   /**
-   * Returns a transport, not started, that will listen where the others of this test can dial it:
-   * on the loopback interface, on a port of the system's choice. The suite closes it.
+   * Creates a transport that has not been started. The transport must listen where the other
+   * transports of the test can dial it: on the loopback interface, on a port that the system
+   * chooses. The suite closes the transport.
    */
   @Override
   protected abstract Transport create(SigningKey key);
 
   /**
-   * Returns how long to wait for a dial to fail: 30 s, unless overridden. For what must follow at
-   * once, such as a frame or the end of a connection, the suite waits until nothing has been heard
-   * for 8 s; override this for a slow medium or machine, and it holds there too.
+   * Returns how long the suite waits for a dial to fail, which is 30 s by default. For events that
+   * must follow immediately, such as a frame or the closing of a connection, the suite by default
+   * waits until no event has occurred for 8 s. Override this method for a slow medium or machine;
+   * the returned duration then replaces both timeouts.
    */
   protected Duration patience() {
     return PATIENCE;
@@ -70,13 +75,16 @@ public abstract class TransportTck extends PeerSuite {
     return patience().equals(PATIENCE) ? Patience.begin() : Patience.of(patience());
   }
 
-  /** Returns an address with another peer's id in it; override it if ids are not written so. */
+  /**
+   * Returns the address with the peer id replaced by another peer id. Override this method if
+   * addresses do not contain the id in the form {@code /p2p/ID}.
+   */
   protected PeerAddress withPeer(PeerAddress address, PeerId was, PeerId other) {
     return new PeerAddress(address.text().replace("/p2p/" + was, "/p2p/" + other));
   }
 
   @Test
-  @DisplayName("T1: Exactly one end says that it dialled")
+  @DisplayName("T1: Exactly one end reports that it dialled")
   void required_t1_1_dial_connectsTwoProvenPeersAndTellsWhoDialled() {
     Check.equal("Alice's peer id", new PeerId(Samples.key(1).publicKey()), alice().id());
     Connection there = alice().dial(bob()).connection();
@@ -92,7 +100,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T1: If both dial at once, exactly one stays")
+  @DisplayName("T1: If both peers dial at once, exactly one connection remains")
   void required_t1_2_bothDialAtOnce_exactlyOneConnectionStays() {
     for (int round = 0; round < 10; round++) {
       CompletableFuture<PeerId> first =
@@ -101,15 +109,17 @@ public abstract class TransportTck extends PeerSuite {
           bob().transport().dial(alice().address()).toCompletableFuture();
       alice().awaitDial(bob(), first);
       bob().awaitDial(alice(), second);
-      witness.await("one connection that both ends hold", () -> holdTheSame(alice(), bob()));
+      witness.await(
+          "single connection that is open at both ends", () -> holdTheSame(alice(), bob()));
       exchange(alice(), bob());
       endConnection(alice(), bob());
     }
   }
 
   /**
-   * Each side dialled one of two crossing connections, so the ends of one and the same differ.
-   * Until a side has heard which of them stays, it may hold the other.
+   * Returns true if both peers have the same connection open. Each peer dialled one of two
+   * simultaneous connections, so exactly one end of the same connection is the dialler. Until a
+   * peer learns which connection remains, the peer may have the other connection open.
    */
   private static boolean holdTheSame(TestPeer one, TestPeer other) {
     Optional<Ear> there = one.openEar(other.id());
@@ -156,8 +166,11 @@ public abstract class TransportTck extends PeerSuite {
   @DisplayName(DIAL_FAILS)
   void required_t1_7_addressOfAnotherForm_isNotDialled() {
     PeerAddress strange = new PeerAddress("no address of any transport");
-    Check.equal("canDial of '" + strange + "'", false, alice().transport().canDial(strange));
-    Check.equal("canDial of its own", true, alice().transport().canDial(alice().address()));
+    Check.equal("canDial() for '" + strange + "'", false, alice().transport().canDial(strange));
+    Check.equal(
+        "canDial() for the transport's own address",
+        true,
+        alice().transport().canDial(alice().address()));
     assertDialFails(alice(), strange);
   }
 
@@ -167,7 +180,9 @@ public abstract class TransportTck extends PeerSuite {
     Transport transport = create(Samples.key(1));
     Check.equal("listenAddresses before start", List.of(), transport.listenAddresses());
     transport.close();
-    Check.that(!peer(2).transport().listenAddresses().isEmpty(), "after start there are none");
+    Check.that(
+        !peer(2).transport().listenAddresses().isEmpty(),
+        "there are no listen addresses after start");
   }
 
   private void assertDialFails(TestPeer from, PeerAddress address) {
@@ -186,11 +201,11 @@ public abstract class TransportTck extends PeerSuite {
               + " should fail with a TransportException that names the address, not with "
               + failure);
     }
-    Check.equal("the number of connections after it", before, from.connectionCount());
+    Check.equal("the number of connections after the failed dial", before, from.connectionCount());
   }
 
   @Test
-  @DisplayName("T2: Frames arrive whole, in order, at most once")
+  @DisplayName("T2: Frames arrive intact, in order, at most once")
   void required_t2_1_sixteenMebibytesBothWaysAtOnce_arriveWholeAndInOrder() {
     Ear there = alice().dial(bob());
     Ear here = bob().ear(alice());
@@ -220,7 +235,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T2: Frames of 1 to frameBytesMax bytes arrive whole")
+  @DisplayName("T2: Frames of 1 to frameBytesMax bytes arrive intact")
   void required_t2_2_shortestAndLongestFrame_arrive() {
     Ear there = alice().dial(bob());
     int longest = there.connection().frameBytesMax();
@@ -235,7 +250,9 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T2: Empty and longer ones are refused with IllegalArgumentException and do no harm")
+  @DisplayName(
+      "T2: Empty and oversized frames are rejected with IllegalArgumentException and"
+          + " have no effect")
   void required_t2_3_emptyAndOverlongFrame_areRefusedAndDoNoHarm() {
     Ear there = alice().dial(bob());
     Connection connection = there.connection();
@@ -249,7 +266,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T2: Frames arrive whole, in order, at most once")
+  @DisplayName("T2: Frames arrive intact, in order, at most once")
   void required_t2_4_tenThousandSmallFrames_arriveInOrder() {
     List<byte[]> frames = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
@@ -260,7 +277,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T3: What arrives while connected still runs waits for it")
+  @DisplayName("T3: Frames that arrive while connected runs are delivered after it returns")
   void required_t3_1_framesSentWhileTheOtherEndIsStillConnecting_waitForIt() {
     CountDownLatch sent = new CountDownLatch(1);
     bob().whileConnecting(() -> InParallel.awaitBriefly(sent));
@@ -272,14 +289,14 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T3: closed comes exactly once at each end, nothing after it")
+  @DisplayName("T3: closed is called exactly once at each end, and no call follows it")
   void required_t3_2_closedByOneEnd_bothHearItOnce() {
     endConnection(alice(), bob());
     reconnectAndExchange(alice(), bob());
   }
 
   @Test
-  @DisplayName("T3: closed comes exactly once at each end, nothing after it")
+  @DisplayName("T3: closed is called exactly once at each end, and no call follows it")
   void required_t3_3_closedUnderLoad_nothingIsHeardAfterwards() {
     for (int round = 0; round < 5; round++) {
       Ear there = alice().dial(bob());
@@ -320,7 +337,7 @@ public abstract class TransportTck extends PeerSuite {
     here.whileInFrame(
         () -> {
           second.countDown();
-          InParallel.awaitBriefly(second); // until another call has come in, which must not be
+          InParallel.awaitBriefly(second); // waits for an overlapping call (a violation)
           here.whileInFrame(() -> {});
         });
     List<byte[]> frames = List.of(new byte[] {1}, new byte[] {2}, new byte[] {3});
@@ -329,7 +346,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T3: After the end the connection's methods do nothing")
+  @DisplayName("T3: The methods of a closed connection do nothing")
   void required_t3_5_usedAfterItsEnd_aConnectionDoesNothing() {
     Ear there = alice().dial(bob());
     Ear here = bob().ear(alice());
@@ -347,7 +364,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T4: Who does not say consumed blocks the sender within 16 MiB")
+  @DisplayName("T4: A receiver that does not call consumed blocks the sender within 16 MiB")
   void required_t4_1_receiverStops_theSenderIsBlockedUntilItGoesOn() {
     Ear there = alice().dial(bob());
     Ear here = bob().ear(alice());
@@ -384,7 +401,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T4: Who ignores the signal is cut off within 64 MiB")
+  @DisplayName("T4: A sender that ignores back-pressure is disconnected within 64 MiB")
   void required_t4_2_senderIgnoresTheSignal_itIsCutOff() {
     Ear there = alice().dial(bob());
     Ear here = bob().ear(alice());
@@ -396,11 +413,12 @@ public abstract class TransportTck extends PeerSuite {
     awaitClosed(there, here);
     long heard = here.frameCount() * (long) frameBytes;
     Check.that(
-        heard <= BUFFERED_BYTES_MAX, heard + " bytes came to an end that had consumed nothing");
+        heard <= BUFFERED_BYTES_MAX,
+        heard + " bytes arrived at a receiver that had consumed nothing");
   }
 
   @Test
-  @DisplayName("T4: Who does not say consumed blocks only that sender")
+  @DisplayName("T4: A receiver that does not call consumed blocks only that sender")
   void required_t4_3_oneReceiverStops_theOthersAreServed() {
     Ear toBob = alice().dial(bob());
     bob().ear(alice()).stopConsuming();
@@ -410,7 +428,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T5: After an end, of a connection or of a whole transport, peers connect again")
+  @DisplayName("T5: Peers can reconnect after a connection or an entire transport has closed")
   void required_t5_1_afterTheEnd_theyConnectAgain() {
     for (int round = 0; round < 5; round++) {
       reconnectAndExchange(round % 2 == 0 ? alice() : bob(), round % 2 == 0 ? bob() : alice());
@@ -426,7 +444,7 @@ public abstract class TransportTck extends PeerSuite {
     for (int n = 0; n < 3; n++) {
       exchange(three.get(n), three.get((n + 1) % 3));
     }
-    // Not sooner: who is dialled may hear of a connection after the one who dialled.
+    // Checked only now, because the acceptor may report a connection later than the dialler.
     three.forEach(
         peer ->
             Check.equal(
@@ -435,8 +453,8 @@ public abstract class TransportTck extends PeerSuite {
 
   @Test
   @DisplayName(
-      "T5: close of a transport ends its connections at both ends, lets none begin, and may be"
-          + " repeated")
+      "T5: close of a transport closes its connections at both ends, prevents new"
+          + " connections, and may be repeated")
   void required_t5_3_transportCloses_itsConnectionsEndAndNoneBegins() {
     List<Ear> ears = new ArrayList<>();
     for (TestPeer other : List.of(bob(), carol())) {
@@ -454,7 +472,7 @@ public abstract class TransportTck extends PeerSuite {
   }
 
   @Test
-  @DisplayName("T5: After an end, of a connection or of a whole transport, peers connect again")
+  @DisplayName("T5: Peers can reconnect after a connection or an entire transport has closed")
   void required_t5_4_peerComesBackAsANewTransport_itIsReachedAgain() {
     TestPeer first = peer(2);
     Ear there = alice().dial(first);
@@ -469,7 +487,7 @@ public abstract class TransportTck extends PeerSuite {
     exchange(from, to);
   }
 
-  /** Sends a frame each way, connecting first if need be. */
+  /** Sends one frame in each direction, and connects the peers first if necessary. */
   private static void exchange(TestPeer one, TestPeer other) {
     if (one.openEar(other.id()).isEmpty()) {
       one.dial(other);

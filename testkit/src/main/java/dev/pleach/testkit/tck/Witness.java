@@ -7,9 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Knows all that the peers of one test hear. It waits for what must be heard, and gives up as soon
- * as a rule is broken, whichever the test is about, or once nothing is heard at all any more. Its
- * lock guards what the peers remember.
+ * Tracks the events and rule violations of all peers in one test, and lets the test wait for
+ * expected events. A wait fails as soon as any rule is violated, even a rule that the test is not
+ * about, or when no event has occurred within the timeout. The lock of this object guards the state
+ * that the peers record.
  */
 final class Witness {
   private final Supplier<Patience> patience;
@@ -17,34 +18,39 @@ final class Witness {
   private long heard;
 
   /**
-   * Listens for a test.
+   * Creates a monitor for one test.
    *
-   * @param patience how long nothing may be heard
+   * @param patience supplies the timeout for waiting without any event
    */
   Witness(Supplier<Patience> patience) {
     this.patience = patience;
   }
 
-  /** Something was heard: whoever waits looks again. */
+  /** Records that an event occurred, and wakes up the waiting threads. */
   synchronized void hear() {
     heard++;
     notifyAll();
   }
 
-  /** Notes a broken rule: its number, its sentence, and what happened. */
+  /**
+   * Records a violation. The message contains the number and sentence of the rule, and what
+   * happened.
+   */
   synchronized void breach(String what) {
     breaches.add(what);
     notifyAll();
   }
 
-  /** Fails with the first rule that was broken, if one was. */
+  /** Throws the first recorded violation, if there is one. */
   synchronized void judge() {
     if (!breaches.isEmpty()) {
       throw new AssertionError(breaches.get(0));
     }
   }
 
-  /** Waits until what was heard makes the condition true; it is looked at under the lock. */
+  /**
+   * Waits until the condition is true. The condition is evaluated under the lock of this monitor.
+   */
   void await(String what, BooleanSupplier condition) {
     await(() -> what, condition);
   }
@@ -58,7 +64,8 @@ final class Witness {
     long before = heard;
     for (judge(); !condition.getAsBoolean(); judge()) {
       if (limit.isOver()) {
-        throw new AssertionError("in " + limit + " of silence there was no " + what.get());
+        throw new AssertionError(
+            "after " + limit + " without any event, there was no " + what.get());
       }
       try {
         wait(Patience.LOOK_MILLIS);
@@ -76,7 +83,7 @@ final class Witness {
     judge();
   }
 
-  /** Waits for the end of a dial, good or bad. */
+  /** Waits until a dial completes, successfully or not. */
   void awaitEnd(String what, CompletableFuture<?> dial) {
     awaitEnd(what, dial, patience.get());
   }
