@@ -12,7 +12,7 @@
 
   <artifactId>pleach-testkit</artifactId>
   <name>Pleach testkit</name>
-  <description>Contract suites for ports, laws for data types, arbitraries, wrappers that judge.</description>
+  <description>Contract test suites for ports, property tests for data types, generators and asserting wrappers.</description>
 
   <dependencies>
     <dependency>

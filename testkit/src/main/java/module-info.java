@@ -1,6 +1,9 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Contract suites for ports, laws for data types, arbitraries, wrappers that judge. */
+/**
+ * Provides contract test suites for ports, property tests for data types, jqwik generators, and
+ * port wrappers that detect contract violations.
+ */
 @NullMarked
 module dev.pleach.testkit {
   requires static transitive org.jspecify;
@@ -16,7 +19,7 @@ module dev.pleach.testkit {
   exports dev.pleach.testkit.laws;
   exports dev.pleach.testkit.tck;
 
-  // The suites' methods are package-private, as JUnit likes them.
+  // JUnit needs reflective access, because the test methods of the suites are package-private.
   opens dev.pleach.testkit.laws;
   opens dev.pleach.testkit.tck;
 }

@@ -1,2 +1,5 @@
-/** Contract suites for ports, laws for data types, arbitraries, wrappers that judge. */
+/**
+ * Provides contract test suites for ports, property tests for data types, jqwik generators, and
+ * port wrappers that detect contract violations.
+ */
 package dev.pleach.testkit;
