@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the search for a difference needs of a block: its place in the graph, without the payload.
+ * The position of a block in the graph, without the payload. The header is enough to compute the
+ * difference between two replicas.
  *
- * @param cid its name
- * @param author whose block it is
- * @param seq its number in the author's chain
- * @param height its height
+ * @param cid the CID of the block
+ * @param author the author of the block
+ * @param seq the sequence number of the block in the author's chain
+ * @param height the height of the block
  * @param back the author's previous block, if any
- * @param parents its parents without {@code back}
+ * @param parents the parents of the block, excluding {@code back}
  */
 public record BlockHeader(
     Cid cid, AuthorId author, long seq, long height, Optional<Cid> back, List<Cid> parents) {
-  /** The order of packs, the same as {@link Block#TOPOLOGICAL}. */
+  /** The order of blocks in a pack, which is the same as {@link Block#TOPOLOGICAL}. */
   public static final Comparator<BlockHeader> TOPOLOGICAL =
       Comparator.comparingLong(BlockHeader::height)
           .thenComparing(BlockHeader::author)
@@ -39,7 +40,7 @@ public record BlockHeader(
         block.cid(), block.author(), block.seq(), block.height(), block.back(), block.parents());
   }
 
-  /** Returns the parents, then {@code back} if there is one. */
+  /** Returns the parents, followed by {@code back} if the block has one. */
   public List<Cid> links() {
     if (back.isEmpty()) {
       return parents;
@@ -49,7 +50,7 @@ public record BlockHeader(
     return links;
   }
 
-  /** Returns the tip that this block is while nothing points back at it. */
+  /** Returns this block as a tip. A block is a tip as long as no block has it as {@code back}. */
   public Tip tip() {
     return new Tip(author, seq, cid);
   }

@@ -9,16 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Blocks that a peer sent, for the intake to judge and store. The session waits for the {@link
- * DeliveryResult} of the same number, and the peer's credit waits with it.
+ * A batch of blocks from a peer that the replica must validate and store. The session waits for the
+ * {@link DeliveryResult} with the same number, and does not return flow-control credit to the peer
+ * until then.
  *
- * @param number names the delivery within its session
+ * @param number identifies the delivery within its session
  * @param scope a scope that this replica and the peer share
- * @param document the document that the blocks were sent for; each block must say the same
- * @param name what the document's id derives from, already checked against the id; empty if the
- *     document is known here
- * @param origin how the blocks came
- * @param records the blocks in the peer's order, an honest peer's being topological; may be empty
+ * @param document the document that the blocks were sent for; each block must name the same
+ *     document
+ * @param name the name from which the document id is derived, already checked against the id; empty
+ *     if the document is known locally
+ * @param origin the way in which the blocks arrived
+ * @param records the blocks in the order sent, which is topological if the peer is honest; may be
+ *     empty
  */
 public record Delivery(
     long number,
@@ -28,13 +31,16 @@ public record Delivery(
     Origin origin,
     List<PackRecord> records) {
 
-  /** How blocks came; it decides how much room the pending ones may take. */
+  /** The way in which blocks arrived. The origin determines the quota for pending blocks. */
   public enum Origin {
-    /** In answer to what this side asked for, or in an exchange of heads that it takes part in. */
+    /**
+     * The blocks answer a local request, or belong to a head exchange in which this side
+     * participates.
+     */
     EXCHANGE,
-    /** A whole document that the peer pushes because this side does not know it. */
+    /** The peer pushed a complete document because this side does not know the document. */
     NEW_DOCUMENT,
-    /** A live push, unasked. */
+    /** The peer pushed newly written blocks without a request. */
     PUSH
   }
 
@@ -44,9 +50,9 @@ public record Delivery(
   }
 
   /**
-   * A delivery as any other.
+   * Creates a delivery and ignores {@code accused}.
    *
-   * @deprecated nobody is accused: leave {@code accused} away
+   * @deprecated authors are no longer accused of forks; omit {@code accused}
    */
   @Deprecated
   public Delivery(
@@ -61,9 +67,9 @@ public record Delivery(
   }
 
   /**
-   * Returns nobody.
+   * Returns an empty set.
    *
-   * @deprecated an author's blocks count on whatever branch
+   * @deprecated the blocks of an author take effect on every branch of a fork
    */
   @Deprecated
   public Set<AuthorId> accused() {

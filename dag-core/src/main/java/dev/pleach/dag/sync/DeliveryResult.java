@@ -7,23 +7,26 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What became of a {@link Delivery}, told once everything in it that can be durable is durable.
+ * The result of a {@link Delivery}, reported once every block of the delivery that can be stored is
+ * durable.
  *
- * <p>Blocks that were here before count as nothing. Blocks that wait for parents or for a later
- * signature are pending: not rejected and not added.
+ * <p>Blocks that were already stored are not counted. Blocks that wait for their parents or for a
+ * later signature are pending: they are neither rejected nor added.
  *
  * @param number the number of the delivery
- * @param added blocks that became durable by it, pending ones of earlier deliveries included
- * @param missing what blocks of this delivery that are pending stand on, at first or at further
- *     hand, and that is nowhere here: fit to be asked of the peer that sent them; at most {@link
- *     #MISSING_MAX}, the rest is asked for later
- * @param rejections verdicts on blocks of this delivery
- * @param isRefused true if this side could not take the delivery for a reason of its own (store
- *     failure, no room); the exchange then backs off and blames nobody
+ * @param added the number of blocks that became durable, including pending blocks of earlier
+ *     deliveries
+ * @param missing the blocks that the pending blocks of this delivery depend on, directly or
+ *     indirectly, and that are absent locally. They can be requested from the peer that sent the
+ *     delivery. The list has at most {@link #MISSING_MAX} entries; further blocks are requested
+ *     later.
+ * @param rejections the rejections of blocks of this delivery
+ * @param isRefused true if this side could not accept the delivery for a local reason (a store
+ *     failure or lack of space); the exchange then backs off and does not blame the peer
  */
 public record DeliveryResult(
     long number, int added, List<Cid> missing, List<Rejection> rejections, boolean isRefused) {
-  /** Most entries of {@link #missing}. */
+  /** The maximum number of entries in {@link #missing}. */
   public static final int MISSING_MAX = 1_024;
 
   /** Checks the bounds. */
@@ -36,9 +39,9 @@ public record DeliveryResult(
   }
 
   /**
-   * A result as any other.
+   * Creates a result and ignores {@code alone}.
    *
-   * @deprecated no block is left alone: leave {@code alone} away
+   * @deprecated no block is excluded because of a fork; omit {@code alone}
    */
   @Deprecated
   public DeliveryResult(
@@ -52,21 +55,21 @@ public record DeliveryResult(
   }
 
   /**
-   * Returns nobody.
+   * Returns an empty set.
    *
-   * @deprecated an author's blocks count on whatever branch
+   * @deprecated the blocks of an author take effect on every branch of a fork
    */
   @Deprecated
   public Set<AuthorId> alone() {
     return Set.of();
   }
 
-  /** Returns the result of a delivery of which so many blocks were new and all went well. */
+  /** Returns the result of a successful delivery that added the given number of new blocks. */
   public static DeliveryResult stored(long number, int added) {
     return new DeliveryResult(number, added, List.of(), List.of(), false);
   }
 
-  /** Returns the result of a delivery that this side could not take. */
+  /** Returns the result of a delivery that this side could not accept. */
   public static DeliveryResult refused(long number) {
     return new DeliveryResult(number, 0, List.of(), List.of(), true);
   }

@@ -8,13 +8,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All blocks of a document, one by one. */
+/** Iterates over the blocks of a document in topological order. */
 public final class DocumentBlocks {
   private DocumentBlocks() {}
 
   /**
-   * Visits every block in the order of packs, ancestors before descendants. What is held meanwhile
-   * grows with the number of authors, not of blocks.
+   * Visits every block in pack order, ancestors before descendants. Memory use grows with the
+   * number of authors, not with the number of blocks.
    */
   public static void forEach(DocumentView view, Consumer<? super SignedBlock> visitor) {
     Iterator<SignedBlock> blocks = above(view, List.of());
@@ -24,9 +24,11 @@ public final class DocumentBlocks {
   }
 
   /**
-   * Returns the blocks that are there now, in the same order; each is read when its turn comes.
+   * Returns the blocks that the document currently contains, in pack order. Each block is read only
+   * when the iterator reaches it.
    *
-   * @param tips of an earlier time: they are left out, with their authors' blocks before them
+   * @param tips the tips of an earlier state; these blocks and the earlier blocks of their author
+   *     chains are omitted
    */
   public static Iterator<SignedBlock> above(DocumentView view, List<Cid> tips) {
     SendPlan plan = new SendPlan(view);
@@ -41,7 +43,8 @@ public final class DocumentBlocks {
       public SignedBlock next() {
         Cid cid = plan.next().orElseThrow().cid();
         return view.block(cid)
-            .orElseThrow(() -> new IllegalStateException("block " + cid + " has vanished"));
+            .orElseThrow(
+                () -> new IllegalStateException("block " + cid + " is no longer in the document"));
       }
     };
   }

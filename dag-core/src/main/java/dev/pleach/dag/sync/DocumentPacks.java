@@ -26,12 +26,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Blocks of a document as packs that stand for themselves, for whoever carries them in another way
- * than a {@link PeerSession}. A pack is the DAG-CBOR list {@code [root type, idHash(32), enc,
- * rawLen, body, sigs]}, whose last four are those of the message PACK (docs/spec/wire.md).
+ * Encodes and decodes the blocks of a document as self-contained packs, for callers that transfer
+ * blocks without a {@link PeerSession}. A pack is the DAG-CBOR list {@code [root type, idHash(32),
+ * enc, rawLen, body, sigs]}. The last four fields are those of the PACK message
+ * (docs/spec/wire.md).
  */
 public final class DocumentPacks {
-  /** Longest pack. */
+  /** The maximum length of a pack in bytes. */
   public static final int BYTES_MAX = 327_680;
 
   private static final int FIELDS = 6;
@@ -41,7 +42,7 @@ public final class DocumentPacks {
 
   private DocumentPacks() {}
 
-  /** What a pack holds; whether these are blocks that may come in is for the intake to judge. */
+  /** The decoded contents of a pack. The blocks have not been validated. */
   public record Part(DocumentName name, List<PackRecord> records) {
     /** Copies the list. */
     public Part {
@@ -50,11 +51,11 @@ public final class DocumentPacks {
   }
 
   /**
-   * Lays blocks out as few packs, ancestors before descendants. Signatures go along where they are
-   * needed; blocks of which the author's next signed one is not among these stay unproven until
-   * that comes.
+   * Encodes blocks into a small number of packs, ancestors before descendants. Signatures are
+   * included where they are needed. If the author's next signed block is not among the given
+   * blocks, the blocks before it remain unauthenticated until that block arrives.
    *
-   * @param blocks of this document, each once, in any order
+   * @param blocks blocks of this document, without duplicates, in any order
    */
   public static List<byte[]> write(DocumentName name, Collection<SignedBlock> blocks) {
     DocumentView view = new Listed(name, blocks);
@@ -78,9 +79,9 @@ public final class DocumentPacks {
   }
 
   /**
-   * Takes a stranger's pack apart.
+   * Decodes a pack from an untrusted source.
    *
-   * @param scope that the document is in
+   * @param scope the scope that contains the document
    */
   public static Decoded<Part> read(ScopeId scope, byte[] pack) {
     return DagCbor.decodeOpen(
@@ -97,7 +98,7 @@ public final class DocumentPacks {
         || !(list.values().get(4) instanceof Value.ByteString body)
         || !(list.values().get(5) instanceof Value.ByteString signatures)
         || idHash.length() != ID_BYTES) {
-      throw new MalformedException("a pack of another form");
+      throw new MalformedException("the pack does not have the expected fields");
     }
     int rootType = (int) within(root, 0xff);
     DocumentName name = new DocumentName(scope, rootType, Digest.of(idHash.bytes()));
@@ -106,7 +107,7 @@ public final class DocumentPacks {
             within(enc, 0xff), within(rawLength, 1 << 30), body.bytes(), signatures.bytes());
     if (!read.isSpoken()) {
       throw new MalformedException(
-          "a pack of encoding " + read.enc() + ", which a later release knows");
+          "the pack has encoding " + read.enc() + ", which requires a later release");
     }
     Decoded<List<PackRecord>> records = read.read(name.documentId());
     records
@@ -122,12 +123,12 @@ public final class DocumentPacks {
     if (number.big().signum() < 0
         || number.big().bitLength() > 62
         || number.big().longValue() > max) {
-      throw new MalformedException("a pack with the number " + number.big());
+      throw new MalformedException("the pack contains the out-of-range number " + number.big());
     }
     return number.big().longValue();
   }
 
-  /** Some blocks of a document, as what lays packs out reads them. */
+  /** A view of a subset of a document's blocks, with only the operations needed to build packs. */
   private static final class Listed implements DocumentView {
     private final DocumentName name;
     private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
@@ -149,12 +150,12 @@ public final class DocumentPacks {
 
     @Override
     public Frontier heads() {
-      throw new UnsupportedOperationException("some blocks have no heads");
+      throw new UnsupportedOperationException("a subset of blocks has no heads");
     }
 
     @Override
     public List<Tip> tips() {
-      throw new UnsupportedOperationException("some blocks have no tips");
+      throw new UnsupportedOperationException("a subset of blocks has no tips");
     }
 
     @Override

@@ -12,35 +12,38 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The durable blocks of one document, as the exchange reads them. The set is causally closed and
- * only grows.
+ * A read-only view of the durable blocks of one document, used by the head exchange. The set of
+ * blocks is causally closed and only grows.
  *
- * <p>Calls come from whatever thread feeds the session, one at a time. Every answer must show one
- * and the same block set: whoever commits does so between two inputs of the session, or hands out a
- * snapshot.
+ * <p>The thread that drives the session calls the methods, one call at a time. All calls must see
+ * the same set of blocks. An implementation therefore either commits only between two inputs of the
+ * session, or provides a snapshot.
  *
- * <p>What reads blocks may throw {@link UnreadableDocumentException}: the session then ends what it
- * does with the document, answers the peer as if it were not here, and goes on with all others.
- * Whoever throws it leaves the document out of its {@link ScopeView} from the next input on, until
- * it can be read again.
+ * <p>Methods that read blocks may throw {@link UnreadableDocumentException}. The session then stops
+ * all work on the document, answers the peer as if the document did not exist, and continues with
+ * the other documents. An implementation that throws the exception must exclude the document from
+ * its {@link ScopeView} from the next input on, until the document is readable again.
  */
 public interface DocumentView {
   /** Returns the id of the document. */
   DocumentId id();
 
-  /** Returns what the id is derived from, for peers that do not know the document. */
+  /** Returns the name from which the id is derived, for peers that do not know the document. */
   DocumentName name();
 
   /** Returns the heads. */
   Frontier heads();
 
-  /** Returns every tip, in the order of {@link Tip}: an author who has forked has several. */
+  /**
+   * Returns all tips in the order of {@link Tip}. An author whose chain has forked has several
+   * tips.
+   */
   List<Tip> tips();
 
   /**
-   * Not asked for.
+   * Returns empty; the session never calls this method.
    *
-   * @deprecated former states are not remembered
+   * @deprecated earlier states are not retained
    */
   @Deprecated
   default Optional<List<Tip>> tipsAt(long state8) {
@@ -48,9 +51,9 @@ public interface DocumentView {
   }
 
   /**
-   * Not asked for.
+   * Returns an empty set; the session never calls this method.
    *
-   * @deprecated an author's blocks count on whatever branch
+   * @deprecated the blocks of an author take effect on every branch of a fork
    */
   @Deprecated
   default Set<AuthorId> convicted() {
@@ -58,9 +61,9 @@ public interface DocumentView {
   }
 
   /**
-   * Not asked for.
+   * Returns false; the session never calls this method.
    *
-   * @deprecated every block counts
+   * @deprecated every block takes effect
    */
   @Deprecated
   default boolean isLeftOut(Cid cid) {
@@ -68,19 +71,21 @@ public interface DocumentView {
   }
 
   /**
-   * Returns what must go along with a block for others to believe it, the lowest first: empty but
-   * where neither it nor a block above it in its chain is signed. Then the blocks above it up to a
-   * signed one, which are kept beside the document because they lack something that they stand on:
-   * {@link #block} returns them, and {@link #known} is false.
+   * Returns the descendant blocks that must be sent with a block so that the receiver can
+   * authenticate it, in ascending order. The list is empty unless neither the block nor any later
+   * block of its chain in the document is signed. In that case the list contains the later blocks
+   * of the chain up to a signed one. These blocks are stored outside the document because some of
+   * their dependencies are missing: {@link #block} returns them, but {@link #known} returns false
+   * for them.
    */
   default List<Cid> vouchers(Cid cid) {
     return List.of();
   }
 
   /**
-   * Not asked for.
+   * Returns empty; the session never calls this method.
    *
-   * @deprecated there are no proofs
+   * @deprecated fork proofs no longer exist
    */
   @Deprecated
   default Optional<byte[]> proof(AuthorId author) {
@@ -90,23 +95,23 @@ public interface DocumentView {
   /** Returns the number of blocks. */
   long blockCount();
 
-  /** Returns true if the block is here. */
+  /** Returns true if the document contains the block. */
   boolean known(Cid cid);
 
   /**
-   * Returns the blocks with this number of this author in order of their CIDs: none, one, or
-   * several if the author has forked at or below it.
+   * Returns the blocks of an author that have the given sequence number, ordered by CID. There can
+   * be several if the author's chain has forked at or below that number.
    */
   List<Cid> at(AuthorId author, long seq);
 
   /**
-   * Returns a block with the signature that is kept for it, or empty if the block is not here. The
-   * signature may be missing where a later signed block of the chain stands for it.
+   * Returns a block with its stored signature, or empty if the block is not stored. The signature
+   * may be absent if a later signed block of the chain authenticates the block.
    */
   Optional<SignedBlock> block(Cid cid);
 
   /**
-   * Returns a block's place in the graph, or empty if it is not here. Worth overriding where
+   * Returns the header of a block, or empty if the block is not stored. Override this method if
    * headers can be read without payloads.
    */
   default Optional<BlockHeader> header(Cid cid) {

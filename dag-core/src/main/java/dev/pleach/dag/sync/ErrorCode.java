@@ -2,25 +2,25 @@ package dev.pleach.dag.sync;
 
 import java.util.Optional;
 
-/** Why an exchange or a message is refused; the codes of RESET and ERR. */
+/** The reason for refusing an exchange or a message, as sent in RESET and ERR. */
 public enum ErrorCode {
-  /** Another exchange over the same set goes on instead. */
+  /** Another exchange of the same data continues instead of this one. */
   SUPERSEDED(1),
-  /** The document is not here, or not for this peer: one answer for both. */
+  /** The document does not exist or is not shared with the peer. Both cases get the same code. */
   NO_DOC(2),
-  /** No scope of this side goes by that tag. */
+  /** The tag matches no scope of this side. */
   DENIED(3),
-  /** A limit was passed. */
+  /** A limit was exceeded. */
   LIMIT(4),
-  /** The bytes are not what they should be. */
+  /** The bytes are malformed. */
   GARBAGE(5),
-  /** Not now. */
+  /** The request cannot be handled at this time. */
   BUSY(6),
-  /** A form or an encoding that this side does not speak. */
+  /** This side does not support the form or the encoding. */
   UNSUPPORTED(7),
-  /** Reserved for authority: the branch is stale. */
+  /** Reserved for authorization: the branch is stale. */
   STALE_BRANCH(8),
-  /** Reserved for authority: the epoch is late. */
+  /** Reserved for authorization: the epoch is late. */
   LATE_EPOCH(9);
 
   private final int number;
@@ -29,12 +29,15 @@ public enum ErrorCode {
     this.number = number;
   }
 
-  /** Returns the number on the wire. */
+  /** Returns the number that represents this code on the wire. */
   public int number() {
     return number;
   }
 
-  /** Returns the code of a number, or empty for a number of a later version. */
+  /**
+   * Returns the code with the given number, or empty if the number belongs to a later protocol
+   * version.
+   */
   public static Optional<ErrorCode> of(long number) {
     return number >= 1 && number <= values().length
         ? Optional.of(values()[(int) number - 1])

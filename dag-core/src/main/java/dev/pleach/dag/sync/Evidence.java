@@ -4,21 +4,22 @@ import dev.pleach.dag.block.EquivocationProof;
 import dev.pleach.dag.codec.Decoded;
 
 /**
- * Nothing to write and nothing to read.
+ * The obsolete codec for fork proofs, which no longer writes or reads anything.
  *
- * @deprecated there are no proofs: an author's blocks count on whatever branch
+ * @deprecated fork proofs no longer exist; the blocks of an author take effect on every branch of a
+ *     fork
  */
 @Deprecated
 public final class Evidence {
   private Evidence() {}
 
-  /** Returns no bytes. */
+  /** Returns an empty array. */
   public static byte[] bytes(EquivocationProof proof) {
     return new byte[0];
   }
 
-  /** Returns a refusal. */
+  /** Returns a decoding failure for every input. */
   public static Decoded<EquivocationProof> read(byte[] bytes) {
-    return new Decoded.Bad<>("proofs of forked chains are not read any more");
+    return new Decoded.Bad<>("proofs of forked chains are no longer supported");
   }
 }

@@ -1,17 +1,17 @@
 package dev.pleach.dag.sync;
 
-/** Which way blocks go between this side and a peer. */
+/** The directions in which blocks are transferred between this side and a peer. */
 public enum Flow {
-  /** To the peer and from it. */
+  /** Blocks are sent to the peer and received from the peer. */
   BOTH,
-  /** From the peer alone. */
+  /** Blocks are only received from the peer. */
   IN,
-  /** To the peer alone. */
+  /** Blocks are only sent to the peer. */
   OUT,
-  /** Neither way. */
+  /** Blocks are neither sent nor received. */
   NONE;
 
-  /** Returns the flow of these ways. */
+  /** Returns the flow with the given directions. */
   public static Flow of(boolean takes, boolean sends) {
     if (takes) {
       return sends ? BOTH : IN;
@@ -19,7 +19,7 @@ public enum Flow {
     return sends ? OUT : NONE;
   }
 
-  /** Returns true if this side takes blocks in. */
+  /** Returns true if this side accepts blocks. */
   public boolean takes() {
     return this == BOTH || this == IN;
   }

@@ -7,55 +7,56 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts messages into frames and says what a frame is.
+ * Splits messages into frames and decodes frames.
  *
- * <p>A frame is {@code uvarint kind ++ bytes}; the transport adapter puts its length before it.
- * Kind 0: one whole message. Kind 2: a fragment: uvarint message number, uvarint (2 x index + fin),
- * bytes. Kind 1 (short push) is of a later release. Kind 3 asks for chunks and brings them, beside
- * the messages.
+ * <p>A frame is {@code uvarint kind ++ bytes}; the transport adapter adds a length prefix. Kind 0
+ * contains one complete message. Kind 2 contains a fragment: uvarint message number, uvarint (2 x
+ * index + fin), bytes. Kind 1 (short push) is reserved for a later release. Kind 3 requests and
+ * carries attachment chunks, independently of the messages.
  */
 public final class FrameCodec {
-  /** Kind of a frame that holds a whole message. */
+  /** The kind of a frame that contains a complete message. */
   public static final int KIND_WHOLE = 0;
 
-  /** Kind of a frame that holds a short push; not spoken yet. */
+  /** The kind of a frame that contains a short push. This kind is not supported yet. */
   public static final int KIND_SHORT_PUSH = 1;
 
-  /** Kind of a frame that holds a fragment. */
+  /** The kind of a frame that contains a fragment of a message. */
   public static final int KIND_FRAGMENT = 2;
 
   /**
-   * Kind of a frame that asks for a chunk or brings one. It does not concern the session: a driver
-   * that says {@link ReplicaView#servesChunks} keeps such frames from it.
+   * The kind of a frame that requests or carries a chunk. The session does not handle such frames:
+   * a driver whose {@link ReplicaView#servesChunks} returns true must not pass them to the session.
    */
   public static final int KIND_CHUNK = 3;
 
-  /** Room for the length prefix that the transport adds. */
+  /** The number of bytes reserved for the length prefix that the transport adds. */
   public static final int PREFIX_BYTES = 3;
 
-  /** Most fragments of one message. */
+  /** The maximum number of fragments of one message. */
   public static final int FRAGMENTS_MAX = 1_024;
 
   private FrameCodec() {}
 
   /**
-   * What a frame holds.
+   * A decoded frame.
    *
    * @param kind {@link #KIND_WHOLE} or {@link #KIND_FRAGMENT}
-   * @param message number of the message; 0 if whole
-   * @param index number of the fragment in its message; 0 if whole
-   * @param isLast true on the last fragment, and if whole
-   * @param bytes what it carries; not to be changed
+   * @param message the number of the message; 0 if the message is not fragmented
+   * @param index the index of the fragment in its message; 0 if the message is not fragmented
+   * @param isLast true for the last fragment, and for a message that is not fragmented
+   * @param bytes the payload, which must not be modified
    */
   @SuppressWarnings("ArrayRecordComponent") // a view of raw bytes, never compared
   public record Frame(int kind, long message, int index, boolean isLast, byte[] bytes) {}
 
   /**
-   * Cuts a message into frames.
+   * Splits a message into frames.
    *
    * @param message the encoded message
-   * @param number names the message among those half sent; not used twice within a connection
-   * @param frameBytesMax longest frame with the transport's prefix
+   * @param number identifies the message among the partially sent messages; must be unique within a
+   *     connection
+   * @param frameBytesMax the maximum frame length, including the length prefix of the transport
    */
   public static List<byte[]> cut(byte[] message, long number, int frameBytesMax) {
     int room = frameBytesMax - PREFIX_BYTES;
@@ -80,7 +81,9 @@ public final class FrameCodec {
     return frames;
   }
 
-  /** Reads a stranger's frame; a kind that is not spoken is refused with a reason. */
+  /**
+   * Decodes a frame from an untrusted peer. An unsupported kind results in a failure with a reason.
+   */
   public static Decoded<Frame> read(byte[] frame) {
     try {
       Column in = new Column(frame, 0, frame.length);

@@ -5,130 +5,140 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message of the head exchange. Each record is one number of the wire format, its components are
- * the fields by position; docs/spec/wire.md has the layouts. {@link MessageCodec} writes and reads
- * them.
+ * A message of the head exchange protocol. Each record is one message type of the wire format, and
+ * its components are the fields in wire order; docs/spec/wire.md specifies the layouts. {@link
+ * MessageCodec} encodes and decodes messages.
  */
 public sealed interface Message {
-  /** Longest message on the wire. */
+  /** The maximum length of an encoded message in bytes. */
   int BYTES_MAX = 327_680;
 
-  /** Most tip items in one message. */
+  /** The maximum number of tip items in one message. */
   int TIPS_MAX = 16_000;
 
-  /** Most entries in one list of a forked author. */
+  /** The maximum number of entries in the block list of a forked author. */
   int FORKED_ENTRIES_MAX = 4_096;
 
-  /** Most scopes that one message of the scope exchange names. */
+  /** The maximum number of scopes that one message of a scope comparison names. */
   int SCOPES_MAX = 64;
 
-  /** Longest text of an ERR, in bytes of UTF-8. */
+  /** The maximum length of the text of an ERR message, in UTF-8 bytes. */
   int TEXT_BYTES_MAX = 256;
 
-  /** Form of a body: list. */
+  /** The form of a body that contains a list. */
   int FORM_LIST = 0;
 
-  /** Form of a body: sketch. */
+  /** The form of a body that contains a sketch. */
   int FORM_SKETCH = 1;
 
-  /** Form of a DOC_OPEN: what changed since a known state. */
+  /** The form of a DOC_OPEN that contains the changes since a known state. */
   int FORM_SINCE = 2;
 
-  /** Encoding of packs: records as they are. */
+  /** The pack encoding that contains the unmodified bytes of each block. */
   int ENC_PLAIN = 0;
 
-  /** Encoding of packs: of each block only what cannot be predicted. */
+  /** The pack encoding that omits the predictable fields of each block. */
   int ENC_COMPACT = 1;
 
-  /** Encoding of packs: blocks as columns, which deflate best where there are many. */
+  /** The columnar pack encoding, which compresses best if there are many blocks. */
   int ENC_COLUMNS = 2;
 
-  /** Encoding of packs: columns, in which what came before is said by where it stood; deflated. */
+  /**
+   * The columnar pack encoding with back-references in place of repeated bytes. The body is always
+   * deflated.
+   */
   int ENC_REPEATS = 3;
 
   /**
-   * Added to the form of HELLO's claims by those who mask theirs, and read masked ones from then
-   * on. Earlier releases skip the claims of such a greeting.
+   * The offset that a sender adds to the form in HELLO if the sender masks its claims and reads
+   * masked claims from then on. Earlier releases skip the claims of such a HELLO.
    */
   long FORMS_MASKED = 2;
 
-  /** A bit of HELLO's {@code caps}: packs may come deflated. */
+  /** A bit of {@code caps} in HELLO: the sender accepts deflated packs. */
   long CAP_DEFLATE = 1;
 
-  /** A bit of HELLO's {@code caps}: the other side's HELLO was heard, so this one asks for none. */
+  /**
+   * A bit of {@code caps} in HELLO: the sender has received the other side's HELLO and needs no
+   * reply.
+   */
   long CAP_GREETED = 2;
 
-  /** A bit of HELLO's {@code caps}: packs may come as columns. */
+  /** A bit of {@code caps} in HELLO: the sender accepts columnar packs. */
   long CAP_COLUMNS = 4;
 
-  /** A bit of HELLO's {@code caps}: chunks may be asked for ({@link FrameCodec#KIND_CHUNK}). */
+  /** A bit of {@code caps} in HELLO: the sender serves chunks ({@link FrameCodec#KIND_CHUNK}). */
   long CAP_CHUNKS = 8;
 
-  /** A bit of HELLO's {@code caps}: erasures are obeyed. */
+  /** A bit of {@code caps} in HELLO: the sender applies erasures. */
   long CAP_ERASES = 16;
 
-  /** Bit of {@code caps}: the sender heeds the next two bits of the other side. */
+  /**
+   * A bit of {@code caps} in HELLO: the sender respects the other side's {@link #CAP_SENDS_NONE}
+   * and {@link #CAP_TAKES_NONE}.
+   */
   long CAP_FLOWS = 32;
 
-  /** Bit of {@code caps}: the sender sends no blocks, but for those of member logs. */
+  /** A bit of {@code caps} in HELLO: the sender sends no blocks except those of member logs. */
   long CAP_SENDS_NONE = 64;
 
-  /** Bit of {@code caps}: the sender takes no blocks in, but for those of member logs. */
+  /** A bit of {@code caps} in HELLO: the sender accepts no blocks except those of member logs. */
   long CAP_TAKES_NONE = 128;
 
-  /** Bit of {@code caps}: packs may come as {@link #ENC_REPEATS}. */
+  /** A bit of {@code caps} in HELLO: the sender accepts packs encoded as {@link #ENC_REPEATS}. */
   long CAP_REPEATS = 256;
 
-  /** Returns the number on the wire. */
+  /** Returns the number of the message type on the wire. */
   int type();
 
-  /** Returns the number of the exchange that the message belongs to; 0 if to none. */
+  /** Returns the id of the exchange that the message belongs to, or 0 if there is none. */
   default long xid() {
     return 0;
   }
 
   /**
-   * What a peer says of one scope.
+   * The document count and digest that a peer reports for one scope.
    *
-   * @param tag scopeTag, 16 bytes, under the sender's nonce
-   * @param documents how many documents it has; a claim; may be masked
-   * @param digest the digest over them; may be masked
+   * @param tag the 16-byte scopeTag, derived with the sender's nonce
+   * @param documents the unverified number of documents; may be masked
+   * @param digest the digest of the documents; may be masked
    */
   record ScopeClaim(Sum128 tag, long documents, Sum128 digest) {}
 
   /**
-   * What a peer says of many scopes at once: symbols over (first 8 bytes of the tag, of the
-   * digest).
+   * A sketch of the claims for many scopes. Each item consists of the first 8 bytes of the tag and
+   * the first 8 bytes of the digest.
    *
-   * @param scopes how many there are; a claim
-   * @param symbols as {@link dev.pleach.dag.sketch.Symbols#bytes} writes them, from symbol 0
+   * @param scopes the unverified number of scopes
+   * @param symbols the symbols from index 0, as encoded by {@link
+   *     dev.pleach.dag.sketch.Symbols#bytes}
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ClaimSketch(long scopes, byte[] symbols) {
     /**
-     * Returns the question which scopes the peer has: a sketch that nobody can read, to which peers
-     * of every release say all their claims.
+     * Returns a request for the peer's scopes. The request is an undecodable sketch, which peers of
+     * every release answer with all their claims.
      */
     public static ClaimSketch question(long scopes) {
       return new ClaimSketch(scopes, new byte[1]);
     }
 
-    /** Returns true if this is such a question. */
+    /** Returns true if this sketch is a request for the peer's scopes. */
     public boolean isQuestion() {
       return symbols.length == 1;
     }
   }
 
   /**
-   * 0: the greeting.
+   * HELLO (type 0): the handshake.
    *
-   * @param form how the claims are said, and whether they are masked: {@link #FORMS_MASKED}
-   * @param scopes claims, if they are listed
-   * @param sketch claims, if they are sketched
-   * @param following scopes, by the first 8 bytes of the tag, of which a SCOPE_SKETCH follows at
-   *     once (a trailing field, absent if there are none and no time follows)
-   * @param timeOfDay the sender's, in milliseconds since 1970-01-01T00:00Z (a trailing field); 0 if
-   *     it is not said
+   * @param form the form of the claims, which also indicates masking ({@link #FORMS_MASKED})
+   * @param scopes the claims, if they are sent as a list
+   * @param sketch the claims, if they are sent as a sketch
+   * @param following the first 8 bytes of the tags of the scopes for which a SCOPE_SKETCH follows
+   *     immediately (a trailing field, absent if it is empty and no time follows)
+   * @param timeOfDay the sender's time in milliseconds since 1970-01-01T00:00Z (a trailing field);
+   *     0 if omitted
    */
   record Hello(
       long proto,
@@ -147,7 +157,7 @@ public sealed interface Message {
       scopes = List.copyOf(scopes);
     }
 
-    /** A greeting that does not say what time it is. */
+    /** Creates a HELLO without a time of day. */
     public Hello(
         long proto,
         long caps,
@@ -161,7 +171,7 @@ public sealed interface Message {
       this(proto, caps, maxFrame, credit, nonce, form, scopes, sketch, following, 0);
     }
 
-    /** A greeting that lists its scopes, and that nothing follows. */
+    /** Creates a HELLO that lists its scopes and announces no following sketch. */
     public Hello(
         long proto,
         long caps,
@@ -189,15 +199,16 @@ public sealed interface Message {
   }
 
   /**
-   * 1: a round of anti-entropy; claims as in {@link Hello}.
+   * DIGEST (type 1): the scope claims of an anti-entropy round, in the same forms as in {@link
+   * Hello}.
    *
-   * @param hints the first {@link #HINT_BYTES} of the id of each listed scope, for a peer that has
-   *     asked (a trailing field); or none
+   * @param hints the first {@link #HINT_BYTES} bytes of the id of each listed scope, if the peer
+   *     has requested the scopes (a trailing field); otherwise empty
    */
   record ScopeDigests(
       long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch, PackedItems hints)
       implements Message {
-    /** Length of a hint: of 100,000 scopes it leaves one or two to be tried. */
+    /** The length of a hint. Among 100,000 scopes, a hint leaves one or two candidates. */
     public static final int HINT_BYTES = 2;
 
     /** Copies the list. */
@@ -205,12 +216,12 @@ public sealed interface Message {
       scopes = List.copyOf(scopes);
     }
 
-    /** A round without hints. */
+    /** Creates a DIGEST without hints. */
     public ScopeDigests(long form, List<ScopeClaim> scopes, Optional<ClaimSketch> sketch) {
       this(form, scopes, sketch, PackedItems.none(HINT_BYTES));
     }
 
-    /** A round that lists its scopes. */
+    /** Creates a DIGEST that lists its scopes. */
     public ScopeDigests(long form, List<ScopeClaim> scopes) {
       this(form, scopes, Optional.empty());
     }
@@ -221,7 +232,9 @@ public sealed interface Message {
     }
   }
 
-  /** 2: the receiver of this may send so many bytes more; xid 0 is the connection. */
+  /**
+   * CREDIT (type 2): allows the receiver to send more bytes. An xid of 0 denotes the connection.
+   */
   record Credit(long xid, long bytes) implements Message {
     @Override
     public int type() {
@@ -229,7 +242,7 @@ public sealed interface Message {
     }
   }
 
-  /** 3: something was refused; a code of a later version is carried as it is. */
+  /** ERR (type 3): reports a refusal. An error code of a later version is preserved. */
   record Err(long code, long xid, String text) implements Message {
     @Override
     public int type() {
@@ -237,7 +250,7 @@ public sealed interface Message {
     }
   }
 
-  /** 4: the exchange is over. */
+  /** RESET (type 4): aborts an exchange. */
   record Reset(long xid, long code) implements Message {
     @Override
     public int type() {
@@ -246,16 +259,16 @@ public sealed interface Message {
   }
 
   /**
-   * 8: symbols over the documents of some scopes, added up.
+   * SCOPE_SKETCH (type 8): the sum of the document sketches of one or more scopes.
    *
    * @param scopeTags the first 8 bytes of each scope's tag
-   * @param epochs of the scopes' sketch keys, in the same order
-   * @param key a fresh key in their stead, 16 bytes
-   * @param documents how many documents the scopes have; a claim
-   * @param from index of the first symbol
-   * @param symbols as {@link dev.pleach.dag.sketch.Symbols#bytes} writes them
+   * @param epochs the epochs of the scopes' sketch keys, in the same order
+   * @param key a fresh 16-byte key that replaces the scopes' sketch keys
+   * @param documents the unverified number of documents in the scopes
+   * @param from the index of the first symbol
+   * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.Symbols#bytes}
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record ScopeSketch(
       long xid,
       PackedItems scopeTags,
@@ -276,7 +289,9 @@ public sealed interface Message {
     }
   }
 
-  /** 9: wants symbols of a scope sketch; count 0 asks for the list instead. */
+  /**
+   * SCOPE_MORE (type 9): requests more symbols of a scope sketch, or the list if the count is 0.
+   */
   record ScopeMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -285,15 +300,14 @@ public sealed interface Message {
   }
 
   /**
-   * 10: what a comparison of scopes has found.
+   * SCOPE_DIFF (type 10): the differences that a scope comparison has found.
    *
-   * @param unknown documents that are not here
-   * @param opens none; passed over
-   * @param packs none; passed over
-   * @param behind documents by the first 4 bytes of doc8, each with the first 3 bytes of the state8
-   *     it has here, of which whatever is newer is wanted (a trailing field, absent if there are
-   *     none)
-   * @param found how many items differ, for the next sketch's size; 0 if that is not said (a
+   * @param unknown the documents that the sender does not have
+   * @param opens always empty; ignored
+   * @param packs always empty; ignored
+   * @param behind the documents whose newer blocks the sender requests, each as the first 4 bytes
+   *     of doc8 and the first 3 bytes of the sender's state8 (a trailing field, absent if empty)
+   * @param found the number of differing items, used to size the next sketch; 0 if unspecified (a
    *     trailing field, absent if 0)
    */
   record ScopeDiff(
@@ -311,7 +325,7 @@ public sealed interface Message {
       packs = List.copyOf(packs);
     }
 
-    /** What a list has shown. */
+    /** Creates a SCOPE_DIFF without the trailing fields, as the result of comparing a list. */
     public ScopeDiff(
         long xid, boolean last, PackedItems unknown, List<DocOpen> opens, List<Pack> packs) {
       this(xid, last, unknown, opens, packs, PackedItems.none(PackedItems.BEHIND_BYTES), 0);
@@ -323,7 +337,7 @@ public sealed interface Message {
     }
   }
 
-  /** 11: a part of a scope's list of documents. */
+  /** SCOPE_LIST (type 11): one part of the document list of a scope. */
   record ScopeList(long xid, PackedItems scopeTags, long part, boolean last, ScopeItems items)
       implements Message {
     @Override
@@ -333,20 +347,20 @@ public sealed interface Message {
   }
 
   /**
-   * Documents below a prefix of doc8.
+   * A trie node that describes the documents whose doc8 has a given prefix.
    *
    * @param prefix 0 to 8 bytes
-   * @param kind 0: children, 1: items
-   * @param children of a node of kind 0, which byte follows the prefix: 256 bits, the first bit
-   *     that of byte 0
-   * @param body for each of these children uvarint count and 16 bytes of digest; or doc items
+   * @param kind 0 for a node with children, 1 for a node with items
+   * @param children for kind 0, a bitmap of the bytes that follow the prefix: 256 bits, of which
+   *     the first represents byte 0
+   * @param body a uvarint count and a 16-byte digest for each child, or the doc items
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record TrieNode(byte[] prefix, int kind, byte[] children, byte[] body) {}
 
   /**
-   * 12: nodes of the trie over a scope's documents, under a fresh key. Said by earlier releases,
-   * and answered by the list.
+   * SCOPE_TRIE (type 12): nodes of the trie of a scope's documents, under a fresh key. Only earlier
+   * releases send this message; the answer is a SCOPE_LIST.
    */
   record ScopeTrie(long xid, PackedItems scopeTags, Sum128 key, List<TrieNode> nodes)
       implements Message {
@@ -362,9 +376,9 @@ public sealed interface Message {
   }
 
   /**
-   * 16: opens an exchange.
+   * DOC_OPEN (type 16): opens the exchange of a document.
    *
-   * @param convicted nobody; what an earlier release says here is passed over
+   * @param convicted always empty; a value from an earlier release is ignored
    */
   record DocOpen(
       long xid, DocumentId document, Heads heads, long blocks, PackedItems convicted, OpenBody body)
@@ -375,7 +389,7 @@ public sealed interface Message {
     }
   }
 
-  /** 17: wants symbols of a sketch; count 0 asks for the list instead. */
+  /** DOC_MORE (type 17): requests more symbols of a tip sketch, or the list if the count is 0. */
   record DocMore(long xid, long from, long count) implements Message {
     @Override
     public int type() {
@@ -384,11 +398,11 @@ public sealed interface Message {
   }
 
   /**
-   * 18: symbols of a sketch of tips.
+   * DOC_SYMBOLS (type 18): symbols of a tip sketch.
    *
-   * @param from index of the first
+   * @param from the index of the first symbol
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record DocSymbols(long xid, long from, byte[] symbols) implements Message {
     @Override
     public int type() {
@@ -396,7 +410,7 @@ public sealed interface Message {
     }
   }
 
-  /** 19: a further part of the list of tips. */
+  /** DOC_LIST (type 19): a further part of the tip list. */
   record DocList(long xid, boolean last, PackedItems tips) implements Message {
     @Override
     public int type() {
@@ -405,11 +419,11 @@ public sealed interface Message {
   }
 
   /**
-   * 20: what the answering side lacks and where chains fork.
+   * DOC_DELTA (type 20): the blocks that the responder lacks, and the authors whose chains fork.
    *
-   * @param convicted as in {@link DocOpen}
-   * @param more true if the wants go on in a further message of this kind (a trailing field, absent
-   *     if false)
+   * @param convicted always empty, as in {@link DocOpen}
+   * @param more true if the requests continue in another DOC_DELTA (a trailing field, absent if
+   *     false)
    */
   record DocDelta(
       long xid,
@@ -428,16 +442,16 @@ public sealed interface Message {
   }
 
   /**
-   * What the receiver needs to check that an unknown document belongs to a scope.
+   * The data that the receiver needs to verify that an unknown document belongs to a scope.
    *
-   * @param scopeTag8 the first 8 bytes of the sender's tag of the scope
-   * @param rootType type of container 0, one byte
+   * @param scopeTag8 the first 8 bytes of the sender's tag for the scope
+   * @param rootType the type of container 0, one byte
    * @param idHash 32 bytes
    */
   record Intro(long scopeTag8, int rootType, PackedItems idHash) {}
 
-  /** 21: blocks, in topological order. */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  /** PACK (type 21): blocks in topological order. */
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Pack(
       long xid,
       Optional<DocumentId> document,
@@ -456,23 +470,24 @@ public sealed interface Message {
   }
 
   /**
-   * The own blocks of an author whose chain forks.
+   * The blocks that the sender has of an author whose chain forks.
    *
-   * @param form 0 list, 1 sketch; of another one nothing is known
-   * @param entries (seq uint32, id8)*, if it is a list
-   * @param sketch over tip items, one for each block, if it is one
+   * @param form 0 for a list, 1 for a sketch; the contents of any other form are unknown
+   * @param entries (seq uint32, id8)*, if the form is a list
+   * @param sketch a sketch with one tip item for each block, if the form is a sketch
    */
   record Forked(long author8, long form, PackedItems entries, Optional<OpenBody.Sketched> sketch) {
-    /** A list. */
+    /** Creates a value in list form. */
     public Forked(long author8, long form, PackedItems entries) {
       this(author8, form, entries, Optional.empty());
     }
   }
 
   /**
-   * 22: asks for single blocks, and shows own blocks of forked authors.
+   * NEED (type 22): requests individual blocks, and advertises the sender's blocks of forked
+   * authors.
    *
-   * @param proofs nobody, as {@code convicted} in {@link DocOpen}
+   * @param proofs always empty, like {@code convicted} in {@link DocOpen}
    */
   record Need(
       long xid, PackedItems digests, PackedItems tips, List<Forked> forked, PackedItems proofs)
@@ -489,8 +504,8 @@ public sealed interface Message {
   }
 
   /**
-   * 23: packs below this index are durable. Heads: absent if equal to those the other side
-   * announced last; no items if not said.
+   * ACK (type 23): confirms that the packs below an index are durable. The heads are absent if they
+   * equal the heads that the other side announced last, and empty if they are unspecified.
    */
   record Ack(long xid, long packs, Optional<PackedItems> heads) implements Message {
     @Override
@@ -500,7 +515,8 @@ public sealed interface Message {
   }
 
   /**
-   * 24: everything asked for is durable; acknowledges all packs of the exchange. Heads as in ACK.
+   * DONE (type 24): confirms that all requested blocks are durable, and acknowledges all packs of
+   * the exchange. The heads can be absent, as in ACK.
    */
   record Done(long xid, long headCount, Optional<Heads> heads, long blocks) implements Message {
     @Override
@@ -509,8 +525,11 @@ public sealed interface Message {
     }
   }
 
-  /** 32: new blocks, unasked. Heads: absent or no items if not said. */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  /**
+   * PUSH (type 32): new blocks, sent without a request. The heads are absent or empty if they are
+   * unspecified.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Push(
       DocumentId document,
       Optional<Intro> intro,
@@ -526,18 +545,18 @@ public sealed interface Message {
   }
 
   /**
-   * A part of {@link Equiv}.
+   * One branch of the fork in an {@link Equiv}.
    *
-   * @deprecated as that is
+   * @deprecated {@link Equiv} is deprecated
    */
   @Deprecated
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record EquivSide(List<byte[]> chain, byte[] signature) {}
 
   /**
-   * 33 of an earlier release: neither written nor read.
+   * The fork proof (type 33) of an earlier release, which is no longer written or read.
    *
-   * @deprecated {@link Skipped} is what arrives
+   * @deprecated this message type is decoded as {@link Skipped}
    */
   @Deprecated
   record Equiv(DocumentId document, EquivSide one, EquivSide other) implements Message {
@@ -547,6 +566,6 @@ public sealed interface Message {
     }
   }
 
-  /** A number of a later protocol or of an earlier one, to be skipped. */
+  /** A message whose type belongs to a later or an earlier protocol version and is skipped. */
   record Skipped(int type) implements Message {}
 }

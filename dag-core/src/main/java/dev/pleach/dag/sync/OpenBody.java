@@ -1,15 +1,15 @@
 package dev.pleach.dag.sync;
 
-/** How a DOC_OPEN shows what tips its sender has. */
+/** The representation of the sender's tips in a DOC_OPEN message. */
 public sealed interface OpenBody {
-  /** Returns the number of the form on the wire. */
+  /** Returns the number that represents the form on the wire. */
   long form();
 
   /**
-   * Form 0: the tips themselves.
+   * Form 0: a list of the tips.
    *
-   * @param last false if DOC_LISTs follow
-   * @param tips ascending
+   * @param last false if DOC_LIST messages follow
+   * @param tips the tips in ascending order
    */
   record Listed(boolean last, PackedItems tips) implements OpenBody {
     @Override
@@ -21,11 +21,11 @@ public sealed interface OpenBody {
   /**
    * Form 1: the first symbols of a sketch of the tips.
    *
-   * @param key of the sketch, 16 bytes, fresh
-   * @param count how many tips there are; a claim
-   * @param symbols as {@link dev.pleach.dag.sketch.Symbols#bytes} writes them
+   * @param key the fresh 16-byte key of the sketch
+   * @param count the unverified number of tips
+   * @param symbols the symbols, as encoded by {@link dev.pleach.dag.sketch.Symbols#bytes}
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+  @SuppressWarnings("ArrayRecordComponent") // untrusted raw bytes, never compared
   record Sketched(Sum128 key, long count, byte[] symbols) implements OpenBody {
     @Override
     public long form() {
@@ -34,11 +34,12 @@ public sealed interface OpenBody {
   }
 
   /**
-   * Form 2: what changed since a state that both sides had. Earlier releases send it; the answer is
-   * to show one's own tips.
+   * Form 2: the tips that changed since a state that both sides had. Only earlier releases send
+   * this form; the receiver answers with its own tips.
    *
-   * @param state8 the first 8 bytes of SHA-256 over the heads of that state
-   * @param tips all present tips of the authors whose tips have changed since, ascending
+   * @param state8 the first 8 bytes of the SHA-256 hash of the heads of that state
+   * @param tips all current tips of the authors whose tips have changed since then, in ascending
+   *     order
    */
   record Since(long state8, PackedItems tips) implements OpenBody {
     @Override
@@ -47,6 +48,6 @@ public sealed interface OpenBody {
     }
   }
 
-  /** A form of a later protocol, not read. */
+  /** A form of a later protocol version, whose contents are not decoded. */
   record Later(long form) implements OpenBody {}
 }

@@ -8,26 +8,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Items of one fixed length, end to end in one byte string: how every list of names travels. An
- * immutable value.
+ * A list of fixed-length items concatenated into one byte string. Every list of ids is sent in this
+ * form. Immutable.
  */
 public final class PackedItems {
-  /** Length of a truncated name: author8, doc8, scopeTag8. */
+  /** The length of a "name", which is the 8-byte prefix of an id: author8, doc8 or scopeTag8. */
   public static final int NAME_BYTES = 8;
 
-  /** Length of a behind item: the first 4 bytes of doc8, the first 3 of state8. */
+  /**
+   * The length of an item in the {@code behind} field of SCOPE_DIFF: the first 4 bytes of doc8 and
+   * the first 3 bytes of state8.
+   */
   public static final int BEHIND_BYTES = 7;
 
-  /** Length of an entry of a forked author: seq as uint32, id8. */
+  /** The length of an entry in the block list of a forked author: seq as uint32, id8. */
   public static final int ENTRY_BYTES = 12;
 
-  /** Length of a doc item: doc8, state8. */
+  /** The length of a doc item: doc8, state8. */
   public static final int DOC_BYTES = 16;
 
-  /** Length of a tip item: author8, seq as uint32, id8. */
+  /** The length of a tip item: author8, seq as uint32, id8. */
   public static final int TIP_BYTES = 20;
 
-  /** Length of a digest. */
+  /** The length of a digest. */
   public static final int DIGEST_BYTES = 32;
 
   private final int width;
@@ -35,37 +38,38 @@ public final class PackedItems {
 
   private PackedItems(int width, byte[] bytes) {
     if (bytes.length % width != 0) {
-      throw new IllegalArgumentException(bytes.length + " bytes are no items of " + width);
+      throw new IllegalArgumentException(
+          bytes.length + " bytes are not a multiple of the item length " + width);
     }
     this.width = width;
     this.bytes = bytes;
   }
 
   /**
-   * Wraps a copy of bytes.
+   * Wraps a copy of the bytes.
    *
-   * @throws IllegalArgumentException if they are no whole number of items
+   * @throws IllegalArgumentException if the length is not a multiple of the width
    */
   public static PackedItems of(int width, byte[] bytes) {
     return new PackedItems(width, bytes.clone());
   }
 
   /**
-   * Wraps bytes without a copy.
+   * Wraps the bytes without copying them.
    *
-   * @param bytes not to be changed afterwards
-   * @throws IllegalArgumentException if they are no whole number of items
+   * @param bytes the items, which must not be modified afterwards
+   * @throws IllegalArgumentException if the length is not a multiple of the width
    */
   public static PackedItems own(int width, byte[] bytes) {
     return new PackedItems(width, bytes);
   }
 
-  /** Returns no items of this length. */
+  /** Returns an empty list with the given item length. */
   public static PackedItems none(int width) {
     return new PackedItems(width, new byte[0]);
   }
 
-  /** Packs truncated names. */
+  /** Packs 8-byte id prefixes. */
   public static PackedItems ofNames(List<Long> names) {
     ByteBuffer out = ByteBuffer.allocate(names.size() * NAME_BYTES);
     names.forEach(out::putLong);
@@ -101,27 +105,27 @@ public final class PackedItems {
     return width;
   }
 
-  /** Returns a fresh copy of all bytes. */
+  /** Returns a copy of all bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** Returns all bytes without a copy; not to be changed. */
+  /** Returns all bytes without copying them. The caller must not modify the array. */
   public byte[] raw() {
     return bytes;
   }
 
-  /** Returns 8 bytes of an item as a number, big-endian. */
+  /** Returns 8 bytes of an item as a big-endian number. */
   public long int64(int item, int offset) {
     return ByteBuffer.wrap(bytes).getLong(at(item) + offset);
   }
 
-  /** Returns 4 bytes of an item as an unsigned number, big-endian. */
+  /** Returns 4 bytes of an item as an unsigned big-endian number. */
   public long uint32(int item, int offset) {
     return ByteBuffer.wrap(bytes).getInt(at(item) + offset) & 0xffff_ffffL;
   }
 
-  /** Returns some bytes of an item, at most 8, as a number, big-endian. */
+  /** Returns up to 8 bytes of an item as a big-endian number. */
   public long bits(int item, int offset, int length) {
     long value = 0;
     for (int i = 0; i < length; i++) {
@@ -130,12 +134,12 @@ public final class PackedItems {
     return value;
   }
 
-  /** Returns a truncated name. */
+  /** Returns the 8-byte id prefix at the start of an item. */
   public long name(int item) {
     return int64(item, 0);
   }
 
-  /** Returns all truncated names. */
+  /** Returns the 8-byte id prefixes of all items. */
   public List<Long> names() {
     List<Long> names = new ArrayList<>(size());
     for (int i = 0; i < size(); i++) {
@@ -155,16 +159,16 @@ public final class PackedItems {
   }
 
   /**
-   * Returns the items of a range.
+   * Returns the items in a range.
    *
-   * @param from the first
-   * @param to the one after the last
+   * @param from the index of the first item, inclusive
+   * @param to the end index, exclusive
    */
   public PackedItems part(int from, int to) {
     return new PackedItems(width, Arrays.copyOfRange(bytes, at(from), at(to)));
   }
 
-  /** Returns true if each item is greater than the one before, by unsigned bytes. */
+  /** Returns true if each item is greater than the previous item, compared as unsigned bytes. */
   public boolean isAscending() {
     for (int i = 1; i < size(); i++) {
       int at = at(i);

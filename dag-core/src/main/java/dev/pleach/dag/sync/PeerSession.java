@@ -23,23 +23,22 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The whole head exchange over one connection to one proven peer: scopes and documents, without
- * I/O.
+ * Runs the head exchange protocol for scopes and documents over one connection to an authenticated
+ * peer, without performing I/O.
  *
- * <p>How to drive it:
+ * <p>The calling code, the <i>driver</i>, must:
  *
  * <ol>
  *   <li>call {@link #start} once;
- *   <li>after every input call {@link #poll} until it is empty, and do what it says in that order,
- *       before the next input ({@link #blocked} alone may come in between);
- *   <li>hand in what arrives ({@link #frame}, {@link #stored}, {@link #writable}), what happens
- *       here ({@link #appended}, {@link #scopesChanged}, {@link #wish}), and the time ({@link
- *       #tick}).
+ *   <li>after every input, call {@link #poll} until it returns empty, and perform the outputs in
+ *       order before the next input (only {@link #blocked} may be called in between);
+ *   <li>report external events ({@link #frame}, {@link #stored}, {@link #writable}), local changes
+ *       ({@link #appended}, {@link #scopesChanged}, {@link #wish}) and the time ({@link #tick}).
  * </ol>
  *
- * <p>An example, with a transport, a store and one thread of the program's own. It begins with
- * {@code input(session::start)}; a frame that arrives comes in by {@code input(now ->
- * session.frame(frame, now))}.
+ * <p>The following example uses the application's own transport, store and single thread. The
+ * driver starts with {@code input(session::start)} and passes each received frame with {@code
+ * input(now -> session.frame(frame, now))}.
  * <!-- PeerSessionExampleTest: driver -->
  *
  * <pre>{@code
@@ -62,20 +61,20 @@ import java.util.function.LongSupplier;
  * }
  * }</pre>
  *
- * <p>Times are nanoseconds on one clock that never goes back. Nothing a peer sends makes a method
- * throw. Nothing of the session needs to survive a restart. For one thread at a time.
+ * <p>Times are nanoseconds on one monotonic clock. No input from a peer causes a method to throw.
+ * No session state needs to survive a restart. Not thread-safe.
  */
 public final class PeerSession {
   private static final long PROTO = 1;
   private static final int HELLOS_MAX = 30;
 
-  /** The wait for an answer to a greeting is doubled so often: 1, 2, 4 s. */
+  /** The number of times that the HELLO retry delay doubles: 1, 2, 4 s. */
   private static final int HELLO_DOUBLINGS = 2;
 
-  /** A peer that takes nothing of what waits for it for so long is left alone until it does. */
+  /** Sending is suspended if the peer reads none of the queued data for this long. */
   static final long DEAF_NANOS = 60 * ExchangeTimers.SECOND;
 
-  /** After a part of a message the next one comes within so long, or is lost. */
+  /** The next fragment of a message is considered lost after this time. */
   private static final long REST_NANOS = 2 * ExchangeTimers.SECOND;
 
   private static final int FRAME_BYTES_MIN = 1_024;
@@ -96,13 +95,13 @@ public final class PeerSession {
   private long digestAt = Long.MAX_VALUE;
   private long wakeSaid = Long.MAX_VALUE;
 
-  /** When the peer last took something, or nothing waited for it. */
+  /** The last time at which the peer accepted a frame or nothing was queued. */
   private long takenAt;
 
-  /** Until when the rest of a message is waited for, of which a part came last. */
+  /** The deadline for the next fragment of a partially received message. */
   private long restUntil = Long.MIN_VALUE;
 
-  /** Begins a session that remembers nothing of the peer. */
+  /** Creates a session that retains no state about the peer across connections. */
   public PeerSession(
       SessionOptions options,
       PublicKey self,
@@ -114,13 +113,13 @@ public final class PeerSession {
   }
 
   /**
-   * Begins a session; nothing is sent before {@link #start}.
+   * Creates a session. Nothing is sent before {@link #start}.
    *
-   * @param self this side's peer key
-   * @param remote the other side's peer key, proven by the channel
+   * @param self the local peer key
+   * @param remote the key of the peer, authenticated by the channel
    * @param isDialler true at exactly one of the two ends
-   * @param random uniform 64-bit numbers, unpredictable to the peer
-   * @param memory what is remembered of the peer from one connection to the next
+   * @param random uniform 64-bit numbers that the peer cannot predict
+   * @param memory the state that is retained about the peer across connections
    */
   public PeerSession(
       SessionOptions options,
@@ -138,37 +137,35 @@ public final class PeerSession {
     timers = timers();
   }
 
-  /**
-   * An event that time alone brings about: when it is due, or the greatest long, and what it is.
-   */
+  /** A timed event and its due time, which is {@code Long.MAX_VALUE} if it is not scheduled. */
   private record Timer(LongSupplier due, Runnable event) {}
 
-  /** All timers of a session; those that are due at one time go off in this order. */
+  /** Creates all timers of the session. Timers that are due together fire in this order. */
   private List<Timer> timers() {
     return List.of(
-        // The peer has not answered the greeting.
+        // The peer has not answered the HELLO.
         new Timer(() -> helloAt, () -> sendHello(List.of())),
-        // Both sides tell each other from time to time what they have.
+        // Both sides periodically send their scope digests.
         new Timer(() -> digestAt, this::compareRound),
-        // The peer has said nothing for long.
+        // The peer has sent nothing for a long time.
         new Timer(context.faults()::silentAt, context.faults()::silent),
-        // The peer has read nothing for long.
+        // The peer has read nothing for a long time.
         new Timer(this::deafAt, this::suspend),
-        // The exchange of a document has got no answer.
+        // A document exchange has received no answer.
         new Timer(documents::retryAt, () -> documents.retry(isBusy())),
-        // A document waits for its exchange.
+        // A queued document is due for its exchange.
         new Timer(documents::wishAt, documents::openWished),
-        // The comparison of a scope has got no answer.
+        // A scope comparison has received no answer.
         new Timer(comparisons::retryAt, () -> comparisons.retry(isBusy())),
-        // A scope was to be compared later.
+        // A deferred scope comparison is due.
         new Timer(scopeExchanges::compareAt, scopeExchanges::compareDue),
-        // The next frame was not looked for to the end: poll goes on.
+        // The search for the next frame was interrupted; poll resumes it.
         new Timer(context::interruptedAt, () -> {}));
   }
 
   // ---- inputs ----
 
-  /** The connection is open: greet the peer. */
+  /** Starts the session by sending HELLO. Call this method when the connection is open. */
   public void start(long nowNanos) {
     context.at(nowNanos);
     takenAt = nowNanos;
@@ -179,7 +176,7 @@ public final class PeerSession {
     digestAt = nowNanos + context.aboutAsLongAs(context.options().digestIntervalNanos());
   }
 
-  /** A frame arrived. */
+  /** Handles a frame that was received from the peer. */
   public void frame(byte[] frame, long nowNanos) {
     context.at(nowNanos);
     context.faults().heard();
@@ -198,14 +195,12 @@ public final class PeerSession {
     settle();
   }
 
-  /**
-   * The connection takes no more frames for now; {@link #poll} gives none until {@link #writable}.
-   */
+  /** Reports backpressure: {@link #poll} returns no frames until {@link #writable} is called. */
   public void blocked() {
     isBlocked = true;
   }
 
-  /** The connection takes frames again. */
+  /** Reports that the connection accepts frames again. */
   public void writable(long nowNanos) {
     context.at(nowNanos);
     isBlocked = false;
@@ -213,9 +208,9 @@ public final class PeerSession {
   }
 
   /**
-   * A delivery has been judged and stored.
+   * Reports that a delivery has been validated and stored.
    *
-   * @throws IllegalArgumentException if no delivery of that number is under way
+   * @throws IllegalArgumentException if no delivery with that number is pending
    */
   public void stored(DeliveryResult result, long nowNanos) {
     context.at(nowNanos);
@@ -224,11 +219,11 @@ public final class PeerSession {
   }
 
   /**
-   * Blocks became durable here that this peer did not send: local commits, or another peer's. Small
-   * ones are pushed, the rest is left to an exchange. Nothing is sent if the peer does not share
-   * the scope.
+   * Reports newly durable blocks that came from a local commit or from another peer. Small blocks
+   * are pushed, and an exchange transfers the rest. Nothing is sent if the peer does not share the
+   * scope.
    *
-   * @param blocks in topological order
+   * @param blocks the blocks in topological order
    */
   public void appended(DocumentId document, List<SignedBlock> blocks, long nowNanos) {
     context.at(nowNanos);
@@ -239,12 +234,12 @@ public final class PeerSession {
   /**
    * Does nothing.
    *
-   * @deprecated a fork is not told of: each side sees it in the blocks
+   * @deprecated forks are not reported, because each side detects them in the blocks
    */
   @Deprecated
   public void convicted(DocumentId document, AuthorId author, long nowNanos) {}
 
-  /** The set of joined scopes changed. */
+  /** Reports that the set of joined scopes has changed. */
   public void scopesChanged(long nowNanos) {
     context.at(nowNanos);
     if (isGreeted) {
@@ -253,7 +248,7 @@ public final class PeerSession {
     settle();
   }
 
-  /** As {@link #scopesChanged}, if one scope alone was joined or left: no other is looked at. */
+  /** Works like {@link #scopesChanged}, but examines only the one scope that was joined or left. */
   public void scopeChanged(ScopeId scope, long nowNanos) {
     context.at(nowNanos);
     if (isGreeted) {
@@ -262,7 +257,7 @@ public final class PeerSession {
     settle();
   }
 
-  /** Bring a document into agreement with the peer soon. */
+  /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
     context.at(nowNanos);
     documents.wish(document);
@@ -270,8 +265,8 @@ public final class PeerSession {
   }
 
   /**
-   * Compare all shared scopes with the peer now; {@link SessionOutput.ScopeInSync} comes for each
-   * that is equal, at once or after its differences have been dealt with.
+   * Compares all shared scopes with the peer now. Emits {@link SessionOutput.ScopeInSync} for each
+   * scope that is equal, either immediately or after its differences have been synced.
    */
   public void compare(long nowNanos) {
     context.at(nowNanos);
@@ -279,7 +274,10 @@ public final class PeerSession {
     settle();
   }
 
-  /** The time has come that {@link SessionOutput.WakeAt} named, or any other. */
+  /**
+   * Fires the timers that are due. Must be called at the time given by {@link
+   * SessionOutput.WakeAt}, and may be called at any other time.
+   */
   public void tick(long nowNanos) {
     context.at(nowNanos);
     wakeSaid = Long.MAX_VALUE;
@@ -293,7 +291,7 @@ public final class PeerSession {
 
   // ---- outputs ----
 
-  /** Returns the next thing to be done, or empty if there is nothing until the next input. */
+  /** Returns the next output, or empty if there is none until the next input. */
   public Optional<SessionOutput> poll() {
     Optional<SessionOutput> output = context.nextOutput();
     if (output.isPresent()) {
@@ -328,65 +326,63 @@ public final class PeerSession {
       return Optional.empty();
     }
     wakeSaid = next;
-    // A time that has passed is put off by a moment, or the driver would tick on and on.
+    // Postpone a time in the past slightly, or the driver would call tick in a busy loop.
     return Optional.of(new SessionOutput.WakeAt(Math.max(next, context.now() + WAKE_MIN)));
   }
 
   // ---- getters ----
 
-  /** Returns the scopes that both sides have joined, as far as the peer has said. */
+  /** Returns the scopes that both sides have joined, according to the peer's claims. */
   public Set<ScopeId> sharedScopes() {
     return scopes.sharedIds();
   }
 
-  /** As {@link #sharedScopes}, without a copy: a view that follows the session. */
+  /** Returns a live view of {@link #sharedScopes} instead of a copy. */
   public Set<ScopeId> sharedScopesView() {
     return scopes.liveIds();
   }
 
-  /** Returns true if the peer has spoken of a shared scope since both have it, not just before. */
+  /** Returns true if the peer has sent a claim for a shared scope since both sides joined it. */
   public boolean isConfirmed(ScopeId scope) {
     return scopes.isConfirmed(scope);
   }
 
-  /** Returns true if the peer has said that it may be asked for chunks. */
+  /** Returns true if the peer has announced that it serves chunks. */
   public boolean isPeerServingChunks() {
     return context.peerHas(Message.CAP_CHUNKS);
   }
 
-  /** Returns which way both sides let the blocks of a scope go, as far as the peer has said. */
+  /** Returns the directions in which both sides allow the blocks of a scope to be transferred. */
   public Flow flow(ScopeId scope) {
     return context.flow(scope);
   }
 
-  /** Returns true if the peer has said that it obeys erasures. */
+  /** Returns true if the peer has announced that it applies erasures. */
   public boolean isPeerErasing() {
     return context.peerHas(Message.CAP_ERASES);
   }
 
-  /**
-   * Returns true if the frame that {@link #poll} gave last brings the peer blocks that it lacks.
-   */
+  /** Returns true if the last frame from {@link #poll} carries blocks that the peer lacks. */
   public boolean isSendingBlocks() {
     return context.outbox().isBulk();
   }
 
-  /** Returns the number of exchanges of documents that are open. */
+  /** Returns the number of open document exchanges. */
   public int openExchanges() {
     return documents.openCount();
   }
 
-  /** Returns the number of documents that wait to be brought into agreement or are on the way. */
+  /** Returns the number of documents that are queued for sync or are being synced. */
   public int unsettledDocuments() {
     return documents.unsettledCount();
   }
 
-  /** Returns true if nothing is under way: no exchange, no queue, no delivery awaited. */
+  /** Returns true if there is no open exchange, no queued work and no pending delivery. */
   public boolean isIdle() {
     return documents.isIdle() && comparisons.isIdle() && !context.outbox().hasBacklog();
   }
 
-  // ---- details ----
+  // ---- implementation ----
 
   private boolean isBusy() {
     return isBlocked || context.now() < restUntil || context.outbox().hasBacklog();
@@ -411,7 +407,7 @@ public final class PeerSession {
     return isWaiting ? takenAt + DEAF_NANOS : Long.MAX_VALUE;
   }
 
-  /** Drops all that waits for a peer that reads nothing; the two begin anew once it does. */
+  /** Drops all queued work for a peer that reads nothing. Sync restarts when the peer reads. */
   private void suspend() {
     context.outbox().mute();
     documents.suspend();
@@ -426,7 +422,7 @@ public final class PeerSession {
     }
   }
 
-  /** Greets; sketches of these scopes follow. */
+  /** Sends HELLO, which announces that sketches of the given scopes follow. */
   private void sendHello(List<SharedScope> following) {
     SessionOptions options = context.options();
     boolean areMany = scopes.areMany();
@@ -461,7 +457,9 @@ public final class PeerSession {
     Message message = decoded.orThrow();
     if (message instanceof Message.Hello hello && hello.nonce().equals(scopes.ownNonce())) {
       context.fault(
-          SessionOutput.Severity.MINOR, SessionOutput.Cause.CONFUSION, "greets with our greeting");
+          SessionOutput.Severity.MINOR,
+          SessionOutput.Cause.CONFUSION,
+          "sent this side's own HELLO back");
       return;
     }
     if (isGreeted && message instanceof Message.Hello hello) {
@@ -487,7 +485,7 @@ public final class PeerSession {
     boolean isItsOwn =
         exchange.isPresent()
             && exchange.get().xid() == message.xid()
-            && !(message instanceof Message.ScopeDiff); // it ends the exchange that it is of
+            && !(message instanceof Message.ScopeDiff); // SCOPE_DIFF ends its own exchange
     if (cost > 0 && isItsOwn && !charge.belongsTo(exchange.orElseThrow())) {
       context.fault(
           SessionOutput.Severity.GRAVE,
@@ -510,7 +508,7 @@ public final class PeerSession {
       case 1 -> scopeExchanges.digests((Message.ScopeDigests) message);
       case 2 -> credit((Message.Credit) message);
       case 3 -> {
-        // Refusals are for the log alone; the timers deal with what was refused.
+        // An ERR is informational only; the timers retry the refused request.
       }
       case 4 -> wasReset((Message.Reset) message);
       case 8 -> scopeExchanges.sketches().scopeSketch((Message.ScopeSketch) message);
@@ -523,17 +521,17 @@ public final class PeerSession {
       case 32 -> documents.push((Message.Push) message, charge);
       case 12 -> scopeExchanges.sketches().scopeTrie((Message.ScopeTrie) message);
       default -> {
-        // A number of a later protocol, or of an earlier one, is skipped.
+        // Skip message types of later or earlier protocol versions.
       }
     }
   }
 
-  /** While the peer reads nothing, only control messages and incoming blocks are handled. */
+  /** Returns true for control messages and incoming blocks, which are handled while suspended. */
   private static boolean isHeardWhileDeaf(int type) {
     return type <= 4 || type == 21 || type >= 32;
   }
 
-  /** A peer that has not heard our greeting yet asks for it; it may have been lost. */
+  /** Resends HELLO if the peer has not received it yet, because it may have been lost. */
   private void greetedAgain(Message.Hello hello) {
     if ((hello.caps() & Message.CAP_GREETED) == 0 && hellosSent < HELLOS_MAX) {
       sendHello(List.of());
@@ -558,7 +556,7 @@ public final class PeerSession {
       context.err(ErrorCode.UNSUPPORTED, 0, "HELLO of form " + hello.form());
     }
     List<SharedScope> found = scopes.greeted(hello);
-    // A sketch shows that scopes differ; the listener sees it first and says their digests.
+    // A sketch reveals which scopes differ; the listener decodes it first and sends their digests.
     hello.sketch().ifPresent(many -> scopeExchanges.claimed(many, !context.isDialler()));
     scopes.sayRest();
     hello.following().names().forEach(scopeExchanges::awaitSketch);

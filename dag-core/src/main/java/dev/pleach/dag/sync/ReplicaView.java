@@ -8,66 +8,71 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a replica holds, as its sessions read it. Threads and consistency as for {@link
- * DocumentView}.
+ * A read-only view of the scopes of a replica, used by its sessions. The threading and consistency
+ * rules of {@link DocumentView} apply.
  */
 public interface ReplicaView {
   /** Returns the scopes that this replica has joined and offers to the peer of the session. */
   Collection<? extends ScopeView> scopes();
 
   /**
-   * Returns how many scopes this replica has, if {@link #scopes} has only those that the peer has
-   * named; else 0. The session then asks the peer for its scopes, and gives {@link
-   * SessionOutput.ScopesNamed} and {@link SessionOutput.AllScopesWanted}.
+   * Returns the total number of scopes of this replica if {@link #scopes} contains only the scopes
+   * that the peer has named, and 0 otherwise. If the result is not 0, the session requests the
+   * peer's scopes and emits {@link SessionOutput.ScopesNamed} and {@link
+   * SessionOutput.AllScopesWanted}.
    */
   default long scopesOnRequest() {
     return 0;
   }
 
-  /** Returns a scope out of {@link #scopes}, or empty. */
+  /** Returns the scope with the given id from {@link #scopes}, or empty if there is none. */
   Optional<ScopeView> scope(ScopeId scope);
 
   /**
-   * Not asked for.
+   * Returns empty; the session never calls this method.
    *
-   * @deprecated former states are not remembered
+   * @deprecated earlier states are not retained
    */
   @Deprecated
   default OptionalLong agreed(PublicKey peer, DocumentId document) {
     return OptionalLong.empty();
   }
 
-  /** Returns true if the driver of the session answers frames that ask for chunks. */
+  /** Returns true if the driver of the session answers frames that request chunks. */
   default boolean servesChunks() {
     return false;
   }
 
   /**
-   * Returns which way this side lets blocks go, the same for the whole session; empty to know of no
-   * ways, the peer's included.
+   * Returns the directions in which this side allows blocks to be transferred. The value must not
+   * change during a session. An empty result disables direction restrictions, including those of
+   * the peer.
    */
   default Optional<Flow> flow() {
     return Optional.empty();
   }
 
-  /** Returns true if blocks of a scope go both ways whatever either side's {@link #flow} is. */
+  /** Returns true if a scope syncs in both directions regardless of either side's {@link #flow}. */
   default boolean isTwoWay(ScopeId scope) {
     return false;
   }
 
-  /** Returns true if the driver of the session obeys erasures. */
+  /** Returns true if the driver of the session applies erasures. */
   default boolean erases() {
     return false;
   }
 
   /**
-   * Returns what time it is, for the peer to compare with its own clock: milliseconds since
-   * 1970-01-01T00:00Z, or 0 to say nothing.
+   * Returns the current time in milliseconds since 1970-01-01T00:00Z, which the peer compares with
+   * its own clock, or 0 to send no time.
    */
   default long timeOfDay() {
     return 0;
   }
 
-  /** Returns the scope out of {@link #scopes} that a document with blocks is in, or empty. */
+  /**
+   * Returns the scope from {@link #scopes} that contains blocks of the document, or empty if there
+   * is none.
+   */
   Optional<ScopeView> scopeOf(DocumentId document);
 }

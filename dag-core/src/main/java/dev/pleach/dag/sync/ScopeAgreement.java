@@ -3,15 +3,18 @@ package dev.pleach.dag.sync;
 import dev.pleach.dag.sketch.Symbols;
 
 /**
- * What is remembered of a scope and a peer from one connection to the next. Losing it costs no more
- * than half a round trip.
+ * The last state of a scope that this side and a peer agreed on, retained across connections.
+ * Losing this state costs at most half a round trip.
  *
  * @param digest the digest that both sides had
- * @param average moving average of how many items differed when they did; 0 if they never did
- * @param prefix the first symbols of the scope's sketch at that time: against those of now they
- *     show how much has changed here since
+ * @param average the moving average of the number of differing items in comparisons that found a
+ *     difference; 0 if none did
+ * @param prefix the first symbols of the scope's sketch at that time; comparing them with the
+ *     current symbols estimates the amount of local change since then
  */
 public record ScopeAgreement(Sum128 digest, double average, Symbols prefix) {
-  /** Symbols of the prefix, which tell the size of a change to a tenth or so. */
+  /**
+   * The number of symbols in the prefix, which estimates the size of a change to about 10 percent.
+   */
   public static final int PREFIX_SYMBOLS = 256;
 }

@@ -3,13 +3,13 @@ package dev.pleach.dag.sync;
 import java.util.Optional;
 
 /**
- * The body of a SCOPE_LIST: doc items of a part of the scope, in ascending order.
+ * The body of a SCOPE_LIST, which contains the doc items of one part of a scope in ascending order.
  *
- * @param firstGroup empty for plain items; else the two-byte prefix of the first item's group, and
- *     the bytes are grouped
+ * @param firstGroup the two-byte prefix of the first item's group if the items are grouped on the
+ *     wire; otherwise empty
  * @param items (doc8, state8)*, ungrouped in either case
  */
 public record ScopeItems(Optional<Integer> firstGroup, PackedItems items) {
-  /** From this many documents on a scope is listed in groups. */
+  /** The number of documents from which a scope is listed in groups. */
   public static final int GROUPED_FROM = 65_536;
 }

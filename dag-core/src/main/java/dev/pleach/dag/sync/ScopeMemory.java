@@ -4,9 +4,12 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import java.util.Optional;
 
-/** Where a session keeps what it learns about one peer. It may forget anything at any time. */
+/**
+ * A cache of what a session learns about one peer. An implementation may evict any entry at any
+ * time.
+ */
 public interface ScopeMemory {
-  /** Keeps nothing. */
+  /** An implementation that stores nothing. */
   ScopeMemory NONE =
       new ScopeMemory() {
         @Override
@@ -18,19 +21,22 @@ public interface ScopeMemory {
         public void remember(ScopeId scope, ScopeAgreement agreement) {}
       };
 
-  /** Returns what was remembered of a scope last, or empty. */
+  /** Returns the agreement that was last stored for a scope, or empty if there is none. */
   Optional<ScopeAgreement> recall(ScopeId scope);
 
   /**
-   * The peer has said what time it is.
+   * Records the time that the peer has reported.
    *
-   * @param millis since 1970-01-01T00:00Z by its clock, when it sent its greeting
+   * @param millis the peer's time when it sent HELLO, in milliseconds since 1970-01-01T00:00Z
    */
   default void timeOfDay(long millis) {}
 
-  /** The peer has, durably, all that was here of a document when it had so many blocks. */
+  /**
+   * Records that the peer has durably stored all blocks that the local document contained when it
+   * had the given number of blocks.
+   */
   default void holds(DocumentId document, long blocks) {}
 
-  /** Remembers this in place of what was remembered before. */
+  /** Stores the agreement for a scope, replacing the previous one. */
   void remember(ScopeId scope, ScopeAgreement agreement);
 }

@@ -8,7 +8,10 @@ import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.Symbols;
 import java.util.Iterator;
 
-/** Sketches over the documents of scopes: their items, their keys, and making them by a scan. */
+/**
+ * Provides the keys and items of the sketch of a scope's documents, and computes the sketch by a
+ * scan.
+ */
 public final class ScopeSketches {
   /** The only key epoch of this release. */
   public static final long EPOCH = 0;
@@ -20,12 +23,12 @@ public final class ScopeSketches {
     return SketchKey.of(secret.sketchKey(EPOCH));
   }
 
-  /** Returns the item of a document: doc8, state8. */
+  /** Returns the sketch item of a document, which consists of doc8 and state8. */
   public static SketchItem item(DocumentState state) {
     return SketchItem.of(state.doc8(), state.state8());
   }
 
-  /** Returns symbols over documents, by looking at each. */
+  /** Computes a range of symbols by scanning all given documents. */
   public static Symbols scan(
       SketchKey key, Iterator<DocumentState> documents, int from, int count) {
     Sketch sketch = new Sketch(SketchKind.DOCUMENTS, key, from, count);

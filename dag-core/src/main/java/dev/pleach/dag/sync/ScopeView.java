@@ -10,34 +10,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The documents of one scope that this replica has joined. Documents without blocks have no part in
- * it. Threads and consistency as for {@link DocumentView}.
+ * A read-only view of the documents of one scope that this replica has joined. Documents without
+ * blocks are excluded. The threading and consistency rules of {@link DocumentView} apply.
  */
 public interface ScopeView {
   /** Returns the id of the scope. */
   ScopeId id();
 
-  /** Returns the secret that its members share. */
+  /** Returns the secret that the members of the scope share. */
   ScopeSecret secret();
 
   /** Returns the number of documents that have blocks. */
   long documentCount();
 
   /**
-   * Returns the sum over all documents of {@link ScopeDigest#of} under key epoch 0; to be kept up
-   * to date with each change of heads, because it is asked often.
+   * Returns the sum of {@link ScopeDigest#of} over all documents, under key epoch 0. The session
+   * calls this method often, so the sum should be updated incrementally whenever heads change.
    */
   Sum128 digest();
 
   /**
-   * Returns the documents whose {@link DocumentState#doc8} is {@code fromDoc8} or greater, both
-   * unsigned, in the order of their ids. The iterator is not kept across inputs of the session.
+   * Returns the documents whose {@link DocumentState#doc8} is {@code fromDoc8} or greater (compared
+   * unsigned), ordered by id. The session does not retain the iterator across inputs.
    */
   Iterator<DocumentState> documents(long fromDoc8);
 
   /**
-   * As {@link #documents(long)}, with the states told under a key. Worth overriding where heads can
-   * be read without opening the document.
+   * Returns the same documents as {@link #documents(long)}, with the states hashed under the given
+   * key. Override this method if heads can be read without opening the document.
    */
   default Iterator<DocumentState> documents(long fromDoc8, StateKey key) {
     Iterator<DocumentState> plain = documents(fromDoc8);
@@ -59,8 +59,9 @@ public interface ScopeView {
   }
 
   /**
-   * Returns the documents with this {@link DocumentState#doc8}, in the order of their ids: one at
-   * most, unless somebody has made more on purpose. Worth overriding, since no state is asked for.
+   * Returns the documents with the given {@link DocumentState#doc8}, ordered by id. There is at
+   * most one, unless a collision was constructed deliberately. Override this method to avoid
+   * computing the states, which are not needed.
    */
   default List<DocumentId> named(long doc8) {
     List<DocumentId> found = new ArrayList<>();
@@ -75,30 +76,31 @@ public interface ScopeView {
   }
 
   /**
-   * Returns symbols of the sketch over all documents, under the scope's sketch key of epoch 0.
-   * Worth overriding: the first 4,096 can be kept up to date with each change of heads.
+   * Returns symbols of the sketch of all documents, under the scope's sketch key of epoch 0.
+   * Override this method to avoid a scan: the first 4,096 symbols can be updated incrementally
+   * whenever heads change.
    */
   default Symbols symbols(int from, int count) {
     return ScopeSketches.scan(ScopeSketches.key(secret()), documents(0), from, count);
   }
 
   /**
-   * Returns true if a document with this {@link DocumentState#doc8} is here and cannot be read. It
-   * has no part in the scope until it is mended by what a peer sends, and is asked for more and
-   * more seldom, since not every peer can help.
+   * Returns true if a document with the given {@link DocumentState#doc8} is stored but unreadable.
+   * The document is excluded from the scope until blocks from a peer repair it. The session
+   * requests the document at increasing intervals, because not every peer can supply it.
    */
   default boolean isUnreadable(long doc8) {
     return false;
   }
 
   /**
-   * Returns true if a document with this {@link DocumentState#doc8} is erased: it is not asked for,
-   * and whoever sends it is told that it is not here.
+   * Returns true if a document with the given {@link DocumentState#doc8} is erased. The session
+   * does not request such a document, and answers a peer that sends it with NO_DOC.
    */
   default boolean isErased(long doc8) {
     return false;
   }
 
-  /** Returns a document of this scope, or empty if it has no block here. */
+  /** Returns a document of this scope, or empty if none of its blocks are stored locally. */
   Optional<DocumentView> document(DocumentId document);
 }

@@ -12,24 +12,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which blocks of a pack are their authors' own.
+ * Determines which blocks of a pack are authenticated by their author's signatures.
  *
- * <p>A valid signature on a block authenticates every block on its back-chain, since each {@code
- * back} is a hash and each block repeats author and document. Only back-links vouch, never parents:
- * anybody may name anybody's block as a parent. And a back-link vouches only for a block of the
- * same author and document, or a liar's own signed block could vouch for another's forged one.
+ * <p>A valid signature on a block authenticates every block on its chain of {@code back} links,
+ * because each {@code back} is a hash and each block repeats the author and the document. Only
+ * {@code back} links authenticate. Parent links do not, because any author can name any block as a
+ * parent. A {@code back} link also authenticates only a block of the same author and document;
+ * otherwise an attacker's own signed block could authenticate a forged block of another author.
  */
 public final class SegmentSignatures {
   private SegmentSignatures() {}
 
   /**
-   * The verdict on a pack.
+   * The result of authenticating the blocks of a pack.
    *
-   * @param authenticated blocks that are their author's, in the order given; each with its
-   *     signature if that was checked and is right, else with none
-   * @param unproven blocks without a signature that nothing here vouches for, in the order given: a
-   *     later signed block of the chain may still come
-   * @param refused blocks whose signature is wrong and that nothing here vouches for
+   * @param authenticated the authentic blocks in the given order; a block retains its signature
+   *     only if the signature was verified
+   * @param unproven the unsigned blocks that no given block authenticates, in the given order; a
+   *     later signed block of the chain may still arrive
+   * @param refused the blocks that have an invalid signature and that no given block authenticates
    */
   public record Verdict(
       List<SignedBlock> authenticated, List<SignedBlock> unproven, List<SignedBlock> refused) {
@@ -42,9 +43,9 @@ public final class SegmentSignatures {
   }
 
   /**
-   * Judges blocks of one document, ancestors before descendants. Blocks that wait from earlier
-   * packs may stand before them. A signature on a block that is vouched for anyhow is not checked,
-   * and is left out of the result.
+   * Authenticates blocks of one document, which must be ordered with ancestors before descendants.
+   * Pending blocks of earlier packs may precede them. If a later block already authenticates a
+   * block, the signature of that block is not verified and is omitted from the result.
    */
   public static Verdict judge(List<SignedBlock> blocks) {
     Map<Cid, Block> vouched = new HashMap<>();

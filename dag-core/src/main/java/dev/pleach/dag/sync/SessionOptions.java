@@ -1,16 +1,17 @@
 package dev.pleach.dag.sync;
 
 /**
- * Sizes that a transport or a small device may lower.
+ * The size limits and the anti-entropy interval of a session. A transport or a small device may
+ * lower the limits.
  *
- * @param frameBytesMax longest frame the connection takes, 1,024..65,536 (the connection's own
- *     {@code frameBytesMax}; three bytes are left for its length prefix)
- * @param packBytesMax target of a pack on the wire, 1,024..262,144; where relays grant a budget, a
- *     quarter of it
- * @param connectionWindowBytes credit that the peer gets at the start, at least 262,144
- * @param windowBytesMax greatest window that the connection may grow to
- * @param digestIntervalNanos time between two rounds of anti-entropy, drawn from half to one and a
- *     half of this
+ * @param frameBytesMax the maximum frame length, 1,024..65,536 (the connection's own {@code
+ *     frameBytesMax}; three bytes are reserved for the length prefix)
+ * @param packBytesMax the target size of a pack on the wire, 1,024..262,144; if relays grant a byte
+ *     budget, a quarter of that budget
+ * @param connectionWindowBytes the initial flow-control credit of the peer, at least 262,144
+ * @param windowBytesMax the maximum size to which the connection's window may grow
+ * @param digestIntervalNanos the mean time between two anti-entropy rounds; each interval is drawn
+ *     from 0.5 to 1.5 times this value
  */
 public record SessionOptions(
     int frameBytesMax,
@@ -18,7 +19,7 @@ public record SessionOptions(
     long connectionWindowBytes,
     long windowBytesMax,
     long digestIntervalNanos) {
-  /** The values of the specification, for a transport that has back-pressure. */
+  /** The values of the specification, for a transport that has backpressure. */
   public static final SessionOptions DEFAULT =
       new SessionOptions(65_536, 262_144, 1 << 20, 16 << 20, 60_000_000_000L);
 
@@ -38,19 +39,19 @@ public record SessionOptions(
     }
   }
 
-  /** Returns these options with another frame size. */
+  /** Returns a copy of these options with the given maximum frame length. */
   public SessionOptions withFrameBytesMax(int bytes) {
     return new SessionOptions(
         bytes, packBytesMax, connectionWindowBytes, windowBytesMax, digestIntervalNanos);
   }
 
-  /** Returns these options with another target of packs. */
+  /** Returns a copy of these options with the given target size of a pack. */
   public SessionOptions withPackBytesMax(int bytes) {
     return new SessionOptions(
         frameBytesMax, bytes, connectionWindowBytes, windowBytesMax, digestIntervalNanos);
   }
 
-  /** Returns these options with another interval of anti-entropy. */
+  /** Returns a copy of these options with the given anti-entropy interval. */
   public SessionOptions withDigestIntervalNanos(long nanos) {
     return new SessionOptions(
         frameBytesMax, packBytesMax, connectionWindowBytes, windowBytesMax, nanos);

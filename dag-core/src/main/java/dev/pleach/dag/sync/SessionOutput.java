@@ -8,32 +8,37 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** What a {@link PeerSession} wants done or known. */
+/** An action or a notification that a {@link PeerSession} emits to its driver. */
 public sealed interface SessionOutput {
 
   /**
-   * Send a frame to the peer.
+   * Instructs the driver to send a frame to the peer.
    *
-   * @param frame whole, within the frame size of the session; belongs to the receiver
+   * @param frame a complete frame within the frame size of the session; the driver takes ownership
+   *     of the array
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
+  @SuppressWarnings("ArrayRecordComponent") // passed to the driver, never compared
   record Send(byte[] frame) implements SessionOutput {}
 
-  /** Judge and store blocks, then call {@link PeerSession#stored}. */
+  /**
+   * Instructs the driver to validate and store blocks, and then to call {@link PeerSession#stored}.
+   */
   record Deliver(Delivery delivery) implements SessionOutput {}
 
   /**
-   * Call {@link PeerSession#tick} at this time at the latest; replaces every earlier wish.
+   * Instructs the driver to call {@link PeerSession#tick} no later than the given time. Replaces
+   * every earlier {@code WakeAt}.
    *
-   * @param nanos on the clock of the session's inputs
+   * @param nanos the time, on the same clock as the inputs of the session
    */
   record WakeAt(long nanos) implements SessionOutput {}
 
   /**
-   * The peer has shown which scopes it has joined. Said again whenever the set changes; of more
-   * than 1,024, once it has by a sixteenth.
+   * Reports which scopes are shared with the peer. Emitted again whenever the set changes; above
+   * 1,024 scopes, only when the size has changed by a sixteenth.
    *
-   * @param shared the scopes that both sides have joined; others get DENIED
+   * @param shared the scopes that both sides have joined; requests for other scopes are answered
+   *     with DENIED
    */
   record PeerScopes(Set<ScopeId> shared) implements SessionOutput {
     /** Copies the set. */
@@ -43,63 +48,67 @@ public sealed interface SessionOutput {
   }
 
   /**
-   * The peer holds the same documents in the same states as this side, durably. Where blocks do not
-   * go both ways ({@link PeerSession#flow}): the side that receives holds all that the other has.
+   * Reports that the peer durably stores the same documents in the same states as this side. If
+   * blocks are not transferred in both directions ({@link PeerSession#flow}), reports that the
+   * receiving side has everything that the other side has.
    */
   record ScopeInSync(ScopeId scope) implements SessionOutput {}
 
   /**
-   * The peer holds exactly what this side holds of a document, durably.
+   * Reports that the peer durably stores exactly the same blocks of a document as this side.
    *
    * @param document the document
-   * @param heads the heads that both have
+   * @param heads the heads that both sides have
    */
   record DocumentInSync(DocumentId document, Frontier heads) implements SessionOutput {}
 
   /**
-   * Never given.
+   * An obsolete report of an equivocation, which is never emitted.
    *
-   * @deprecated an author's blocks count on whatever branch
+   * @deprecated the blocks of an author take effect on every branch of a fork
    */
   @Deprecated
   record Convicted(ScopeId scope, EquivocationProof proof) implements SessionOutput {}
 
   /**
-   * Blocks came in for a document with an open exchange: for whoever shows how far it has got.
+   * Reports that blocks arrived for a document with an open exchange, for progress displays.
    *
    * @param document the document
-   * @param blocksReceived blocks taken in so far
-   * @param blocksExpected blocks still to come by the peer's claim, at least 0; a hint for display
+   * @param blocksReceived the number of blocks stored so far
+   * @param blocksExpected the number of outstanding blocks according to the peer, at least 0; only
+   *     a hint for display
    */
   record Progress(DocumentId document, long blocksReceived, long blocksExpected)
       implements SessionOutput {}
 
   /**
-   * An exchange over a document ended without equality and is tried again later.
+   * Reports that the exchange of a document ended without reaching equality and will be retried.
    *
    * @param document the document
-   * @param code why
-   * @param retryAtNanos when it is tried again at the earliest
+   * @param code the reason for the failure
+   * @param retryAtNanos the earliest time of the retry
    */
   record ExchangeFailed(DocumentId document, ErrorCode code, long retryAtNanos)
       implements SessionOutput {}
 
   /**
-   * The peer did what an honest peer would not, or not this often.
+   * Reports behaviour that an honest peer never exhibits, or does not exhibit this often.
    *
-   * @param severity how sure that is
-   * @param cause which kind of thing it did
-   * @param reason fit for a log line
+   * @param severity the certainty that the peer misbehaves
+   * @param cause the category of the behaviour
+   * @param reason a description that is suitable for a log line
    */
   record PeerFault(Severity severity, Cause cause, String reason) implements SessionOutput {}
 
   /**
-   * The peer has named scopes that it is not shown ({@link ReplicaView#scopesOnRequest}). Show it
-   * those that are here, and call {@link PeerSession#scopesChanged}. The others are named again in
-   * each round.
+   * Reports that the peer has named scopes that the session's view does not offer ({@link
+   * ReplicaView#scopesOnRequest}). The driver should add those that exist locally to the view and
+   * call {@link PeerSession#scopesChanged}. The remaining scopes are reported again in each round.
    *
-   * @param nonce the peer's, with which it makes {@linkplain dev.pleach.dag.ScopeSecret#tag tags}
-   * @param hints by the first 8 bytes of each tag, the first 2 of the scope's id, if the peer says
+   * @param nonce the nonce from which the peer derives its {@linkplain
+   *     dev.pleach.dag.ScopeSecret#tag tags}
+   * @param hints maps the first 8 bytes of each tag to the first 2 bytes of the scope id, if the
+   *     peer sent them
    */
   record ScopesNamed(Sum128 nonce, Map<Long, OptionalInt> hints) implements SessionOutput {
     /** Copies the map. */
@@ -109,44 +118,47 @@ public sealed interface SessionOutput {
   }
 
   /**
-   * The peer has too many scopes to name them: show it all, and call {@link
-   * PeerSession#scopesChanged}.
+   * Reports that the peer has too many scopes to name them. The driver should add all scopes to the
+   * view and call {@link PeerSession#scopesChanged}.
    */
   record AllScopesWanted() implements SessionOutput {}
 
-  /** End the connection; nothing follows. */
+  /** Instructs the driver to close the connection. No output follows. */
   record Close(String reason) implements SessionOutput {}
 
-  /** The kinds of what no honest peer does, or not so often. */
+  /** The categories of peer misbehaviour. */
   enum Cause {
-    /** Bytes that are not what they should be. */
+    /** The peer sent malformed bytes. */
     GARBAGE,
-    /** Blocks that break a rule of blocks. */
+    /** The peer sent blocks that violate a validation rule. */
     BAD_BLOCKS,
-    /** More than was granted, or than there is room for. */
+    /** The peer exceeded its flow-control credit or a quota. */
     FLOOD,
-    /** Says nothing, or lets one exchange after the other come to nothing. */
+    /** The peer is silent, or its exchanges fail repeatedly. */
     STALLING,
-    /** Announces what it does not send. */
+    /** The peer announces blocks that it does not send. */
     FALSE_CLAIMS,
-    /** The same again and again. */
+    /** The peer repeats the same request excessively. */
     REPETITION,
-    /** Messages of exchanges that are none, or this side's own. */
+    /**
+     * The peer sent messages for exchanges that do not exist, or sent this side's own messages
+     * back.
+     */
     CONFUSION,
     /**
-     * Never given.
+     * Never emitted.
      *
-     * @deprecated to send blocks of a forked chain is no fault
+     * @deprecated sending blocks of a forked chain is not a fault
      */
     @Deprecated
     FORKED_BLOCKS
   }
 
-  /** How much a fault says about a peer. */
+  /** The certainty with which a fault indicates a misbehaving peer. */
   enum Severity {
-    /** Loss or bad luck can cause it too; it counts when it repeats. */
+    /** Message loss or bad timing can also cause the fault, so it matters only if it repeats. */
     MINOR,
-    /** No honest peer of any version does it. */
+    /** No honest peer of any version causes the fault. */
     GRAVE
   }
 }

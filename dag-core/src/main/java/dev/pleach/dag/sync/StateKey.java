@@ -7,19 +7,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a document's state is told in 8 bytes: the first of SHA-256 over its sorted head digests, or
- * over a fresh key and these, which nobody can have prepared for. An immutable value.
+ * Hashes the state of a document to 8 bytes. The result is the first 8 bytes of the SHA-256 hash of
+ * the sorted head digests, optionally preceded by a fresh key, for which an attacker cannot have
+ * prepared collisions. Immutable.
  */
 public final class StateKey {
-  /** Without a key: the state8 of doc items. */
+  /** The unkeyed hash, which is the state8 of doc items. */
   public static final StateKey PLAIN = new StateKey(Optional.empty(), -1L);
 
-  /** The first 3 bytes of {@link #PLAIN}, and zeros: what a behind item says of a state. */
+  /**
+   * The first 3 bytes of {@link #PLAIN}, padded with zeros. The {@code behind} field of SCOPE_DIFF
+   * identifies states in this form.
+   */
   public static final StateKey SHORT = new StateKey(Optional.empty(), -1L << 40);
 
   private final Optional<Sum128> key;
 
-  /** The bits that are told. */
+  /** The bits of the hash that are used. */
   private final long mask;
 
   private StateKey(Optional<Sum128> key, long mask) {
@@ -27,7 +31,7 @@ public final class StateKey {
     this.mask = mask;
   }
 
-  /** Under this key. */
+  /** Returns an instance that hashes under the given key. */
   public static StateKey of(Sum128 key) {
     return new StateKey(Optional.of(key), -1L);
   }
@@ -47,7 +51,7 @@ public final class StateKey {
     return key.hashCode();
   }
 
-  /** Returns the 8 bytes, big-endian. */
+  /** Returns the 8-byte hash of the heads, big-endian. */
   public long state8(Frontier heads) {
     if (key.isEmpty()) {
       return heads.stateDigest().prefix64() & mask;
@@ -58,7 +62,7 @@ public final class StateKey {
     return Digest.sha256(hashed.toByteArray()).prefix64();
   }
 
-  /** Shows nothing of the key. */
+  /** Returns a description that does not reveal the key. */
   @Override
   public String toString() {
     return isPlain() ? "plain" : "keyed";

@@ -4,15 +4,16 @@ import dev.pleach.dag.block.Tip;
 import java.nio.ByteBuffer;
 
 /**
- * A tip by its truncated names, 20 bytes on the wire: a hint, on which nothing final rests. Ordered
- * as its bytes are.
+ * A tip identified by id prefixes, which takes 20 bytes on the wire. An item is only a hint, and no
+ * final decision depends on it. Items are ordered by their encoded bytes.
  *
  * @param author8 the first 8 bytes of the author's key
- * @param seq number in the author's chain; 0 with id8 = 0 says "I have none"
+ * @param seq the sequence number in the author's chain; 0 with id8 = 0 means that the sender has no
+ *     block of the author
  * @param id8 the first 8 bytes of the block's digest
  */
 public record TipItem(long author8, long seq, long id8) implements Comparable<TipItem> {
-  /** Checks the number. */
+  /** Checks the range of the sequence number. */
   public TipItem {
     if (seq < 0 || seq > 0xffff_ffffL) {
       throw new IllegalArgumentException("seq is " + seq + ", must be 0..2^32-1");
@@ -24,7 +25,7 @@ public record TipItem(long author8, long seq, long id8) implements Comparable<Ti
     return new TipItem(tip.author().prefix64(), tip.seq(), tip.cid().digest().prefix64());
   }
 
-  /** Returns the item that says "I have no block of this author". */
+  /** Returns the item that means that the sender has no block of the author. */
   public static TipItem none(long author8) {
     return new TipItem(author8, 0, 0);
   }

@@ -3,21 +3,21 @@ package dev.pleach.dag.sync;
 import dev.pleach.dag.DocumentId;
 
 /**
- * Blocks of a document are here and cannot be read: their medium has damaged them. A session that
- * meets this ends what it does with the document, and does so with that document alone.
+ * Thrown if stored blocks of a document cannot be read because the storage medium has corrupted
+ * them. A session that catches this exception stops its work on that document only.
  */
 public final class UnreadableDocumentException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient DocumentId document;
 
-  /** Names the document and what is wrong. */
+  /** Creates an exception for the given document and cause. */
   public UnreadableDocumentException(DocumentId document, Throwable cause) {
     super("document " + document + " cannot be read: " + cause.getMessage(), cause);
     this.document = document;
   }
 
-  /** Returns the document. */
+  /** Returns the id of the unreadable document. */
   public DocumentId document() {
     return document;
   }

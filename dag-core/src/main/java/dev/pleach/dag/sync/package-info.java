@@ -1,24 +1,25 @@
 /**
- * The head exchange: how two peers find out what each lacks, and send it, without I/O.
+ * Implements the head exchange protocol, in which two peers determine and send the blocks that each
+ * side lacks. The package performs no I/O.
  *
- * <p>{@link dev.pleach.dag.sync.PeerSession} is the machine of one connection. It reads the replica
- * through {@link dev.pleach.dag.sync.ReplicaView} and says what is to be done as {@link
+ * <p>{@link dev.pleach.dag.sync.PeerSession} is the state machine of one connection. The session
+ * reads the replica through {@link dev.pleach.dag.sync.ReplicaView} and emits its actions as {@link
  * dev.pleach.dag.sync.SessionOutput} values.
  *
- * <p>This package has what programs name. The work is done below {@code internal}, where each
- * package uses those before it alone:
+ * <p>This package contains the public API. The implementation is in the following packages below
+ * {@code internal}, each of which depends only on those listed before it:
  *
  * <ul>
- *   <li>{@code wire}: the layout of messages
- *   <li>{@code pack}: blocks on their way
+ *   <li>{@code wire}: the encoding of messages
+ *   <li>{@code pack}: the selection and encoding of blocks to send
  *   <li>{@code session}: the state that all parts of a session share
  *   <li>{@code exchange}: the exchange of one document
- *   <li>{@code documents}: all documents of a session
- *   <li>{@code compare}: which documents of a scope differ
+ *   <li>{@code documents}: the coordination of all documents of a session
+ *   <li>{@code compare}: the search for the differing documents of a scope
  * </ul>
  *
- * <p>The decision what a peer lacks falls in two places: {@code compare.ScopeFindings} for the
- * documents of a scope, {@code exchange.TipDifference} for the blocks of a document. What happens
- * without a message stands in the timers of {@code PeerSession}.
+ * <p>Two classes decide what a peer lacks: {@code compare.ScopeDiffHandler} for the documents of a
+ * scope, and {@code exchange.TipDifference} for the blocks of a document. The timers of {@code
+ * PeerSession} define everything that happens without a message.
  */
 package dev.pleach.dag.sync;

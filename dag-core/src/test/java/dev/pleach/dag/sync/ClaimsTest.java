@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a peer says of its collections to whoever connects. */
+/** Tests which scope claims a session reveals to a connecting peer. */
 class ClaimsTest {
   private static final Sum128 NONCE = new Sum128(11, 12);
 
@@ -25,7 +25,10 @@ class ClaimsTest {
     return member;
   }
 
-  /** Returns what a replica says to Mallory, before and after a greeting of an earlier release. */
+  /**
+   * Returns the messages that a replica sends to Mallory before and after it receives the HELLO of
+   * an earlier release.
+   */
   private List<Message> saidBy(TestReplica replica, List<Message.ScopeClaim> claims) {
     PeerSession session =
         new PeerSession(

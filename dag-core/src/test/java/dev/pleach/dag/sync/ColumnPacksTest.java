@@ -7,7 +7,7 @@ import dev.pleach.dag.sync.TestReplica.TestScope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which packs go as columns, and to whom. */
+/** Tests the choice of pack encoding by block count, block contents and the peer's capabilities. */
 class ColumnPacksTest {
   private final SyncWorld world = new SyncWorld(3);
   private final TestReplica alice = world.replica("alice");
@@ -15,7 +15,10 @@ class ColumnPacksTest {
   private final TestScope atAlice = alice.join("tasks");
   private final TestScope atBob = bob.join("tasks");
 
-  /** Both write documents apart, then meet; returns the encodings of the packs. */
+  /**
+   * Writes documents concurrently on both replicas, syncs them, and returns the encodings of the
+   * packs.
+   */
   private List<Long> meet(int blocks) {
     return meet(blocks, 5);
   }

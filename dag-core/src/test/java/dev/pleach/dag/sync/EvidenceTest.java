@@ -7,7 +7,7 @@ import dev.pleach.dag.block.SignedBlock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Programs that still ask for proofs of forked chains get none. */
+/** Tests that the deprecated API for fork proofs rejects every proof. */
 class EvidenceTest {
   @Test
   void proof_isRefusedAsAValue() {

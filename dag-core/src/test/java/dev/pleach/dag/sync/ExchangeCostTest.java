@@ -11,9 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What one exchange of a document costs in bytes and round trips, over a connection that is open.
- */
+/** Tests the cost in bytes and round trips of one document exchange over an open connection. */
 class ExchangeCostTest {
   private static final int[] LEVEL_1 = {16, 17, 19, 20, 21, 22, 23, 24};
   private static final long RTT = 100 * SyncWorld.MILLI;
@@ -47,7 +45,10 @@ class ExchangeCostTest {
     }
   }
 
-  /** Opens at a side, runs to the end, and returns when both sides had everything. */
+  /**
+   * Opens the exchange on one side, runs it to the end, and returns the time until both sides had
+   * all blocks.
+   */
   private long open(int side) {
     long begin = world.now;
     link.sessions[side].wish(doc.documentId(), world.now - SyncWorld.SECOND);
@@ -64,7 +65,10 @@ class ExchangeCostTest {
     return equalAt - begin;
   }
 
-  /** Everything but the blocks, their lengths and the signatures that any transfer needs. */
+  /**
+   * Returns the bytes sent, excluding the blocks, their lengths and the signatures that any
+   * transfer needs.
+   */
   private long overhead() {
     long blocks = 0;
     for (SyncWorld.Sent sent : world.log) {
@@ -111,7 +115,7 @@ class ExchangeCostTest {
     assertThat(overhead()).isLessThanOrEqualTo(360);
   }
 
-  /** Both write apart, and meet. */
+  /** Writes concurrently on both replicas while they are disconnected, and then syncs them. */
   private void writeApartAndMeet(int authorsInAll, int blocks) {
     link.cut();
     for (int i = authors.size(); i < authorsInAll; i++) {

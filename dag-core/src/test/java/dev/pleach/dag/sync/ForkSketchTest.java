@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An author with forked chains of more blocks than a list holds. */
+/** Tests the sync of an author whose forked chains have more blocks than a list can contain. */
 class ForkSketchTest {
   private static final SigningKey FORKER = TestReplica.keyOf("forker");
   private static final int LONG = 2_400;
@@ -35,7 +35,7 @@ class ForkSketchTest {
   private final TestScope atBob = bob.join("tasks");
   private final DocumentName doc = atAlice.name("doc");
 
-  /** Two chains above one block; each side lacks the end of one of them. */
+  /** Creates two chains on one root block. Each side lacks the end of one chain. */
   private void fork(int lackedByBob, int lackedByAlice) {
     SignedBlock root = alice.writeOn(atAlice, doc, FORKER, Optional.empty(), List.of(), 1);
     bob.store(atBob, doc, root);
@@ -113,7 +113,7 @@ class ForkSketchTest {
     assertThat(atBob.document(doc).cids()).isEqualTo(atAlice.document(doc).cids());
   }
 
-  // ---- who does not read sketches, and who sends no good ones
+  // ---- peers that do not support sketches or send invalid ones
 
   @Test
   void peerThatRefusesASketch_isShownASampleFromThenOn() {

@@ -16,6 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/** Tests the splitting of messages into frames by {@link FrameCodec}, and their reassembly. */
 class FrameCodecTest {
   private static byte[] message(int length) {
     byte[] bytes = new byte[length];

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A peer that asks, and does not take in what it asked for: what is held for it is counted, and
- * what it sends is given back as credit all the same.
+ * Tests that a session bounds its memory use for a peer that sends requests but does not read the
+ * answers, and that the session still returns credit to that peer.
  */
 @Tag("long")
 class GreedyPeerTest {
   private static final long MIB = 1 << 20;
 
-  /** Held for a peer that takes nothing: what it may send itself aside. */
+  /** The memory limit for a peer that reads nothing, excluding the data that the peer may send. */
   private static final long TAKES_NOTHING_MAX = 3 * MIB;
 
   private static final Sum128 NONCE = new Sum128(11, 12);
@@ -121,7 +121,7 @@ class GreedyPeerTest {
     return Heads.of(Frontier.of(List.of(Cid.ofBlock(Digest.sha256(new byte[9])))));
   }
 
-  // ---- openings
+  // ---- DOC_OPEN requests
 
   @Test
   void openings_ofManyDocumentsOfManyAuthors_holdLittle() {
@@ -140,7 +140,7 @@ class GreedyPeerTest {
     replica.write(2_000, 1, 4);
     PeerSession session = meet(replica, 0);
     for (DocumentId document : replica.ids()) {
-      // A sketch that cannot be read of many tips: the side with fewer lists them.
+      // An undecodable sketch of many tips makes the side with fewer tips list them.
       OpenBody unreadable = new OpenBody.Sketched(new Sum128(1, 2), 1L << 40, new byte[] {1});
       nextXid += 2;
       hear(session, new Message.DocOpen(nextXid, document, unknown(), 1, NO_NAMES, unreadable));
@@ -189,7 +189,7 @@ class GreedyPeerTest {
     assertThat(Retained.bytes(session)).isLessThan(MIB);
   }
 
-  // ---- what is asked for within an exchange
+  // ---- requests within an exchange
 
   private AuthorId fork(WideReplica replica, int forks, int length) {
     AuthorId forker = AuthorId.of(Digest.sha256(new byte[] {7}).bytes());
@@ -321,7 +321,9 @@ class GreedyPeerTest {
     PackedItems items = PackedItems.of(PackedItems.BEHIND_BYTES, behind.array());
     hear(session, new Message.ScopeDiff(xid, true, NO_NAMES, List.of(), List.of(), items, 0));
     assertThat(replica.lookups).isLessThan(100);
-    assertThat(said).as("what differs is opened").anyMatch(Message.DocOpen.class::isInstance);
+    assertThat(said)
+        .as("an exchange is opened for the differing document")
+        .anyMatch(Message.DocOpen.class::isInstance);
   }
 
   @Test
@@ -350,7 +352,7 @@ class GreedyPeerTest {
     return Sum128.of(replica.secret().tag(mallory.peerKey(), alice.peerKey(), NONCE.bytes()));
   }
 
-  // ---- a connection that takes nothing
+  // ---- a blocked connection
 
   @Test
   void deafPeer_overAnHour_holdsLittle() {
@@ -424,7 +426,7 @@ class GreedyPeerTest {
     return new ScopeItems(Optional.empty(), PackedItems.none(PackedItems.DOC_BYTES));
   }
 
-  // ---- what it sends meanwhile
+  // ---- credit for the data that the peer sends in the meantime
 
   private long creditSaid() {
     return said.stream()
@@ -433,7 +435,10 @@ class GreedyPeerTest {
         .sum();
   }
 
-  /** Returns how many bytes that came while nothing was taken are not given back in the end. */
+  /**
+   * Returns the number of bytes that arrived while the connection was blocked and for which no
+   * credit was ever returned.
+   */
   private long talk(long stalledNanos) {
     WideReplica replica = new WideReplica(1);
     replica.write(1, 1, 4);
@@ -498,7 +503,9 @@ class GreedyPeerTest {
     assertThat(talk(200 * SyncWorld.SECOND)).isLessThan(200_000);
   }
 
-  /** Or the peer would soon have none to give either, and both would wait for ever. */
+  /**
+   * Without the credit, the peer would soon be unable to send too, and both sides would deadlock.
+   */
   @Test
   void sideThatMayNotSend_givesCreditBack() {
     WideReplica replica = new WideReplica(4);

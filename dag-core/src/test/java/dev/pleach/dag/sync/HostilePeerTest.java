@@ -30,7 +30,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One honest session, and a peer that says what it likes. */
+/** Tests an honest session against a peer that sends arbitrary messages. */
 class HostilePeerTest {
   private static final long SECOND = SyncWorld.SECOND;
   private static final Sum128 NONCE = new Sum128(11, 12);
@@ -160,7 +160,9 @@ class HostilePeerTest {
     assertThat(said).containsExactlyInAnyOrder(openedAnew(6));
   }
 
-  /** The answer to a way of opening that is not understood: the sides change roles. */
+  /**
+   * Returns the expected answer to a DOC_OPEN of an unknown form, with which the sides swap roles.
+   */
   private Message openedAnew(long xid) {
     TestDocument document = scope.document(doc);
     Heads heads = Heads.of(document.heads());
@@ -176,7 +178,7 @@ class HostilePeerTest {
     return DagCbor.encode(Value.of(changed));
   }
 
-  /** An earlier release names authors who forked, and tells the blocks that show it. */
+  /** An earlier release lists the authors that forked, and sends the blocks that prove the fork. */
   @Test
   void whatAnEarlierReleaseSaysOfForkedChains_isPassedOver() {
     alice.write(scope, doc, 10);
@@ -215,7 +217,7 @@ class HostilePeerTest {
     announceInVain(2);
     assertThat(said(Message.Need.class)).hasSize(2);
     assertThat(said(Message.Reset.class)).contains(new Message.Reset(2, ErrorCode.LIMIT.number()));
-    assertThat(faults).as("what loss may cause too").isEmpty();
+    assertThat(faults).as("message loss can cause the same failure").isEmpty();
     for (int i = 1; i < RepeatedFaults.CLAIMS_MAX; i++) {
       announceInVain(2 + 2 * i);
     }
@@ -298,7 +300,10 @@ class HostilePeerTest {
     assertThat(said(Message.ScopeDiff.class)).isEmpty();
   }
 
-  /** Whoever gets no answer for long lists anew, and has got documents meanwhile. */
+  /**
+   * A peer that gets no answer for a long time restarts its list, and may have gained documents in
+   * the meantime.
+   */
   @Test
   void scopeListBegunAnew_overlapsWhatWasListed_isNoFault() {
     greet(true);
@@ -314,7 +319,7 @@ class HostilePeerTest {
         .containsExactlyElementsOf(List.of(0L, 1L << 60, 2L << 60, 3L << 60));
   }
 
-  /** Each state that is not known might be an older one, which takes a walk to find out. */
+  /** Each unknown state might be an older state, and checking that requires a graph walk. */
   @Test
   @Tag("long")
   void manyWrongStates_costNoWalkEach() {
@@ -349,7 +354,7 @@ class HostilePeerTest {
     assertThatCode(() -> new HostilePeerTest().beHostile(seed, noise)).doesNotThrowAnyException();
   }
 
-  /** Messages of all kinds with ids that mean something, mutated or not, with time passing. */
+  /** Sends messages of all types with meaningful ids, some of them mutated, while time advances. */
   private void beHostile(long seed, List<byte[]> noise) {
     Random any = new Random(seed);
     for (int i = 0; i < 5; i++) {

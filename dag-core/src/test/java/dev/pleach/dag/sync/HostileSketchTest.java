@@ -13,7 +13,10 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** D16, N10: a peer whose sketches, requests and tries are not honest. */
+/**
+ * Tests a session against a peer that sends malicious sketches, symbol requests and tries (D16,
+ * N10).
+ */
 class HostileSketchTest {
   private static final int DOCUMENTS = 300;
   private static final Sum128 NONCE = new Sum128(11, 12);
@@ -92,7 +95,7 @@ class HostileSketchTest {
     return said.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /** Lists come in parts; returns how many there were. */
+  /** Returns the number of lists that were sent, each of which may have several parts. */
   private long lists() {
     return said(Message.ScopeList.class).stream().map(Message.ScopeList::xid).distinct().count();
   }
@@ -101,7 +104,7 @@ class HostileSketchTest {
     assertThat(said(Message.Reset.class)).contains(new Message.Reset(xid, code.number()));
   }
 
-  /** A sketch of a set without one of alice's items that she does not have either. */
+  /** Returns a corrupt sketch, from which an item was subtracted that Alice does not have. */
   private byte[] spoilt(int count) {
     scope.spoil();
     return scope.symbols(0, count).bytes(DOCUMENTS);

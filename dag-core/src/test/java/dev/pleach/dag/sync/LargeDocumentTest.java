@@ -33,8 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Documents that are long or wide. Run under {@code -Xmx512m} they show that a transfer holds no
- * bodies and that a hundred thousand heads are no harm.
+ * Tests the sync of documents with very long chains or very many heads. Under {@code -Xmx512m}, the
+ * tests show that a transfer retains no block bodies and that a hundred thousand heads cause no
+ * problems.
  */
 class LargeDocumentTest {
   private static final ScopeSecret SECRET = TestReplica.secretOf("large");
@@ -43,7 +44,7 @@ class LargeDocumentTest {
       new DocumentName(SCOPE, 0, Digest.sha256(new byte[] {1}));
   private static final Signature SIGNATURE = Signature.of(new byte[64]);
 
-  /** A document that is made up as it is read. */
+  /** A document whose blocks are generated when they are read. */
   private abstract static class OneDocument implements DocumentView {
     abstract DeliveryResult take(Delivery delivery);
 
@@ -58,7 +59,10 @@ class LargeDocumentTest {
     }
   }
 
-  /** The scope's side of it; the document has an id of its own. */
+  /**
+   * A replica and scope view of a single document. The view is a separate object because the
+   * document has its own id.
+   */
   private record OneScope(OneDocument document) implements ReplicaView, ScopeView {
     @Override
     public Collection<? extends ScopeView> scopes() {
@@ -110,7 +114,10 @@ class LargeDocumentTest {
     }
   }
 
-  /** The first blocks of one chain, of which only the digests are kept. */
+  /**
+   * A document that consists of the first blocks of one chain, of which only the digests are
+   * stored.
+   */
   private static final class Chain extends OneDocument {
     private static final AuthorId AUTHOR = AuthorId.of(new byte[32]);
     private final CidList cids;
@@ -183,7 +190,7 @@ class LargeDocumentTest {
           || inFirstHalf(cid);
     }
 
-    /** The one place where an answering side asks for a block that it has not just read. */
+    /** Handles the only case in which the responder queries a block that it has not just read. */
     private boolean inFirstHalf(Cid cid) {
       long half = cids.size() / 2;
       boolean isHalf = length > half && cids.get((int) half - 1).equals(cid);
@@ -219,7 +226,7 @@ class LargeDocumentTest {
     }
   }
 
-  /** Many authors with a block each. */
+  /** A document with many authors and one block for each author. */
   private static final class Wide extends OneDocument {
     private final Map<Cid, Block> blocks = new HashMap<>();
     private Frontier frontier = Frontier.EMPTY;
@@ -283,7 +290,10 @@ class LargeDocumentTest {
     }
   }
 
-  /** Lets two sessions talk without delay until nothing moves; returns the bytes sent. */
+  /**
+   * Runs two sessions without latency until neither has any output, and returns the number of bytes
+   * sent.
+   */
   private static long talk(OneDocument... documents) {
     Random random = new Random(1);
     AtomicLong bytes = new AtomicLong();

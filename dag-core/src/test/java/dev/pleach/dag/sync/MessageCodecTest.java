@@ -21,6 +21,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding, strict decoding and limits of {@link MessageCodec}. */
 class MessageCodecTest {
   private static final Map<String, Message> SAMPLES = Samples.all();
 
@@ -70,7 +71,7 @@ class MessageCodecTest {
     assertThat(decode(Value.of(-1)).refusal()).isPresent();
   }
 
-  /** An earlier release told of forked chains by the blocks of both branches. */
+  /** An earlier release reported forked chains by sending the blocks of both branches. */
   @Test
   void decode_numberThirtyThree_isSkipped() {
     Value blocks = Value.of(List.of(Value.of(Samples.CHAIN.get(0).block().bytes())));
@@ -137,18 +138,18 @@ class MessageCodecTest {
   void b4_formsThatAreNotCanonical_areNoMessages() {
     for (String hex :
         List.of(
-            "83040702", // right: RESET of exchange 7 with code 2
-            "8304180702", // a long integer
+            "83040702", // valid: RESET of exchange 7 with code 2
+            "8304180702", // a non-minimal integer
             "9f040702ff", // an indefinite list
-            "980304" + "0702", // a long length
+            "980304" + "0702", // a non-minimal length
             "8304" + "07" + "02" + "00", // bytes after the end
-            "8404" + "0702" + "f93c00", // a half float in a later field
-            "8404" + "0702" + "a2616201616101", // unsorted keys in a later field
-            "8404" + "0702" + "a1616101" + "a0", // more after the end
-            "8404" + "0702" + "5f4101ff", // a chunked string in a later field
-            "8404" + "0702" + "c100", // a foreign tag in a later field
-            "8404" + "0702" + "61ff", // bad UTF-8 in a later field
-            "82" + "1840" + "fb7ff8000000000000", // NaN in a message of a later number
+            "8404" + "0702" + "f93c00", // a half float in a trailing field
+            "8404" + "0702" + "a2616201616101", // unsorted keys in a trailing field
+            "8404" + "0702" + "a1616101" + "a0", // another value after the end
+            "8404" + "0702" + "5f4101ff", // a chunked string in a trailing field
+            "8404" + "0702" + "c100", // an unsupported tag in a trailing field
+            "8404" + "0702" + "61ff", // invalid UTF-8 in a trailing field
+            "82" + "1840" + "fb7ff8000000000000", // NaN in a message of a future type
             "d9d9f7" + "83040702")) {
       boolean isRight = hex.equals("83040702");
       assertThat(MessageCodec.decode(HexFormat.of().parseHex(hex)).value().isPresent())
@@ -157,7 +158,7 @@ class MessageCodecTest {
     }
   }
 
-  /** A RESET with a trailing field of so many lists within each other. */
+  /** Returns a RESET whose trailing field consists of lists nested to the given depth. */
   private static byte[] nested(int depth) {
     ByteBuffer out = ByteBuffer.allocate(4 + depth);
     out.put(new byte[] {(byte) 0x84, 4, 7, 2});

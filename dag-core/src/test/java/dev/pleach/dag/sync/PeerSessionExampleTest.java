@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The example in the Javadoc of {@link PeerSession} is the one below, word by word. */
+/** Tests the example in the Javadoc of {@link PeerSession}, which this class contains verbatim. */
 class PeerSessionExampleTest {
   private static final long SECONDS_MAX = 60;
 
@@ -26,14 +26,14 @@ class PeerSessionExampleTest {
     thread.shutdownNow();
   }
 
-  /** A program's way to the peer. */
+  /** The application's connection to the peer. */
   private interface Transport {
     void send(byte[] frame);
 
     void close();
   }
 
-  /** A program's blocks. */
+  /** The application's block store. */
   private interface BlockStore {
     DeliveryResult take(Delivery delivery);
   }

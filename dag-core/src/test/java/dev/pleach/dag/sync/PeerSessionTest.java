@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the sync of two replicas through {@link PeerSession} over a simulated network. */
 class PeerSessionTest {
   private final SyncWorld world = new SyncWorld(1);
   private final TestReplica alice = world.replica("alice");
@@ -133,7 +134,7 @@ class PeerSessionTest {
       while (world.typesSent().stream().noneMatch(type -> type == 21)) {
         world.run(SyncWorld.MILLI);
       }
-      world.replica(other).write(atOther, name, 20); // unheard by the sessions
+      world.replica(other).write(atOther, name, 20); // the sessions are not notified
       link.session(other).wish(name.documentId(), world.now - SyncWorld.SECOND);
       link.session(other).tick(world.now);
       link.drain(other.equals("alice") ? 0 : 1);
@@ -183,7 +184,7 @@ class PeerSessionTest {
     List<Long> asked = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       world.log.clear();
-      bob.write(atBob, doc, 10); // unheard by the sessions
+      bob.write(atBob, doc, 10); // the sessions are not notified
       link.session("bob").wish(doc.documentId(), world.now);
       link.drain(1);
       world.run(10 * SyncWorld.SECOND);
@@ -211,7 +212,7 @@ class PeerSessionTest {
     SyncWorld.Link link = world.connect("alice", "bob");
     world.drive(SyncWorld.SECOND);
     link.session("bob").frame(FrameCodec.cut(new byte[100_000], 999, 65_536).get(0), world.now);
-    bob.write(atBob, doc, 10); // unheard by the sessions
+    bob.write(atBob, doc, 10); // the sessions are not notified
     world.loss = 1;
     link.session("bob").wish(doc.documentId(), world.now);
     link.drain(1);
@@ -302,7 +303,7 @@ class PeerSessionTest {
       alice.store(atAlice, name, unsigned);
       bob.store(atBob, name, unsigned);
     }
-    for (int i = 0; i < 22_001; i++) { // a third more: worth a list
+    for (int i = 0; i < 22_001; i++) { // a third more, so a list is used
       alice.write(atAlice, atAlice.name("more" + i), 1);
     }
     alice.write(atAlice, names.get(7), 10);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Histories that replicas wrote apart, now and then exchanging a part, and sometimes forking. */
+/**
+ * Generates random histories in which replicas write concurrently, occasionally copy some blocks to
+ * each other, and sometimes fork.
+ */
 final class RandomHistory {
   private final Random random;
   private final List<TestReplica> replicas;
@@ -37,7 +40,9 @@ final class RandomHistory {
     return scopes;
   }
 
-  /** Writes so many blocks; each author writes at one replica, unless it forks. */
+  /**
+   * Writes the given number of blocks. Each author writes at one replica, unless the author forks.
+   */
   void write(int blocks) {
     for (int i = 0; i < blocks; i++) {
       int author = random.nextInt(keys.size());
@@ -56,7 +61,7 @@ final class RandomHistory {
 
   private void writeOne(int at, DocumentName name, SigningKey key) {
     List<Cid> heads = scopes.get(at).document(name).heads().heads();
-    // Now and then a block that does not see all heads, so that several stand side by side.
+    // Occasionally write a block that ignores the other heads, so that several heads exist.
     List<Cid> seen = random.nextInt(4) == 0 ? List.of() : heads;
     replicas
         .get(at)
@@ -87,7 +92,7 @@ final class RandomHistory {
     return own.stream().max(Comparator.comparingLong(Block::seq));
   }
 
-  /** Copies a closed part of a document from one replica to another. */
+  /** Copies a causally closed subset of a document from one replica to another. */
   private void copySome(int from, int to, DocumentName name) {
     TestDocument source = scopes.get(from).document(name);
     List<SignedBlock> sorted =

@@ -6,7 +6,7 @@ import dev.pleach.dag.sync.TestReplica.TestScope;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is counted against a peer, and what is not. */
+/** Tests which behaviour is reported as a fault of the peer, and which is not. */
 class RepeatedFaultsTest {
   private final SyncWorld world = new SyncWorld(7);
   private final TestReplica alice = world.replica("alice");
@@ -20,9 +20,12 @@ class RepeatedFaultsTest {
     world.run(10 * SyncWorld.SECOND);
     world.loss = 1;
     world.run(170 * SyncWorld.SECOND);
-    assertThat(world.faults).as("not yet: a network may fail for so long").isEmpty();
+    assertThat(world.faults)
+        .as("no fault yet, because a network outage can last this long")
+        .isEmpty();
     world.run(30 * SyncWorld.SECOND);
-    assertThat(world.faults).containsExactlyInAnyOrder("alice: says nothing", "bob: says nothing");
+    assertThat(world.faults)
+        .containsExactlyInAnyOrder("alice: sends no messages", "bob: sends no messages");
   }
 
   @Test

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts what an object holds on to, the replica that it reads aside: bytes of arrays, and so many
- * for each object, field and entry of a collection.
+ * Estimates the memory that an object retains, excluding the replica that it reads. The estimate is
+ * the size of all arrays plus a fixed size for each object, field and collection entry.
  */
 final class Retained {
   private static final int OBJECT_BYTES = 16;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One message of each kind with fixed contents, for goldens and for mutation. */
+/** Provides one message of each type with fixed contents, for golden files and mutation tests. */
 public final class Samples {
   static final SigningKey KEY = TestReplica.keyOf("golden");
   static final TestReplica.TestScope SCOPE =
@@ -76,7 +76,7 @@ public final class Samples {
     return new Message.Intro(0x4444_0001L, 3, idHash);
   }
 
-  /** Blocks as they are, the last one's signature beside them. */
+  /** Encodes blocks in the plain encoding, with the signature of the last block. */
   static PackBody plain(List<SignedBlock> blocks) {
     Column body = new Column();
     for (SignedBlock signed : blocks) {
@@ -89,7 +89,7 @@ public final class Samples {
     return new PackBody(Message.ENC_PLAIN, 0, body.toBytes(), signatures.toBytes());
   }
 
-  /** The same blocks compactly. */
+  /** Encodes blocks in the compact encoding, with the signature of the last block. */
   public static PackBody compact(List<SignedBlock> blocks) {
     PackContent records = new PackContent();
     boolean[] isSigned = new boolean[blocks.size()];
@@ -98,7 +98,7 @@ public final class Samples {
     return records.toBody(isSigned);
   }
 
-  /** Symbols of a sketch of so many tips. */
+  /** Returns the encoded symbols of a sketch of the given number of tips. */
   static byte[] symbols(int tips, int count) {
     List<TipItem> items = new ArrayList<>();
     for (int i = 0; i < tips; i++) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The messages that compare scopes by sketches and tries, with fixed contents. */
+/** Provides the messages that compare scopes by sketches and tries, with fixed contents. */
 final class ScopeSamples {
   private ScopeSamples() {}
 

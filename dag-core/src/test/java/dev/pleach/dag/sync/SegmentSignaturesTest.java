@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests which blocks {@link SegmentSignatures} accepts as authenticated. */
 class SegmentSignaturesTest {
   private static final List<SignedBlock> CHAIN = Samples.CHAIN;
   private static final SigningKey OTHER = TestReplica.keyOf("other");
@@ -69,7 +70,7 @@ class SegmentSignaturesTest {
     assertThat(verdict.unproven()).containsExactly(unsigned(CHAIN.get(0)));
   }
 
-  /** A liar signs an own block whose back is a forged block of somebody else. */
+  /** An attacker signs its own block, whose {@code back} is a forged block of another author. */
   @Test
   void judge_backOfAnotherAuthor_doesNotVouch() {
     SignedBlock forged = unsigned(CHAIN.get(0));

@@ -22,7 +22,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What is sent can be taken in by whoever has room for a few MiB of what is not proven yet. */
+/**
+ * Tests that a receiver needs to buffer only a few MiB of unauthenticated blocks from a {@link
+ * SendPlan}.
+ */
 class SendPlanTest {
   private static final int AUTHORS = 100;
   private static final int BLOCKS = 60;
@@ -31,7 +34,7 @@ class SendPlanTest {
 
   private final TestDocument document = new TestDocument(Samples.NAME);
 
-  /** Authors who wrote at one time, each chain signed on its end alone. */
+  /** Writes the chains of concurrent authors, each of which is signed only on its last block. */
   private void write(boolean isWoven) {
     Random random = new Random(1);
     List<SigningKey> keys = new ArrayList<>();
@@ -62,7 +65,7 @@ class SendPlanTest {
     }
   }
 
-  /** What waits at the receiver: what is not proven, or stands on something that is not. */
+  /** A receiver that tracks the blocks that it must buffer until they are authenticated. */
   private static final class Receiver {
     private final Map<Cid, Block> waiting = new HashMap<>();
     private final Set<Cid> proven = new HashSet<>();
@@ -147,7 +150,10 @@ class SendPlanTest {
     assertThat(send().records).isEqualTo(3_000);
   }
 
-  /** Whoever receives a long stretch has what proves a fork anywhere below its end. */
+  /**
+   * The receiver of a long run has the signature that proves a fork anywhere before the end of the
+   * run.
+   */
   @Test
   void longStretch_goesInPacksThatEndOnASignature() {
     Block newest = null;

@@ -22,7 +22,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Level 2: scopes that are compared by sketches. */
+/** Tests the comparison of scopes by sketches (level 2 of the protocol). */
 class SketchExchangeTest {
   private static final int SKETCH = 8;
   private static final int MORE = 9;
@@ -36,7 +36,7 @@ class SketchExchangeTest {
     return world.replica(name).join(scope);
   }
 
-  /** Documents of one block that both replicas have. */
+  /** Creates documents of one block each on both replicas. */
   private void share(String scope, int documents) {
     for (int i = 0; i < documents; i++) {
       DocumentName name = at("alice", scope).name("doc" + i);
@@ -179,7 +179,7 @@ class SketchExchangeTest {
   @Tag("long")
   void writing_whileManyDifferencesAreCompared_doesNotSpoilTheSketch() {
     share("tasks", 20_000);
-    change("alice", "tasks", 0, 1_700); // more symbols than a first flight has
+    change("alice", "tasks", 0, 1_700); // needs more symbols than the first batch has
     world.connect("alice", "bob");
     for (int i = 0; i < 20; i++) {
       world.run(world.latency / 2);
@@ -289,7 +289,9 @@ class SketchExchangeTest {
     assertThat(world.log).hasSizeLessThan(5).allMatch(sent -> sent.bytes() < 100);
   }
 
-  /** More claims than the outbox holds of control messages, and than a peer keeps. */
+  /**
+   * There are more claims than fit into the outbox's control queue, and more than a peer retains.
+   */
   @Test
   void peerOfThousandsOfScopes_answersForThoseThatTheOtherHas() {
     for (int s = 0; s < 9_000; s++) {

@@ -8,6 +8,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** Tests the arithmetic and the binary form of {@link Sum128}. */
 class Sum128Test {
   private static final BigInteger MODULUS = BigInteger.ONE.shiftLeft(128);
 

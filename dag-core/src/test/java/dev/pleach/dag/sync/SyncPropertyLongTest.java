@@ -4,7 +4,10 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
-/** The same properties with more tries than every build has room for. */
+/**
+ * Tests the properties of {@link SyncPropertyTest} with more tries than a regular build has time
+ * for.
+ */
 @Tag("long")
 @PropertyDefaults(tries = 300, shrinking = ShrinkingMode.OFF)
 class SyncPropertyLongTest extends SyncPropertyTest {}

@@ -16,6 +16,10 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.constraints.IntRange;
 
+/**
+ * Tests that replicas with random histories converge, including under forks, message loss and
+ * disconnections.
+ */
 @PropertyDefaults(tries = 25, shrinking = ShrinkingMode.OFF)
 class SyncPropertyTest {
   private static final String[] NAMES = {"alice", "bob", "carol"};
@@ -75,7 +79,7 @@ class SyncPropertyTest {
     assertThat(world.duplicates()).isZero();
   }
 
-  /** A device that goes on from a restored backup writes on in two places. */
+  /** A device that was restored from a backup continues to write on two branches. */
   @Property
   void oneAuthorWhoForksWhileWriting_underLoss_losesNothing(
       @ForAll long seed, @ForAll boolean isAliceDialling) {
@@ -90,13 +94,13 @@ class SyncPropertyTest {
     world.connect(isAliceDialling ? "alice" : "bob", isAliceDialling ? "bob" : "alice");
     for (int i = 0; i < 5; i++) {
       world.run(world.random.nextInt(1000) * SyncWorld.MILLI);
-      history.write(4); // unheard by the sessions
+      history.write(4); // the sessions are not notified
       written.addAll(blocks(history.scopes()));
     }
     for (int i = 0; i < 100 && !isEqual(history); i++) {
       world.run(20 * SyncWorld.SECOND);
     }
-    world.faults.clear(); // what is lost may look like a peer that does not answer
+    world.faults.clear(); // message loss can look like an unresponsive peer
     assertEqual(world, history.scopes());
     assertThat(blocks(history.scopes().subList(0, 1))).isEqualTo(written);
   }
@@ -202,11 +206,14 @@ class SyncPropertyTest {
     for (int i = 0; i < 100 && !isEqual(history); i++) {
       world.run(20 * SyncWorld.SECOND);
     }
-    world.faults.clear(); // what is lost may look like a peer that does not answer
+    world.faults.clear(); // message loss can look like an unresponsive peer
     assertEqual(world, history.scopes());
   }
 
-  /** A question asked twice put a block into two segments, and a pack that said it twice. */
+  /**
+   * Regression test: a repeated request put a block into two segments, and a pack contained it
+   * twice.
+   */
   @Example
   void aBlockInTwoSegments_leavesItsPackReadable() {
     lossDuplicationReordering_endEqual(22_087);
@@ -242,7 +249,7 @@ class SyncPropertyTest {
     world.drive(5 * SyncWorld.SECOND);
     world.run(5 * SyncWorld.SECOND);
     world.received.clear();
-    history.write(10); // unheard by the sessions
+    history.write(10); // the sessions are not notified
     DocumentName name = history.scopes().get(0).name("doc0");
     for (PeerSession session : link.sessions) {
       session.wish(name.documentId(), world.now);
@@ -257,8 +264,8 @@ class SyncPropertyTest {
   }
 
   /**
-   * Answers to earlier openings come while later ones cross: each side kept the opening that the
-   * other had given up, and both waited.
+   * Regression test: answers to earlier DOC_OPENs arrived while later ones crossed in transit. Each
+   * side continued the exchange that the other had abandoned, and both waited.
    */
   @Property
   void openedAgainBeforeTheAnswerIsHeard_doNotWaitForEachOther(@ForAll long seed) {
@@ -269,7 +276,7 @@ class SyncPropertyTest {
     SyncWorld.Link link = world.connect("alice", "bob");
     world.drive(5 * SyncWorld.SECOND);
     world.run(5 * SyncWorld.SECOND);
-    history.write(10); // unheard by the sessions
+    history.write(10); // the sessions are not notified
     int opener = world.random.nextInt(2);
     DocumentName name = history.scopes().get(0).name("doc0");
     link.sessions[opener].wish(name.documentId(), world.now - SyncWorld.SECOND);
@@ -283,7 +290,8 @@ class SyncPropertyTest {
   }
 
   /**
-   * What a side said after its greeting was lost with the greeting, and each waited for a round.
+   * Regression test: the messages that followed a lost HELLO were lost too, and both sides waited
+   * for the next anti-entropy round.
    */
   @Property
   void greetingsLostWhileBothWrite_endEqualSoonAfter(@ForAll long seed) {
@@ -300,7 +308,7 @@ class SyncPropertyTest {
     }
     world.loss = 0;
     world.run(30 * SyncWorld.SECOND);
-    world.faults.clear(); // what is lost may look like a peer that does not answer
+    world.faults.clear(); // message loss can look like an unresponsive peer
     assertEqual(world, history.scopes());
   }
 }

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** Replicas with sessions between them, under a virtual clock; one seed replays everything. */
+/**
+ * Simulates replicas and the sessions between them on a virtual clock. The same seed reproduces the
+ * same run.
+ */
 final class SyncWorld {
   static final long MILLI = 1_000_000L;
   static final long SECOND = 1_000 * MILLI;
@@ -26,13 +29,18 @@ final class SyncWorld {
   long now = 1_000 * SECOND;
   long latency = 50 * MILLI;
 
-  /** So long is this replica busy with each frame that it is sent. */
+  /** The time that each replica needs to process one received frame. */
   final Map<String, Long> frameCosts = new HashMap<>();
 
-  /** So much later does this replica hear what it is sent: it has much to do. */
+  /**
+   * The additional delay with which each replica receives frames, which simulates a busy replica.
+   */
   final Map<String, Long> lateness = new HashMap<>();
 
-  /** What of the caps of HELLOs arrives: fewer than are said make both sides earlier releases. */
+  /**
+   * The mask that is applied to the caps of each HELLO. Clearing bits simulates earlier releases on
+   * both sides.
+   */
   long capsHeard = -1;
 
   double loss;
@@ -46,7 +54,7 @@ final class SyncWorld {
   final List<String> faults = new ArrayList<>();
   final List<Sent> log = new ArrayList<>();
 
-  /** How often each block was sent to each replica. */
+  /** The number of times that each block was sent to each replica. */
   final Map<String, Map<Cid, Integer>> received = new HashMap<>();
 
   private final PriorityQueue<Event> events =
@@ -54,14 +62,14 @@ final class SyncWorld {
           (a, b) -> a.at != b.at ? Long.compare(a.at, b.at) : Long.compare(a.no, b.no));
   private long eventNo;
 
-  /** What replicas remember of the one peer that each of them meets. */
+  /** The state that each replica retains about its single peer. */
   final Map<String, ScopeMemory> memories = new HashMap<>();
 
   record Sent(long at, String from, Message message, int bytes) {}
 
   private record Event(long at, long no, Runnable run) {}
 
-  /** One connection: a session at either end. */
+  /** One connection, with a session at each end. */
   final class Link {
     final String[] names;
     final PeerSession[] sessions = new PeerSession[2];
@@ -69,7 +77,7 @@ final class SyncWorld {
     final long[] lastArrival = new long[2];
     final List<SessionOutput> outputs = new ArrayList<>();
 
-    /** Documents of exchanges, as messages named them. */
+    /** The document of each exchange, as named in the messages. */
     final Map<Long, DocumentId> exchanged = new HashMap<>();
 
     boolean isUp = true;
@@ -113,7 +121,7 @@ final class SyncWorld {
       Optional<SessionOutput> output = sessions[side].poll();
       for (int i = 0; output.isPresent(); i++) {
         if (i > 1_000_000) {
-          throw new AssertionError("poll does not end");
+          throw new AssertionError("poll never returns empty");
         }
         perform(side, output.get());
         output = sessions[side].poll();
@@ -231,7 +239,7 @@ final class SyncWorld {
     return link;
   }
 
-  /** A replica writes, and its sessions are told. */
+  /** Writes a block at a replica and notifies the sessions of the replica. */
   SignedBlock write(String name, TestScope scope, DocumentName document, int payload) {
     SignedBlock signed = replica(name).write(scope, document, payload);
     relay(name, null, document.documentId(), List.of(signed));
@@ -277,7 +285,7 @@ final class SyncWorld {
     events.add(new Event(now + delay, eventNo++, run));
   }
 
-  /** Runs until the time is over. */
+  /** Runs the simulation for the given time. */
   void run(long nanos) {
     long end = now + nanos;
     while (!events.isEmpty() && events.peek().at <= end) {
@@ -286,7 +294,10 @@ final class SyncWorld {
     now = end;
   }
 
-  /** Runs until all sessions are at rest; fails instead of running for ever. */
+  /**
+   * Runs the simulation until all sessions are idle, and fails if that takes longer than the given
+   * time.
+   */
   void drive(long nanosMax) {
     long end = now + nanosMax;
     while (!isIdle() || !events.isEmpty() && events.peek().at <= now + 4 * latency) {
@@ -307,7 +318,7 @@ final class SyncWorld {
     return links.stream().allMatch(l -> l.sessions[0].isIdle() && l.sessions[1].isIdle());
   }
 
-  /** Bytes of the messages of these types, each with its frame. */
+  /** Returns the total size of the messages of the given types, including framing. */
   long bytesOf(int... types) {
     return log.stream()
         .filter(sent -> java.util.Arrays.stream(types).anyMatch(t -> t == sent.message().type()))
@@ -319,7 +330,10 @@ final class SyncWorld {
     return log.stream().map(sent -> sent.message().type()).toList();
   }
 
-  /** How many blocks were sent that the receiver had been sent before. */
+  /**
+   * Returns the number of times that a block was sent to a replica that had already been sent the
+   * block.
+   */
   long duplicates() {
     return received.values().stream()
         .flatMap(counts -> counts.values().stream())

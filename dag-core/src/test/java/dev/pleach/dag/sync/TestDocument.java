@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A document in memory, with the intake that a replica would put before it. */
+/** An in-memory document that also validates and ingests received blocks, as a replica would. */
 public final class TestDocument implements DocumentView {
   private final DocumentName name;
   private final DocumentId id;
@@ -31,7 +31,7 @@ public final class TestDocument implements DocumentView {
   private final TreeSet<Cid> heads = new TreeSet<>();
   private final Map<Cid, SignedBlock> pending = new LinkedHashMap<>();
 
-  /** How often a block was read. */
+  /** The number of block reads. */
   int reads;
 
   TestDocument(DocumentName name) {
@@ -113,7 +113,7 @@ public final class TestDocument implements DocumentView {
   void add(SignedBlock signed) {
     Block block = signed.block();
     if (!block.links().stream().allMatch(blocks::containsKey)) {
-      throw new IllegalStateException("not closed");
+      throw new IllegalStateException("the block depends on a missing block");
     }
     if (blocks.putIfAbsent(block.cid(), signed) != null) {
       return;
@@ -136,7 +136,10 @@ public final class TestDocument implements DocumentView {
         .findFirst();
   }
 
-  /** Takes a delivery in: what is proven and complete becomes part of the document. */
+  /**
+   * Ingests a delivery. Blocks that are authenticated and whose dependencies are present are added
+   * to the document.
+   */
   DeliveryResult take(long number, List<SignedBlock> received, List<SignedBlock> added) {
     List<SignedBlock> all = new ArrayList<>(pending.values());
     received.stream()
@@ -164,7 +167,7 @@ public final class TestDocument implements DocumentView {
           added.add(signed);
         }
       } else {
-        // Only a signature proves a block that waits; whoever vouched for it waits with it.
+        // Only a signature authenticates a pending block, so its signed descendant is also pending.
         pending.merge(block.cid(), signed, (old, now) -> now.signature().isPresent() ? now : old);
       }
     }

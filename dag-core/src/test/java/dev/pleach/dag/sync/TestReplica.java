@@ -27,11 +27,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A replica in memory: scopes, documents, intake. */
+/** An in-memory replica that stores scopes and documents and ingests deliveries. */
 public final class TestReplica implements ReplicaView {
   static final byte[] POLICY = {(byte) 0xa0};
 
-  /** Making a key costs as much as signing, and tests ask for the same ones all the time. */
+  /**
+   * Caches the keys, because creating a key costs as much as signing and the tests reuse the same
+   * keys.
+   */
   private static final Map<String, SigningKey> KEYS = new ConcurrentHashMap<>();
 
   private final Map<ScopeId, TestScope> scopes = new LinkedHashMap<>();
@@ -88,7 +91,7 @@ public final class TestReplica implements ReplicaView {
         .findFirst();
   }
 
-  /** Writes a block of this replica's author on the heads of now. */
+  /** Writes a block of this replica's author on top of the current heads. */
   public SignedBlock write(TestScope scope, DocumentName name, int payload) {
     return write(scope, name, key, payload);
   }
@@ -104,7 +107,10 @@ public final class TestReplica implements ReplicaView {
     return writeOn(scope, name, author, back, document.heads().heads(), payload);
   }
 
-  /** Writes a block on given blocks; an author who does so twice on one back forks. */
+  /**
+   * Writes a block on top of the given blocks. Using the same {@code back} twice forks the author's
+   * chain.
+   */
   public SignedBlock writeOn(
       TestScope scope,
       DocumentName name,
@@ -128,12 +134,15 @@ public final class TestReplica implements ReplicaView {
     scope.change(document, () -> document.add(signed));
   }
 
-  /** Between two inputs of sessions. */
+  /**
+   * Excludes the documents that were found to be corrupt. Called between two inputs of the
+   * sessions.
+   */
   void leaveOutDamaged() {
     scopes.values().forEach(TestScope::leaveOutDamaged);
   }
 
-  /** Judges and stores a delivery; {@code added} takes what became durable. */
+  /** Validates and stores a delivery, and appends the newly durable blocks to {@code added}. */
   DeliveryResult take(Delivery delivery, List<SignedBlock> added) {
     TestScope scope = scopes.get(delivery.scope());
     if (scope == null) {
@@ -160,7 +169,7 @@ public final class TestReplica implements ReplicaView {
     return result[0];
   }
 
-  /** A scope in memory. */
+  /** An in-memory scope. */
   public static final class TestScope implements ScopeView {
     private final ScopeSecret secret;
     private final ScopeId id;
@@ -236,7 +245,7 @@ public final class TestReplica implements ReplicaView {
       return forged.orElse(digest);
     }
 
-    /** Gives wrong symbols from now on. */
+    /** Makes the scope return corrupt symbols from now on. */
     void spoil() {
       isSpoilt = true;
     }
@@ -253,14 +262,14 @@ public final class TestReplica implements ReplicaView {
     }
 
     /**
-     * Blocks of a document cannot be read from now on. A session meets that; from its next input on
-     * the document is left out.
+     * Makes the blocks of a document unreadable. After a session has tried to read them, the
+     * document is excluded from the session's next input on.
      */
     void damage(DocumentId document) {
       damaged.add(document);
     }
 
-    /** Between two inputs: leaves out what was found to be damaged. */
+    /** Excludes the documents that were found to be corrupt. Called between two inputs. */
     void leaveOutDamaged() {
       met.removeIf(leftOut::contains);
       for (DocumentId document : met) {
@@ -278,7 +287,7 @@ public final class TestReplica implements ReplicaView {
       return leftOut.stream().anyMatch(document -> document.prefix64() == doc8);
     }
 
-    /** Says this digest from now on, whatever the documents are. */
+    /** Makes the scope report the given digest from now on, regardless of its documents. */
     void forge(Sum128 said) {
       forged = Optional.of(said);
     }
@@ -322,7 +331,7 @@ public final class TestReplica implements ReplicaView {
     }
   }
 
-  /** A document whose rows are sound and whose blocks are not. */
+  /** A document whose metadata is intact but whose blocks are unreadable. */
   private record Damaged(TestDocument here, Set<DocumentId> met) implements DocumentView {
     private RuntimeException unreadable() {
       met.add(here.id());

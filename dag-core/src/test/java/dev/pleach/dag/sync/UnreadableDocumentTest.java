@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A document whose blocks cannot be read at one side: it alone is left out. */
+/**
+ * Tests that a document whose blocks are unreadable on one side is excluded from sync without
+ * affecting other documents.
+ */
 class UnreadableDocumentTest {
   private static final long HOUR = 3_600 * SyncWorld.SECOND;
 
@@ -26,7 +29,7 @@ class UnreadableDocumentTest {
     return atAlice.name("d" + number);
   }
 
-  /** Both have all documents; then each writes some more, apart. */
+  /** Creates the documents on both replicas, and then writes to each document concurrently. */
   private void diverge(int documents) {
     for (int i = 0; i < documents; i++) {
       SignedBlock first = alice.write(atAlice, name(i), 10);
@@ -76,7 +79,7 @@ class UnreadableDocumentTest {
         world.log.subList(before, world.log.size()).stream()
             .filter(sent -> List.of(16, 21, 32).contains(sent.message().type()))
             .count();
-    assertThat(opened).as("openings and packs in an hour").isLessThanOrEqualTo(4);
+    assertThat(opened).as("DOC_OPEN, PACK and PUSH messages in an hour").isLessThanOrEqualTo(4);
     assertThat(world.log.size() - before).as("messages in an hour").isLessThan(2_000);
   }
 }

@@ -12,7 +12,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * An unsigned block whose signed successor could not enter yet, as it lacks a parent, is passed on.
+ * Tests that an unsigned block is forwarded although its signed descendant is still pending because
+ * of a missing parent.
  */
 class VouchersTest {
   private final SyncWorld world = new SyncWorld(1);
@@ -20,7 +21,8 @@ class VouchersTest {
   private final DocumentName doc = source.name("doc");
 
   /**
-   * Gives a replica an unsigned block, and the signed one above it that stands on {@code lacked}.
+   * Gives a replica an unsigned block and its signed descendant, which depends on {@code
+   * missingParent}.
    */
   private TestScope withVoucher(String replica, String author, SignedBlock lacked) {
     TestReplica writer = world.replica("source");

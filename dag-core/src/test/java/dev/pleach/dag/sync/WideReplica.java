@@ -20,9 +20,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A replica of many documents that all have the same blocks, so that they cost a test nothing. */
+/**
+ * A test replica with many documents that all share the same blocks, which makes large scopes cheap
+ * to create.
+ */
 public final class WideReplica implements ReplicaView, ScopeView {
-  /** How often a document was looked up. */
+  /** The number of document lookups. */
   long lookups;
 
   private final TestScope scope = new TestScope(TestReplica.secretOf("tasks"));
@@ -36,14 +39,14 @@ public final class WideReplica implements ReplicaView, ScopeView {
     }
   }
 
-  /** Adds a document whose id begins as that of another one does. */
+  /** Adds a document whose id has the same prefix as the given id. */
   public void twin(DocumentId document) {
     byte[] id = document.bytes();
     id[31]++;
     names.put(DocumentId.of(id), names.get(document));
   }
 
-  /** Every document gets the chains of so many authors more, each of this length. */
+  /** Adds the given number of authors to every document, each with a chain of the given length. */
   void write(int authors, int length, int payload) {
     int first = blocks.tips().size();
     for (int i = first; i < first + authors; i++) {
