@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The documents of one scope, or of several, as one side of a comparison of sketches. What was
- * looked up is remembered, since each name is asked for more than once; so it is good for one set
- * of documents only.
+ * The local documents of one or more scopes, as the set against which a sketch is decoded. Lookups
+ * are cached because each id prefix is queried more than once, so an instance is valid only while
+ * the documents do not change.
  */
 final class OwnDocuments implements SketchSet {
-  /** A document and the scope that it is in. */
+  /** A document and the scope that contains it. */
   record Found(SharedScope scope, DocumentState state) {}
 
   private final List<SharedScope> scopes;
@@ -42,7 +42,7 @@ final class OwnDocuments implements SketchSet {
     return find(item.first()).stream().anyMatch(own -> own.state().state8() == item.second());
   }
 
-  /** Returns the documents of this truncated name. */
+  /** Returns the documents whose id has the given prefix. */
   List<Found> find(long doc8) {
     return lookedUp.computeIfAbsent(doc8, this::lookUp);
   }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The answering side of a scope's listing. Parts are compared as they come, each over the stretch
- * of doc8 that it spans, so no listing is ever held whole.
+ * Receives the document list of a scope from the peer and compares it with the local documents.
+ * Each part is compared on arrival over the range of doc8 that the part spans, so the complete list
+ * is never in memory.
  */
 final class ScopeAnswer extends ScopeComparison {
   private final SharedScope scope;
@@ -30,12 +31,12 @@ final class ScopeAnswer extends ScopeComparison {
     activity();
   }
 
-  /** True if this is the part that is due; another one is a double or comes too early. */
+  /** Returns true if this is the next expected part. Any other part is a duplicate or is early. */
   boolean isDue(long part) {
     return part == nextPart;
   }
 
-  /** Compares a part; returns false if its items are out of order. */
+  /** Compares one part. Returns false if its items are out of order. */
   boolean take(Message.ScopeList list) {
     activity();
     nextPart++;
@@ -53,8 +54,9 @@ final class ScopeAnswer extends ScopeComparison {
   }
 
   /**
-   * Compares up to this doc8. Whoever has begun its list anew and got documents meanwhile divides
-   * it at other places: what was compared before is left out.
+   * Compares the documents up to the given doc8. A peer that has restarted its list after receiving
+   * more documents splits the list at different positions, so the range that was already compared
+   * is skipped.
    */
   private void compareUpTo(long toDoc8, PackedItems items) {
     int first = 0;
@@ -107,7 +109,7 @@ final class ScopeAnswer extends ScopeComparison {
         : own;
   }
 
-  /** One doc8; now and then it is that of several documents. */
+  /** Compares the documents of one doc8, which is occasionally shared by several documents. */
   private void compareOne(long doc8, List<Long> theirs, List<DocumentState> ours) {
     List<DocumentState> left = new ArrayList<>();
     for (DocumentState state : ours) {
@@ -120,7 +122,7 @@ final class ScopeAnswer extends ScopeComparison {
     }
   }
 
-  /** Says what the parts so far have shown. */
+  /** Sends the differences that have been found so far to the peer. */
   void report(boolean isLast) {
     findings.report(this, isLast);
   }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One comparison of scopes, as one of its two sides. The side that began shows its documents, and
- * does so again if no answer comes; the other one answers, and after a while gives up.
+ * The base class for one side of a scope comparison, which tracks its credit and timeout. The
+ * initiator sends its documents and resends them if no answer arrives. The responder answers, and
+ * gives up after a timeout.
  */
 abstract class ScopeComparison implements Exchange {
   private static final int TRIES_MAX = 3;
@@ -51,7 +52,7 @@ abstract class ScopeComparison implements Exchange {
     return context.isPeersXid(xid);
   }
 
-  /** Something goes on: the other side has time again. */
+  /** Extends the deadline because the comparison is active. */
   final void activity() {
     long patience = Math.max(4 * context.rttAtMost(), ExchangeTimers.SECOND) << Math.min(tries, 5);
     deadline =
@@ -65,7 +66,7 @@ abstract class ScopeComparison implements Exchange {
     return deadline;
   }
 
-  /** The other side stays silent. Returns false if it has done so for too long. */
+  /** Handles a timeout. Returns false if the comparison must be abandoned. */
   final boolean tryAgain(boolean isBusy) {
     if (isAnswer()) {
       return false;
@@ -79,9 +80,9 @@ abstract class ScopeComparison implements Exchange {
     return tries < TRIES_MAX;
   }
 
-  /** Shows everything once more, from the beginning. */
+  /** Sends everything again from the beginning. */
   void restart() {}
 
-  /** Gives up what is held ready to be sent. */
+  /** Releases the data that is buffered for sending. */
   void release() {}
 }

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** All comparisons of scopes that are under way with the peer: at most one of each scope. */
+/** Tracks the scope comparisons that are in progress with the peer, at most one for each scope. */
 public final class ScopeComparisons {
   private static final int ANSWERED_MAX = 256;
 
   private final SessionContext context;
   private final Map<Long, ScopeComparison> open = new LinkedHashMap<>();
 
-  /** Numbers of comparisons that were answered lately. */
+  /** The ids of recently answered comparisons. */
   private final Map<Long, Boolean> answered = new LatestMap<>(ANSWERED_MAX);
 
   ScopeComparisons(SessionContext context) {
@@ -36,14 +36,14 @@ public final class ScopeComparisons {
     return Optional.ofNullable(open.get(xid));
   }
 
-  /** Returns the comparison of this number, if it is of this kind. */
+  /** Returns the comparison with the given id, or empty if there is none of the given class. */
   <C extends ScopeComparison> Optional<C> find(long xid, Class<C> kind) {
     return Optional.ofNullable(open.get(xid)).filter(kind::isInstance).map(kind::cast);
   }
 
   void begin(ScopeComparison one) {
     open.put(one.xid(), one);
-    answered.remove(one.xid()); // it may begin anew, after a loss
+    answered.remove(one.xid()); // the comparison may restart after a message loss
     if (one instanceof BulkSource source) {
       context.outbox().addSource(source);
     }
@@ -61,21 +61,21 @@ public final class ScopeComparisons {
     }
     one.scopes().forEach(scope -> scope.comparisonEnds(one));
     if (one instanceof SketchTarget) {
-      answered(one.xid()); // a list may begin once more under its number
+      answered(one.xid()); // a list, in contrast, may restart under its id
     }
   }
 
-  /** Ends what compares the scope, for something better. */
+  /** Ends the current comparison of a scope so that a preferred one can replace it. */
   void end(SharedScope scope) {
     scope.comparison().ifPresent(one -> end((ScopeComparison) one));
   }
 
-  /** True if this side has begun to compare the scope. */
+  /** Returns true if this side initiated the current comparison of the scope. */
   boolean isOurs(SharedScope scope) {
     return scope.comparison().filter(one -> !context.isPeersXid(one.xid())).isPresent();
   }
 
-  /** Notes that nothing more is to be said to this comparison of the peer's. */
+  /** Records that a comparison that the peer initiated needs no further answer. */
   void answered(long xid) {
     answered.put(xid, true);
   }
@@ -85,8 +85,8 @@ public final class ScopeComparisons {
   }
 
   /**
-   * If the comparison was answered before, says that nothing more was found: the answer is late or
-   * was lost, its consequences were not.
+   * Sends an empty final SCOPE_DIFF and returns true if the comparison was already answered. The
+   * earlier answer is late or was lost, but the work that the comparison triggered was not lost.
    */
   boolean isAnsweredAgain(long xid) {
     if (isAnswered(xid)) {
@@ -96,7 +96,7 @@ public final class ScopeComparisons {
     return isAnswered(xid);
   }
 
-  /** Ends what compares scopes that are not shared any more. */
+  /** Ends the comparisons of scopes that are no longer shared. */
   public void dropUnshared(SharedScopes shared) {
     for (ScopeComparison one : List.copyOf(open.values())) {
       if (!one.scopes().stream().allMatch(shared::isShared)) {
@@ -106,12 +106,12 @@ public final class ScopeComparisons {
     }
   }
 
-  /** Ends all that is under way: the peer takes nothing. */
+  /** Ends all comparisons because the peer is not reading. */
   public void suspend() {
     List.copyOf(open.values()).forEach(this::end);
   }
 
-  /** Returns when {@link #retry} is due. */
+  /** Returns the time at which {@link #retry} must be called. */
   public long retryAt() {
     long next = Long.MAX_VALUE;
     for (ScopeComparison one : open.values()) {
@@ -120,7 +120,7 @@ public final class ScopeComparisons {
     return next;
   }
 
-  /** Asks again in comparisons that have waited for long enough, or gives them up. */
+  /** Retries or abandons the comparisons whose deadline has passed. */
   public void retry(boolean isBusy) {
     for (ScopeComparison one : List.copyOf(open.values())) {
       if (one.deadline() <= context.now() && !one.tryAgain(isBusy)) {

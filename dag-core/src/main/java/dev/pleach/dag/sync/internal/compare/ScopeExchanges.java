@@ -21,16 +21,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The comparison of shared scopes: whether by a list or by a sketch, who begins, what follows from
- * a listing, and when scopes are compared again.
+ * Decides when and how shared scopes are compared, and handles comparisons by list. The class
+ * chooses between a list and a sketch, and determines which side initiates.
  *
- * <p>The side with fewer documents lists them, if they are few or the other side has at least a
- * third more. With equal numbers the listener does after the greetings, else the receiver of the
- * DIGEST. So a newcomer sends an empty list, and is sent everything. All other scopes are compared
- * by sketches ({@link SketchExchanges}), which the same side begins.
+ * <p>The side with fewer documents lists them if they are few or if the other side has at least a
+ * third more. With equal counts, the listener sends the list after the handshake; later, the
+ * receiver of the DIGEST sends it. A new replica therefore sends an empty list and receives
+ * everything. All other scopes are compared by sketches ({@link SketchExchanges}), which the same
+ * side initiates.
  */
 public final class ScopeExchanges {
-  /** A scope of no more documents is listed: a sketch of 64 symbols costs as much. */
+  /**
+   * A scope with at most this many documents is listed, because a sketch of 64 symbols is as large.
+   */
   static final int LISTED_MAX = 100;
 
   private final SessionContext context;
@@ -58,8 +61,9 @@ public final class ScopeExchanges {
   // ---- comparing ----
 
   /**
-   * Returns the scopes that have changed since both sides had the same: the dialler sends sketches
-   * of them with its greeting. A stranger gets none, since it may have the same, or nothing.
+   * Returns the scopes that have changed since both sides were last equal. The dialler sends
+   * sketches of these scopes with its HELLO. An unknown peer gets none, because it may have the
+   * same documents or none at all.
    */
   public List<SharedScope> worthAttaching() {
     List<SharedScope> some = new ArrayList<>();
@@ -77,14 +81,14 @@ public final class ScopeExchanges {
     return some;
   }
 
-  /** The peer sends a sketch of this scope in a moment. */
+  /** Records that the peer is about to send a sketch of this scope. */
   public void awaitSketch(long tag8) {
     scopes
         .byTheirTag8(tag8)
         .ifPresent(scope -> scope.awaitSketch(context.now() + 2 * ExchangeTimers.SECOND));
   }
 
-  /** Any scopes may have been joined or left here. */
+  /** Updates the shared scopes after any number of scopes were joined or left locally. */
   public void scopesChanged() {
     List<SharedScope> news = scopes.match();
     dropUnshared();
@@ -92,7 +96,7 @@ public final class ScopeExchanges {
     compareAfterHello(news);
   }
 
-  /** One scope was joined or left here. */
+  /** Updates the shared scopes after one scope was joined or left locally. */
   public void scopeChanged(ScopeId id) {
     List<ScopeView> joined = context.replica().scope(id).stream().toList();
     if (joined.isEmpty()) {
@@ -110,7 +114,10 @@ public final class ScopeExchanges {
     comparisons.dropUnshared(scopes);
   }
 
-  /** After the greetings: both sides know both numbers, so both know who begins. */
+  /**
+   * Compares scopes after the handshake. Both sides know both document counts, so they agree on
+   * which side initiates.
+   */
   public void compareAfterHello(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
@@ -118,8 +125,8 @@ public final class ScopeExchanges {
         continue;
       }
       if (!scope.isSaid() || scope.coverage().leads()) {
-        // It has changed since our greeting, which the peer may have found equal; or the peer is to
-        // begin.
+        // Either the scope has changed since the local HELLO, which the peer may have found equal,
+        // or the peer has to initiate.
         scopes.say(List.of(scope));
       } else if (scope.awaitsSketch(context.now())) {
         scope.compareWithoutSketch();
@@ -128,7 +135,7 @@ public final class ScopeExchanges {
       } else if (!context.isDialler()) {
         sketched.add(scope);
       }
-      // Or who is to begin may never hear of it.
+      // Repeat the claim later, or the side that has to initiate may never receive it.
       scope.sayAgain(context.now(), context::aboutAsLongAs);
     }
     sketches.begin(sketched);
@@ -141,14 +148,16 @@ public final class ScopeExchanges {
     }
   }
 
-  /** True if a list of the smaller side is better than a sketch, as far as the numbers show. */
+  /**
+   * Returns true if, by the document counts, a list from the smaller side is cheaper than a sketch.
+   */
   private static boolean isListed(SharedScope scope) {
     long few = Math.min(scope.documents(), scope.theirs().documents());
     long many = Math.max(scope.documents(), scope.theirs().documents());
     return few <= LISTED_MAX || SketchSizing.isListBetter(many - (double) few, few);
   }
 
-  /** The peer said its digests. */
+  /** Compares the scopes for which the peer has sent a DIGEST. */
   private void compareAfterDigest(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
@@ -185,7 +194,7 @@ public final class ScopeExchanges {
     return true;
   }
 
-  /** The two have the same, and the peer knows as much. */
+  /** Records and reports that a scope is equal on both sides. The peer already knows this. */
   public void foundEqual(SharedScope scope) {
     scope.foundEqual();
     scope.forgetPushes(context.now());
@@ -209,7 +218,9 @@ public final class ScopeExchanges {
     digests.sketch().ifPresent(many -> claimed(many, true));
   }
 
-  /** Claims came in a sketch; this side says those that differ if it is to speak. */
+  /**
+   * Handles a sketch of claims, and sends the differing claims if it is this side's job to reply.
+   */
   public void claimed(Message.ClaimSketch many, boolean isToSpeak) {
     scopes.claimed(many, isToSpeak).forEach(this::foundEqual);
   }
@@ -294,8 +305,9 @@ public final class ScopeExchanges {
   }
 
   /**
-   * The peer wants what is newer than its states of documents. Both are named in few bytes; a wrong
-   * guess ends in an exchange of that document, and so does a second state of one.
+   * Pushes the blocks that are newer than the peer's states of documents. Short prefixes identify
+   * both the documents and the states. A wrong match results in an exchange of that document, and
+   * so does a second state of the same document.
    */
   private void pushNewer(SharedScope scope, PackedItems behind) {
     Set<Long> named = new HashSet<>();
@@ -310,7 +322,7 @@ public final class ScopeExchanges {
     }
   }
 
-  /** The peer asks for the list, or for more of a sketch. */
+  /** Handles the peer's request for the list or for more symbols of a sketch. */
   public void scopeMore(Message.ScopeMore more) {
     comparisons
         .find(more.xid(), SketchSource.class)
@@ -338,9 +350,9 @@ public final class ScopeExchanges {
     }
   }
 
-  // ---- time ----
+  // ---- timers ----
 
-  /** Returns when {@link #compareDue} is due. */
+  /** Returns the time at which {@link #compareDue} must be called. */
   public long compareAt() {
     long next = Long.MAX_VALUE;
     for (SharedScope scope : scopes.active()) {
@@ -349,7 +361,7 @@ public final class ScopeExchanges {
     return next;
   }
 
-  /** Says the digests of scopes whose comparison was put off until now. */
+  /** Sends the digests of the scopes whose deferred comparison is due. */
   public void compareDue() {
     for (SharedScope scope : scopes.active()) {
       if (scope.takeDue(context.now()) && !scope.isBusy() && !compareEqual(scope)) {
@@ -359,7 +371,7 @@ public final class ScopeExchanges {
     }
   }
 
-  /** Says the digests of scopes that are not known to be equal. */
+  /** Sends the digests of the scopes that are not known to be equal. */
   public void compare() {
     for (SharedScope scope : scopes.shared()) {
       if (!compareEqual(scope)) {
@@ -368,15 +380,15 @@ public final class ScopeExchanges {
     }
   }
 
-  /** Compares scopes in which the last piece of work has just ended. */
+  /** Compares the scopes whose last pending operation has just finished. */
   public void settle() {
     for (SharedScope scope : scopes.active()) {
       if (!scope.takeSettled()) {
         continue;
       }
       if (scope.isEqual()) {
-        // The peer's last claim and its moves since make it equal. It knows the same of this side,
-        // as far as exchanges told it.
+        // The peer's last claim and its changes since then make the scope equal. The peer knows the
+        // same about this side, to the extent that the exchanges revealed it.
         foundEqual(scope);
       }
       if (scope.isEqual() && scope.isToBeSaid()) {
@@ -390,7 +402,7 @@ public final class ScopeExchanges {
     }
   }
 
-  /** Says the digest at once, but not for each of many documents that come one after the other. */
+  /** Sends the digest immediately, but rate-limited if many documents arrive in succession. */
   private void sayWhenSettled(SharedScope scope) {
     if (scope.maySettle(context.now())) {
       scopes.say(List.of(scope));

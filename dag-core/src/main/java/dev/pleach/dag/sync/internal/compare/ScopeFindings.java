@@ -20,26 +20,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The documents that a comparison of scopes found to differ, and what follows from it: one that is
- * not here is asked for; one that the other side lacks, or whose older state it shows, is sent; of
- * any other the exchange is opened, or, where they are many, whatever is newer is asked for.
+ * Collects the documents that differ in a scope comparison and starts the action for each. A
+ * document that is missing locally is requested. A document that the peer lacks, or has in an older
+ * state, is pushed. For any other document an exchange is opened; if there are many, the newer
+ * blocks are requested instead.
  */
 final class ScopeFindings {
-  /** Names or items in one SCOPE_DIFF, with all of which the other side deals at one go. */
+  /**
+   * The maximum number of prefixes or items in one SCOPE_DIFF, which the peer handles in one step.
+   */
   private static final int PER_MESSAGE = 128;
 
-  /** Documents whose exchanges are opened at once; of more whatever is newer is asked for. */
+  /** The maximum number of exchanges opened directly. Beyond it, the newer blocks are requested. */
   private static final int OPENS_MAX = 128;
 
   /**
-   * Most searches for a state far back that may be in vain; after them only the last few blocks are
-   * looked at, or a list of wrong states would cost a walk for each.
+   * The maximum number of failed deep searches for an earlier state. After that, only the last few
+   * blocks are examined; otherwise a list of false states would cost one graph walk for each state.
    */
   private static final int FAR_MAX = 64;
 
   private static final int NEAR_BLOCKS = 4;
 
-  /** Bytes that a document that is asked for is expected to bring. */
+  /** The expected size in bytes of a requested document. */
   static final long DOCUMENT_BYTES = 512;
 
   private record Differing(SharedScope scope, DocumentState ours) {}
@@ -52,10 +55,12 @@ final class ScopeFindings {
   private int inVain;
   private int opened;
 
-  /** Scopes that this side leads in which nothing was found to move, with the sender's digests. */
+  /**
+   * The one-way scopes led by this side that need no transfer so far, with the sender's digests.
+   */
   private final Map<SharedScope, Sum128> covered = new LinkedHashMap<>();
 
-  /** Whether a document of the peer is not here and not asked for. */
+  /** True if a document of the peer is missing locally and is not requested. */
   private boolean isLeftOut;
 
   ScopeFindings(SessionContext context, DocumentExchanges documents, List<SharedScope> scopes) {
@@ -67,11 +72,11 @@ final class ScopeFindings {
   }
 
   /**
-   * One doc8, now and then that of several documents.
+   * Handles a difference in one doc8, which is occasionally shared by several documents.
    *
-   * @param theirs the states that only the other side has
-   * @param ours the documents here that it does not have in the same state
-   * @param key what {@code theirs} are told under
+   * @param theirs the states that only the peer has
+   * @param ours the local documents that the peer does not have in the same state
+   * @param key the key under which the peer's states are hashed
    */
   void compared(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
@@ -118,7 +123,7 @@ final class ScopeFindings {
     }
   }
 
-  /** The other side has documents of this doc8, and none is here that can be read. */
+  /** Handles a doc8 for which the peer has documents and this side has no readable document. */
   void unknown(List<SharedScope> scopes, long doc8) {
     if (scopes.stream().noneMatch(SharedScope::takes)) {
       return;
@@ -146,12 +151,12 @@ final class ScopeFindings {
     return isBehind;
   }
 
-  /** Notes how many items differ, as a sketch has shown. */
+  /** Records the number of differing items that a sketch has revealed. */
   void found(long items) {
     found = items;
   }
 
-  /** Says what was found so far. */
+  /** Sends the differences that have been found so far to the peer. */
   void report(Exchange exchange, boolean isLast) {
     if (isLast) {
       covered.forEach((scope, sent) -> scope.covered(sent, !isLeftOut));
@@ -185,10 +190,12 @@ final class ScopeFindings {
     Message diff =
         new Message.ScopeDiff(
             exchange.xid(), isLast, named, List.of(), List.of(), behind, isLast ? found : 0);
-    context.outbox().control(diff); // against the connection alone: the exchange ends with it
+    context.outbox().control(diff); // charged only to the connection, as it ends the exchange
   }
 
-  /** Returns behind items, 7 bytes each: the first 4 of doc8, the first 3 of state8. */
+  /**
+   * Encodes the {@code behind} items of 7 bytes each: the first 4 of doc8, the first 3 of state8.
+   */
   private static PackedItems items(List<Differing> some) {
     ByteBuffer out = ByteBuffer.allocate(some.size() * PackedItems.BEHIND_BYTES);
     for (Differing one : some) {

@@ -15,9 +15,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The listing of a scope that this side sends, part by part, each read when its turn comes. */
+/**
+ * Sends the document list of a scope to the peer in parts, and reads each part only when it can be
+ * sent.
+ */
 final class ScopeListing extends ScopeComparison implements BulkSource {
-  /** The other side compares a part at one go, and has other things to do as well. */
+  /**
+   * The maximum number of items in a part. The peer compares a part in one step, which delays its
+   * other work.
+   */
   private static final int ITEMS_MAX = 128;
 
   private final SharedScope scope;
@@ -71,7 +77,10 @@ final class ScopeListing extends ScopeComparison implements BulkSource {
         new Message.ScopeList(xid(), tags, part++, isSent, new ScopeItems(first, packed)));
   }
 
-  /** Fills a part. Returns the first document of the next one: those of one doc8 go together. */
+  /**
+   * Fills one part and returns the first document of the next part. Documents with the same doc8
+   * stay in one part.
+   */
   private static Optional<DocumentState> fill(ByteBuffer items, Iterator<DocumentState> documents) {
     while (documents.hasNext()) {
       DocumentState state = documents.next();

@@ -23,20 +23,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The comparison of large scopes by sketches, up to 64 of them in one stream. A sketch that cannot
- * be read is tried again under a fresh key; if that fails as well the scope is listed, and then
- * left alone for a while. Honest peers do not meet this where nothing is lost on the way.
+ * Compares large scopes by sketches, with up to 64 scopes in one stream. If a sketch cannot be
+ * decoded, the comparison is retried under a fresh key. If the retry also fails, the scope is
+ * listed; after that, the scope is not compared for some time. These failures do not occur between
+ * honest peers unless messages are lost.
  */
 public final class SketchExchanges {
   private static final long MINUTE = 60 * ExchangeTimers.SECOND;
 
-  /** Fewest symbols of which an estimate is good enough to choose a list by. */
+  /** The minimum number of symbols whose estimate is accurate enough to choose a list instead. */
   private static final int SYMBOLS_ROUGH = 32;
 
   private static final int AUDIT_ROUNDS = 64;
   private static final int FAILURES_MAX = 3;
 
-  /** Tries of a scope that are answered before the answers are spaced out. */
+  /** The number of SCOPE_TRIE requests for a scope that are answered before throttling starts. */
   private static final int TRIES_FREE = 8;
 
   private final SessionContext context;
@@ -46,10 +47,13 @@ public final class SketchExchanges {
   private final Consumer<SharedScope> list;
   private final SketchMemory memory;
 
-  /** Scopes listed for a peer that began a trie. */
+  /** Throttles the listing of scopes for a peer that sends SCOPE_TRIE. */
   private final Repeats<ScopeId> listedForTries = new Repeats<>(TRIES_FREE, Message.SCOPES_MAX);
 
-  /** When this side, and the peer, may have all documents hashed under a fresh key again. */
+  /**
+   * The earliest times at which this side and the peer may again use a fresh key, which requires
+   * hashing all documents.
+   */
   private long freshNotBefore = Long.MIN_VALUE;
 
   private long theirFreshNotBefore = Long.MIN_VALUE;
@@ -72,9 +76,9 @@ public final class SketchExchanges {
     return memory;
   }
 
-  // ---- beginning ----
+  // ---- starting comparisons ----
 
-  /** Sends sketches of these scopes, several in one stream. */
+  /** Sends sketches of the given scopes, combining several scopes into one stream. */
   void begin(List<SharedScope> some) {
     for (List<SharedScope> stream : streams(some)) {
       begin(new SketchSource(context, stream, Optional.empty(), memory.firstFlight(stream)));
@@ -89,7 +93,7 @@ public final class SketchExchanges {
     return streams;
   }
 
-  /** Sends sketches together with the greeting. */
+  /** Sends sketches together with the HELLO. */
   public void attach(List<SharedScope> some) {
     for (List<SharedScope> stream : streams(some)) {
       SketchSource source =
@@ -105,8 +109,8 @@ public final class SketchExchanges {
   }
 
   /**
-   * Compares scopes under a fresh key, whatever their digests say: nobody can have prepared for it.
-   * Returns false if it is too soon after the last time.
+   * Compares scopes under a fresh key, regardless of their digests. An attacker cannot have
+   * prepared collisions for a fresh key. Returns false if a fresh key was used too recently.
    */
   boolean beginFresh(List<SharedScope> some) {
     if (context.now() < freshNotBefore || some.isEmpty()) {
@@ -121,8 +125,8 @@ public final class SketchExchanges {
   }
 
   /**
-   * A round of anti-entropy: every so many of them a scope is compared although it looks equal. A
-   * member can forge a digest; so the difference that it hides lasts about an hour.
+   * Counts an anti-entropy round, and periodically compares scopes even though their digests are
+   * equal. A member can forge a digest; the audit limits the hidden difference to about an hour.
    */
   public void audit() {
     List<SharedScope> due = new ArrayList<>();
@@ -140,9 +144,9 @@ public final class SketchExchanges {
     return new Sum128(context.random().getAsLong(), context.random().getAsLong());
   }
 
-  // ---- what arrives ----
+  // ---- incoming messages ----
 
-  /** The other side has found so many differences, in all scopes together. */
+  /** Records the number of differences that the peer has found in all compared scopes together. */
   void differed(List<SharedScope> compared, long found) {
     if (found > 0) {
       double each = (double) found / compared.size();
@@ -150,7 +154,7 @@ public final class SketchExchanges {
     }
   }
 
-  /** The other side wants more symbols, or the list. */
+  /** Handles the peer's request for more symbols or for the list. */
   void scopeMore(SketchSource source, Message.ScopeMore more) {
     if (more.count() == 0) {
       comparisons.end(source);
@@ -159,7 +163,7 @@ public final class SketchExchanges {
       context.resetExchange(more.xid(), ErrorCode.LIMIT);
       comparisons.end(source);
     } else if (more.count() > SketchSizing.SCOPE_SYMBOLS) {
-      // Much differs, and part of it is there and not here.
+      // Many documents differ, and the peer will send some of them.
       context.expect(Optional.empty(), more.count() * ScopeFindings.DOCUMENT_BYTES);
     }
   }
@@ -169,7 +173,7 @@ public final class SketchExchanges {
     if (target == null) {
       target = beginTarget(sketch, SketchSizing.SCOPE_SYMBOLS).orElse(null);
     } else if (sketch.from() == 0 && target.held() > 0) {
-      target = beginTarget(sketch, target.asked()).orElse(null); // of all that had been asked for
+      target = beginTarget(sketch, target.asked()).orElse(null); // accept all requested symbols
     }
     if (target == null) {
       return;
@@ -223,7 +227,10 @@ public final class SketchExchanges {
     return Optional.of(named);
   }
 
-  /** A fresh key costs a look at every document, so a peer may use one only now and then. */
+  /**
+   * Returns true, and starts a new interval, if the peer may use a fresh key now. The use is
+   * rate-limited because a fresh key requires a scan of all documents.
+   */
   private boolean isFreshTaken() {
     if (context.now() < theirFreshNotBefore) {
       return false;
@@ -232,7 +239,10 @@ public final class SketchExchanges {
     return true;
   }
 
-  /** Both sides have begun: the comparison of the smaller peer key goes on. */
+  /**
+   * Returns true if the peer's comparison may start. If both sides have initiated one, the
+   * comparison of the side with the smaller peer key continues.
+   */
   private boolean mayBegin(long xid, List<SharedScope> named) {
     if (named.stream().anyMatch(comparisons::isOurs) && context.isSelfSmaller()) {
       context.resetExchange(xid, ErrorCode.SUPERSEDED);
@@ -308,13 +318,13 @@ public final class SketchExchanges {
       context.fault(
           SessionOutput.Severity.MINOR,
           SessionOutput.Cause.GARBAGE,
-          "sketches of a scope cannot be read");
+          "the sketches of a scope cannot be decoded");
     } else if (failures > 1 || !beginFresh(target.scopes())) {
       target.scopes().forEach(list);
     }
   }
 
-  /** Earlier releases compare by a trie where sketches fail them: they get the list instead. */
+  /** Answers a SCOPE_TRIE with the list. Earlier releases fall back to a trie if sketches fail. */
   public void scopeTrie(Message.ScopeTrie trie) {
     if (!context.isPeersXid(trie.xid()) || comparisons.isAnswered(trie.xid())) {
       return;

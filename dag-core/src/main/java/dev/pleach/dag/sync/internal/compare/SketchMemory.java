@@ -15,13 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Sizes of past differences with the peer, and so the size of the next first flight. */
+/**
+ * Estimates the number of symbols for the first message of a scope sketch, from the sizes of past
+ * differences with the peer.
+ */
 final class SketchMemory {
   private final ScopeMemory memory;
   private final Map<ScopeId, Double> averages = new HashMap<>();
   private final Map<ScopeId, Sum128> remembered = new HashMap<>();
 
-  /** Compared since they were last equal: what had changed until then has been told. */
+  /** The scopes compared since they were last equal, whose earlier changes the peer knows. */
   private final Set<ScopeId> compared = new HashSet<>();
 
   SketchMemory(ScopeMemory memory) {
@@ -33,19 +36,22 @@ final class SketchMemory {
         scope, id -> memory.recall(id).map(ScopeAgreement::average).orElse(0.0));
   }
 
-  /** True if both sides are remembered to have had another digest once. */
+  /** Returns true if the last digest that both sides agreed on differs from the current digest. */
   boolean isKnownToDiffer(ScopeView view) {
     return memory.recall(view.id()).filter(a -> !a.digest().equals(view.digest())).isPresent();
   }
 
-  /** Notes how many items differed. */
+  /** Records the number of items that differed. */
   void differed(ScopeId scope, double items) {
     double before = average(scope);
     averages.put(scope, SketchSizing.average(before, before == 0, items));
     compared.add(scope);
   }
 
-  /** Both sides have the same now. A scope that is listed needs no sketch, nor a memory of one. */
+  /**
+   * Records that a scope is equal on both sides. Nothing is stored for a scope that is small enough
+   * to be listed, because it needs no sketch.
+   */
   void agreed(ScopeView view) {
     compared.remove(view.id());
     if (view.documentCount() > ScopeExchanges.LISTED_MAX
@@ -58,18 +64,18 @@ final class SketchMemory {
     }
   }
 
-  /** Returns the number of symbols to begin with. */
+  /** Returns the number of symbols to send first. */
   int firstFlight(List<SharedScope> scopes) {
     double expected = 0;
     for (SharedScope scope : scopes) {
       double ownChange = scope.view().map(this::ownChange).orElse(0.0);
-      // As much as has changed here is a fair guess of what has changed there.
+      // The amount of local change is a reasonable estimate of the peer's amount of change.
       expected += Math.max(average(scope.id()), 2 * ownChange);
     }
     return SketchSizing.first(SketchKind.DOCUMENTS, expected);
   }
 
-  /** Estimates how many items have changed here that the peer knows nothing of. */
+  /** Estimates the number of locally changed items that the peer does not know about. */
   private double ownChange(ScopeView view) {
     if (compared.contains(view.id())) {
       return 0;

@@ -18,21 +18,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The side of a comparison that sends symbols: over up to 64 scopes at once, as many as are asked
- * for. Those of one flight are of the documents that were here when it began. If a document changes
- * between two flights, their symbols do not belong together, so it begins anew from symbol 0.
+ * Sends as many symbols of a sketch of up to 64 scopes as the peer requests. The symbols of one
+ * batch describe the documents as they were when the batch began. If a document changes between two
+ * batches, their symbols are inconsistent, so the sender restarts from symbol 0.
  */
 final class SketchSource extends ScopeComparison implements BulkSource {
   /**
-   * Most symbols that a session holds ready to be sent, 8 MiB: one look at all documents makes so
-   * many.
+   * The maximum number of symbols that a session buffers for sending (8 MiB). One scan of all
+   * documents computes up to this many.
    */
   private static final int READY_MAX = 262_144;
 
-  /** Symbols that are made at a time in any case. */
+  /** The number of symbols that may always be computed at once, even if the buffer is full. */
   private static final int READY_MIN = SketchSizing.SCOPE_SYMBOLS;
 
-  /** Bytes of a message besides its symbols, and of each scope in it. */
+  /**
+   * The overhead in bytes of a message, excluding its symbols, and of each scope in the message.
+   */
   private static final int MESSAGE_BYTES = 64;
 
   private static final int SCOPE_BYTES = PackedItems.NAME_BYTES + 1;
@@ -74,7 +76,10 @@ final class SketchSource extends ScopeComparison implements BulkSource {
     activity();
   }
 
-  /** Makes the next symbols: a peer that asks for many and takes none costs nothing. */
+  /**
+   * Computes the next symbols lazily, so that a peer that requests many but reads none costs
+   * nothing.
+   */
   private void prepare() {
     if (sent >= ready.end()) {
       if (!digestsOf(scopes).equals(digests)) {
@@ -94,8 +99,8 @@ final class SketchSource extends ScopeComparison implements BulkSource {
   }
 
   /**
-   * Returns the sum of the scopes' sketches, under their own keys or under a fresh one, which costs
-   * a look at each document.
+   * Returns the sum of the scopes' sketches, under their own keys or under a fresh key. A fresh key
+   * requires a scan of all documents.
    */
   static Symbols sum(List<SharedScope> scopes, Optional<Sum128> fresh, int from, int count) {
     Symbols sum = Symbols.none(SketchKind.DOCUMENTS, from, count);
@@ -124,7 +129,10 @@ final class SketchSource extends ScopeComparison implements BulkSource {
     return scopes.stream().mapToLong(SharedScope::documents).sum();
   }
 
-  /** The other side wants symbols up to this index. Returns false if those are too many. */
+  /**
+   * Handles the peer's request for a range of symbols. Returns false if the range exceeds the
+   * limit.
+   */
   boolean more(long from, long count) {
     long claimed = scopes.stream().mapToLong(scope -> scope.theirs().documents()).sum();
     int most = SketchSizing.symbolsMax(documents, Math.max(0, claimed));

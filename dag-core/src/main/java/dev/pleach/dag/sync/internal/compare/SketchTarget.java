@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The side of a comparison that takes symbols and reads the difference. Its own documents may
- * change between two flights; then it reads all symbols anew against those of now.
+ * Receives the symbols of a scope sketch and decodes the difference from the local documents. If
+ * the local documents change between two batches of symbols, all symbols are decoded again against
+ * the current documents.
  */
 final class SketchTarget extends ScopeComparison {
   private final Optional<Sum128> fresh;
@@ -36,8 +37,10 @@ final class SketchTarget extends ScopeComparison {
   private boolean hasAsked;
 
   /**
-   * @param claimed how many documents the other side says it has
-   * @param most symbols that may come unasked
+   * Creates a receiver for a comparison that the peer initiated.
+   *
+   * @param claimed the number of documents that the peer reports
+   * @param most the number of symbols that may arrive without a request
    */
   SketchTarget(
       SessionContext context,
@@ -72,17 +75,20 @@ final class SketchTarget extends ScopeComparison {
     return new OwnDocuments(List.of(scope), ScopeSketches.key(view.secret()), StateKey.PLAIN);
   }
 
-  /** The outcome of taking a message's symbols. */
+  /** The result of receiving the symbols of a message. */
   enum Taken {
-    /** They were read, as far as they reach. */
+    /** The symbols were decoded as far as possible. */
     READ,
-    /** They are not the next ones: a double, or something was lost. */
+    /**
+     * The symbols are not the next ones, because the message is a duplicate or another one was
+     * lost.
+     */
     NOT_NEXT,
-    /** They are no symbols, or were not asked for. */
+    /** The symbols are malformed or were not requested. */
     GARBAGE
   }
 
-  /** Takes symbols. */
+  /** Receives the symbols of a message. */
   Taken take(Message.ScopeSketch message) {
     if (message.from() != held) {
       return Taken.NOT_NEXT;
@@ -112,7 +118,10 @@ final class SketchTarget extends ScopeComparison {
     }
   }
 
-  /** Returns own symbols, made once for all that was asked for, in however many messages. */
+  /**
+   * Returns the matching local symbols. They are computed once for the entire requested range, even
+   * if the range arrives in several messages.
+   */
   private Symbols ownSymbols(Symbols theirs) {
     boolean isReady = theirs.from() >= ready.from() && theirs.end() <= ready.end();
     if (!isReady) {
@@ -134,17 +143,17 @@ final class SketchTarget extends ScopeComparison {
     return held;
   }
 
-  /** True if everything asked for has come, or what came unasked in the first place. */
+  /** Returns true if all requested symbols have arrived, or if nothing has been requested yet. */
   boolean isComplete() {
     return !hasAsked || held >= asked;
   }
 
-  /** Returns how many symbols may come, as a total. */
+  /** Returns the total number of symbols that the peer may send. */
   int asked() {
     return asked;
   }
 
-  /** Notes what is asked for now, as a total. */
+  /** Records the total number of symbols that have now been requested. */
   void ask(int total) {
     asked = total;
     hasAsked = true;
@@ -159,12 +168,12 @@ final class SketchTarget extends ScopeComparison {
     return claimed;
   }
 
-  /** Returns the number of items that differ, in all. */
+  /** Returns the total number of differing items. */
   long found() {
     return decoder.differences().size();
   }
 
-  /** Returns the number of items that differ in each scope. */
+  /** Returns the number of differing items in each scope. */
   Map<SharedScope, Long> countByScope() {
     Map<SharedScope, Long> counts = new LinkedHashMap<>();
     if (fresh.isEmpty() && own.size() == scopes.size()) {
@@ -174,7 +183,7 @@ final class SketchTarget extends ScopeComparison {
     return counts;
   }
 
-  /** Hands the whole difference on, once it is complete. */
+  /** Passes all differences to the handler. Decoding must be complete. */
   void findings(ScopeFindings findings) {
     StateKey key = fresh.map(StateKey::of).orElse(StateKey.PLAIN);
     List<Map<Long, Both>> bySet = new ArrayList<>();
@@ -193,7 +202,7 @@ final class SketchTarget extends ScopeComparison {
     }
   }
 
-  /** The states of one doc8 that only one side has. */
+  /** The states of one doc8 that only one of the sides has. */
   private record Both(List<Long> theirs, List<Long> ours) {}
 
   private void compared(

@@ -1,2 +1,2 @@
-/** Which documents of a scope differ, found by lists and sketches. */
+/** Determines which documents of a scope differ between two peers, by using lists and sketches. */
 package dev.pleach.dag.sync.internal.compare;

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a scope is divided into the parts of a listing. */
+/** Tests how {@link ScopeListing} splits the document list of a scope into parts. */
 class ScopeListingTest {
   private final WideReplica replica = new WideReplica(200);
 
