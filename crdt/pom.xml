@@ -12,7 +12,7 @@
 
   <artifactId>pleach-crdt</artifactId>
   <name>Pleach crdt</name>
-  <description>Conflict-free data types over the update graph.</description>
+  <description>Conflict-free replicated data types (CRDTs) whose ops are stored in a graph of blocks.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

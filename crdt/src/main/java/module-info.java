@@ -1,6 +1,8 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Conflict-free data types over the update graph. */
+/**
+ * Provides conflict-free replicated data types (CRDTs) whose ops are stored in a graph of blocks.
+ */
 @NullMarked
 module dev.pleach.crdt {
   requires static org.jspecify;

@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What two sequences have in common: the most there is (Myers: An O(ND) Difference Algorithm and
- * Its Variations). Where they differ in more than {@value #EDITS_MAX} items, those that are in each
- * exactly once are matched first, and the pieces between them by themselves. Pure functions.
+ * Computes the longest common subsequence of two sequences with the Myers diff algorithm (Myers: An
+ * O(ND) Difference Algorithm and Its Variations).
+ *
+ * <p>If the sequences differ in more than {@value #EDITS_MAX} items, the items that occur exactly
+ * once in each sequence are matched first, and the ranges between these items are compared
+ * separately. All static methods are pure functions.
  */
 public final class Alignment {
-  /** Items that may differ in one piece. It bounds time and memory. */
+  /** The maximum number of differing items in one range. The limit bounds time and memory. */
   private static final int EDITS_MAX = 512;
 
   private final int[] left;
@@ -29,8 +32,8 @@ public final class Alignment {
   }
 
   /**
-   * Returns for each item of a sequence the index of an equal one in another, or -1; the indexes
-   * ascend.
+   * Returns, for each item of {@code before}, the index of the matching equal item in {@code
+   * after}, or -1 if the item has no match. The matched indexes are in ascending order.
    */
   public static <T> int[] partners(List<T> before, List<T> after) {
     Alignment alignment = new Alignment(before, after);
@@ -41,8 +44,8 @@ public final class Alignment {
   }
 
   /**
-   * Returns the words of a text, which make it when they are joined. A word has the spaces before
-   * it with it: by themselves they would be found everywhere.
+   * Splits a string into words whose concatenation is the original string. Each word includes its
+   * leading spaces, because spaces as separate items would match everywhere.
    */
   public static List<String> words(String text) {
     List<String> words = new ArrayList<>();
@@ -63,7 +66,10 @@ public final class Alignment {
     return words;
   }
 
-  /** As {@link #partners} for code points: those of equal words, and what is left of the others. */
+  /**
+   * Matches the code points of two strings, with the same result format as {@link #partners}. Equal
+   * words are matched first, and then the common code points of the remaining words.
+   */
   static int[] letters(String before, String after) {
     List<String> left = words(before);
     List<String> right = words(after);
@@ -98,8 +104,9 @@ public final class Alignment {
   }
 
   /**
-   * Pairs what two pieces have in common at their ends, the longer end first so that words stay
-   * whole; and what is between if letters were only typed there, or only deleted.
+   * Matches the common prefix and suffix of two ranges. The longer of the two has priority, so that
+   * words stay intact. The part between them is matched only if characters were only inserted
+   * there, or only deleted.
    */
   private static void pairRest(
       int[] old, int x, int xEnd, int[] changed, int y, int yEnd, int[] letters) {
@@ -135,9 +142,12 @@ public final class Alignment {
     }
   }
 
-  /** Returns the most of these partners that ascend, and -1 for the others. */
+  /**
+   * Returns a copy of the matches that retains a longest increasing subsequence and has -1 for all
+   * other items.
+   */
   static int[] ascending(int[] partners) {
-    int[] ends = new int[partners.length]; // of the best row of each length
+    int[] ends = new int[partners.length]; // the last item of the best subsequence of each length
     int[] before = new int[partners.length];
     int longest = 0;
     for (int i = 0; i < partners.length; i++) {
@@ -163,7 +173,10 @@ public final class Alignment {
     return kept;
   }
 
-  /** Returns the partners of the other sequence, which has this size. */
+  /**
+   * Inverts the matches, so that the result is indexed by the other sequence, which has {@code
+   * size} items.
+   */
   static int[] inverse(int[] partners, int size) {
     int[] inverse = none(size);
     for (int i = 0; i < partners.length; i++) {
@@ -205,7 +218,10 @@ public final class Alignment {
     compare(x, left.length, y, right.length);
   }
 
-  /** Where each kind of item is; negative unless it is there once. */
+  /**
+   * Returns the index of each distinct item, or a negative number if the item does not occur
+   * exactly once.
+   */
   private int[] onlyPlaces(int[] items) {
     int[] places = none(kinds);
     for (int i = 0; i < items.length; i++) {
@@ -214,7 +230,10 @@ public final class Alignment {
     return places;
   }
 
-  /** Pairs the items of a piece; false if they differ too much, and only its ends are paired. */
+  /**
+   * Matches the items of two ranges. Returns false if the ranges differ too much, in which case
+   * only their common prefix and suffix are matched.
+   */
   private boolean compare(int leftStart, int leftEnd, int rightStart, int rightEnd) {
     int x = leftStart;
     int y = rightStart;
@@ -230,10 +249,11 @@ public final class Alignment {
   }
 
   /**
-   * Follows, for each number of edits, how far the left sequence is matched on each diagonal (place
-   * left minus place right, from 0 at the start); the way back names the pairs.
+   * Runs the forward search of the Myers algorithm. For each number of edits, the search records
+   * how far the left sequence is matched on each diagonal (left position minus right position, 0 at
+   * the start). Backtracking then records the matches.
    *
-   * @param shift how much later the piece begins on the right
+   * @param shift the start of the right range minus the start of the left range
    */
   private boolean follow(int first, int leftEnd, int shift, int rightEnd) {
     List<int[]> reached = new ArrayList<>();
@@ -258,7 +278,7 @@ public final class Alignment {
   }
 
   private static boolean isInsertion(int[] last, int edits, int diagonal) {
-    int at = diagonal + edits - 1; // the same diagonal in the array of one edit less
+    int at = diagonal + edits - 1; // the same diagonal in the array for one edit fewer
     return diagonal == -edits || (diagonal != edits && last[at - 1] < last[at + 1]);
   }
 

@@ -12,9 +12,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 
-/** The ops of the block that an editor builds, and the document as they leave it. */
+/**
+ * Collects the ops of the block that an editor is building, and tracks the state of the document
+ * after these ops.
+ */
 final class BlockDraft {
-  /** How often those who type say what time it is. */
+  /**
+   * The minimum interval, in seconds, after which a text insertion or a deletion from a sequence
+   * gets a new timestamp.
+   */
   private static final int TYPING_SECONDS = 60;
 
   final Draft root;
@@ -30,8 +36,9 @@ final class BlockDraft {
   /**
    * Starts a block.
    *
-   * @param isScalar says of an object or array whether it is a scalar
-   * @param time when it is written, in seconds since 1970-01-01T00:00Z; 0 if that is not said
+   * @param isScalar tests whether an object or array is stored as a scalar
+   * @param time the time of the edit, in seconds since 1970-01-01T00:00Z, or 0 if the time is not
+   *     specified
    */
   BlockDraft(DocumentState state, Predicate<Value> isScalar, long time) {
     this.state = state;
@@ -41,7 +48,7 @@ final class BlockDraft {
     exists = state.snapshot().exists();
   }
 
-  /** What a value that is set is stored as. */
+  /** Returns the container type that stores the given value. */
   ContainerType type(Value value) {
     ContainerType type = ContainerType.of(value);
     boolean nests = type == ContainerType.MAP || type == ContainerType.LIST;
@@ -56,22 +63,23 @@ final class BlockDraft {
     return ops.opCount();
   }
 
-  /** The ops so far, as runs. */
+  /** Returns the ops added so far, with adjacent ops combined into runs. */
   List<Op> ops() {
     if (failed) {
-      throw new IllegalStateException("the edit has failed before");
+      throw new IllegalStateException("the edit has already failed");
     }
     return ops.joined();
   }
 
-  /** True if an op of this block has emptied the container, or one that it is in. */
+  /** Returns true if an op of this block has cleared the container or one of its ancestors. */
   boolean isEmptied(ContainerRef container) {
     return emptied.contains(container);
   }
 
   /**
-   * True if the container is in a document that is not there yet, so that what others insert apart
-   * from this joins it, or in an element that this block inserts, where nobody else writes.
+   * Returns true if the container is in a document that does not exist yet, or in a list element
+   * that this block inserts. In the first case, concurrent inserts by other authors are merged with
+   * the container. In the second case, no other author can write to the container.
    */
   boolean isNew(ContainerRef container) {
     return !exists || isOfNewElement(container);
@@ -84,13 +92,16 @@ final class BlockDraft {
 
   void requireOneRun(Path path, int elements) {
     if (elements > Block.OPS_MAX) {
-      throw fail(path, elements + " elements, a block has at most " + Block.OPS_MAX + " ops");
+      throw fail(
+          path,
+          elements + " elements exceed the limit of a block, which is " + Block.OPS_MAX + " ops");
     }
   }
 
   void requireRange(Path path, int index, int count, int size) {
     if (index < 0 || count < 0 || index > size || count > size - index) {
-      throw fail(path, "index " + index + ", count " + count + " in a size of " + size);
+      throw fail(
+          path, "index " + index + " and count " + count + " are out of range for size " + size);
     }
   }
 
@@ -126,7 +137,10 @@ final class BlockDraft {
     }
   }
 
-  /** The container of this type that is shown at the path; made where nothing is. */
+  /**
+   * Returns the visible container of the given type at the path, and creates the container if
+   * nothing is at the path.
+   */
   Draft open(Path path, ContainerType type) {
     if (path.isRoot()) {
       requireType(path, root, type);
@@ -164,12 +178,18 @@ final class BlockDraft {
 
   void requireType(Path path, Draft draft, ContainerType type) {
     if (draft.type != type) {
-      String remedy = type == ContainerType.TREE ? "; take it out first, a tree begins anew" : "";
-      throw fail(path, "a " + draft.type + " is there, not a " + type + remedy);
+      String remedy =
+          type == ContainerType.TREE
+              ? "; remove the existing value first, because a tree must start empty"
+              : "";
+      throw fail(path, "a " + draft.type + " is at this path, not a " + type + remedy);
     }
   }
 
-  /** Walks to the place; missing maps are made on the way. */
+  /**
+   * Resolves the path to a map key, list element or tree node, and creates missing maps along the
+   * path.
+   */
   Draft.Place place(Path path) {
     Draft at = root;
     for (String step : path.parent().steps()) {
@@ -186,10 +206,14 @@ final class BlockDraft {
   private static String noStep(String step) {
     return "'"
         + step
-        + "' is no index of that list, no node of that tree, or leads into what holds nothing";
+        + "' is not an index of the list or a node of the tree, or its parent is not a"
+        + " container";
   }
 
-  /** Walks to the place if all the way is there. */
+  /**
+   * Resolves the path to a map key, list element or tree node. Returns an empty optional if a
+   * container along the path is missing.
+   */
   Optional<Draft.Place> existing(Path path) {
     Optional<Draft> at = Optional.of(root);
     for (String step : path.parent().steps()) {
@@ -215,7 +239,10 @@ final class BlockDraft {
     return Optional.empty();
   }
 
-  /** The container of a type at a place that is to be written. */
+  /**
+   * Returns the reference to the container of the given type at a location that is about to be
+   * written.
+   */
   ContainerRef ref(Path path, Draft.Place place, ContainerType type) {
     if (place instanceof Draft.Key key && key.map.takeHidden(key.key)) {
       emit(path, Op.value(OpKind.REMOVE, key.map.ref, Value.of(key.key)));
@@ -232,7 +259,8 @@ final class BlockDraft {
     ContainerType type = parent == 0 ? root.type : ContainerType.of(parent).orElse(root.type);
     boolean isOfNode = parent >= 0 && type == ContainerType.TREE;
     if (isOfNode && (key.equals(TreeItem.ID) || key.equals(TreeItem.CHILDREN))) {
-      throw new IllegalArgumentException("'" + key + "' is no field of a node; nodes are moved");
+      throw new IllegalArgumentException(
+          "'" + key + "' is not a field of a tree node; move the node instead");
     }
   }
 
@@ -255,14 +283,15 @@ final class BlockDraft {
     emptied.add(op);
     int number = ops.add(op);
     if (number < 0) {
-      throw fail(path, "the edit has more ops than a block may have");
+      throw fail(path, "the edit has more ops than a block may contain");
     }
     return number;
   }
 
   /**
-   * States the time where it is later than what goes without saying. Letters come fast, and their
-   * order does not rest on it: for them now and then will do.
+   * Adds a timestamp op if the time of the edit is later than the time that the block would inherit
+   * from its parents. Characters are typed quickly and their order does not depend on the time, so
+   * typing needs only an occasional timestamp.
    */
   private void sayTime(Op op) {
     long later = time - state.causality().times().newest();
@@ -283,7 +312,10 @@ final class BlockDraft {
     return new EditException(path, reason);
   }
 
-  /** Deletes what has lost: who goes on with a list takes it as it shows. */
+  /**
+   * Deletes the list elements that lost a conflict, because an author who edits a list accepts its
+   * visible content.
+   */
   void decide(Path path, Draft.OfList list) {
     for (int place : list.dropLost()) {
       emit(path, Op.delete(OpKind.DELETE, list.ref, place, 1));

@@ -5,16 +5,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a payload names a container: the document's root, or a child of a container by key or by the
- * op that inserted the element. Naming is enough; no op creates a container.
+ * A reference to a container in a payload. The reference is either the root of the document, or a
+ * child of another container that is identified by a key or by the op that inserted a list element.
+ * A container exists as soon as an op refers to it, so no op is needed to create a container.
  *
- * <p>An immutable value; compares by content.
+ * <p>Immutable. Instances are compared by content.
  */
 public final class ContainerRef {
-  /** Deepest container below the root; what is deeper makes a payload void. */
+  /**
+   * The maximum depth of a container below the root. A payload that refers to a deeper container is
+   * invalid and has no effect.
+   */
   public static final int DEPTH_MAX = 64;
 
-  /** The document's root container. */
+  /** The root container of the document. */
   public static final ContainerRef ROOT =
       new ContainerRef(Optional.empty(), Optional.empty(), Optional.empty(), 0, 0);
 
@@ -45,46 +49,53 @@ public final class ContainerRef {
     this.hash = ((parent.hashCode() * 31 + key.hashCode()) * 31 + element.hashCode()) * 31 + type;
   }
 
-  /** Names the child of a map under a text key. */
+  /** Returns a reference to the child of this map under a string key. */
   public ContainerRef child(String key, ContainerType type) {
     return child(Value.of(key), type.number());
   }
 
   /**
-   * Names the child under any scalar key, of any type, known or not.
+   * Returns a reference to the child under any scalar key. The type number may be unknown to this
+   * release.
    *
-   * @throws IllegalArgumentException if the key is a list or map, or the depth passes {@link
+   * @throws IllegalArgumentException if the key is a list or map, or if the depth exceeds {@link
    *     #DEPTH_MAX}
    */
   public ContainerRef child(Value key, int type) {
     if (key.kind() == Value.Kind.LIST || key.kind() == Value.Kind.MAP) {
-      throw new IllegalArgumentException("a key is a scalar");
+      throw new IllegalArgumentException("a key must be a scalar");
     }
     return new ContainerRef(Optional.of(this), Optional.of(key), Optional.empty(), type, depth + 1);
   }
 
-  /** Names the child in the element of a list that this op inserted. */
+  /** Returns a reference to the child in the list element that the given op inserted. */
   public ContainerRef child(OpRef element, int type) {
     return new ContainerRef(
         Optional.of(this), Optional.empty(), Optional.of(element), type, depth + 1);
   }
 
-  /** Returns the container this one is in, or nothing for the root. */
+  /** Returns the parent container, or an empty optional for the root. */
   public Optional<ContainerRef> parent() {
     return parent;
   }
 
-  /** Returns the key, or nothing for the root and for children of elements. */
+  /** Returns the key, or an empty optional for the root and for children of list elements. */
   public Optional<Value> key() {
     return key;
   }
 
-  /** Returns the element, or nothing for the root and for children under keys. */
+  /**
+   * Returns the op that inserted the list element, or an empty optional for the root and for
+   * children under keys.
+   */
   public Optional<OpRef> element() {
     return element;
   }
 
-  /** Returns the number of the type; 0 for the root, whose type the document's name fixes. */
+  /**
+   * Returns the type number. The result is 0 for the root, whose type is determined by the document
+   * name.
+   */
   public int type() {
     return type;
   }
@@ -94,7 +105,7 @@ public final class ContainerRef {
     return this == other || (other instanceof ContainerRef that && equalTo(that));
   }
 
-  /** A loop over the parents would do as well; the depth is at most 64. */
+  /** Compares the references recursively. Recursion is safe because the depth is at most 64. */
   private boolean equalTo(ContainerRef that) {
     return hash == that.hash
         && depth == that.depth

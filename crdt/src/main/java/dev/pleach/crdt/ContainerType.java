@@ -5,28 +5,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a container can be. The numbers are hashed into blocks and document ids, so they are fixed
- * for ever; docs/SPEC.md lists those that are reserved.
+ * The type of a container. The type numbers are hashed into blocks and document ids, so they must
+ * never change. docs/SPEC.md lists the reserved numbers.
  */
 public enum ContainerType {
-  /** Text keys; a delete is undone by a concurrent update (update-wins). */
+  /** A map with string keys. An update wins over a concurrent delete (update-wins). */
   MAP(1),
-  /** A sequence of values and containers; a delete wins over a concurrent write. */
+  /** A sequence of values and containers. A delete wins over a concurrent write. */
   LIST(2),
   /** A sequence of code points. */
   TEXT(3),
-  /** One value; concurrent writes are all kept and one of them is shown. */
+  /** A single value. All concurrent writes are retained, and one of them is visible. */
   REGISTER(4),
-  /** A number that is written and added to. */
+  /** A number that can be set and incremented. */
   NUMBER(5),
-  /** A whole number that is only added to. */
+  /** An integer that can only be incremented or decremented. */
   COUNTER(6),
-  /** A set of values; an add wins over a concurrent remove. */
+  /** A set of values. An add wins over a concurrent remove. */
   SET(7),
-  /** Nodes in nodes, each a map of fields; moved by several, a node stands at one of the places. */
+  /**
+   * A tree whose nodes are maps of fields. A node that is moved concurrently ends up at one of the
+   * target positions.
+   */
   TREE(12);
 
-  /** Greatest number of a type, known or unknown. */
+  /** The highest type number, including the numbers that this release does not know. */
   static final int NUMBER_MAX = 255;
 
   private static final @Nullable ContainerType[] BY_NUMBER = new ContainerType[NUMBER_MAX + 1];
@@ -43,19 +46,24 @@ public enum ContainerType {
     this.number = number;
   }
 
-  /** Returns the number that stands for this type in bytes, root types included. */
+  /**
+   * Returns the number that encodes this type, both in payloads and as the root type of a document.
+   */
   public int number() {
     return number;
   }
 
-  /** Returns the type of this number, or nothing if this release does not know it. */
+  /**
+   * Returns the type with the given number, or an empty optional if this release does not know the
+   * number.
+   */
   public static Optional<ContainerType> of(int number) {
     return number >= 0 && number < BY_NUMBER.length
         ? Optional.ofNullable(BY_NUMBER[number])
         : Optional.empty();
   }
 
-  /** Returns what a value that is set is stored as. */
+  /** Returns the container type that stores the given value. */
   static ContainerType of(Value value) {
     return switch (value.kind()) {
       case MAP -> MAP;

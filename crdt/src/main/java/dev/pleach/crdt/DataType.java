@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a document is made of: how its ops merge, what readers see of it, and what its blocks carry.
- * {@link #of(ContainerType)} has the types of this release; {@link #of(int, Crdt, Function,
- * Function, Function)} makes one of your own.
+ * The data type of a document, which defines how its ops are merged, how its state is presented to
+ * readers, and how its ops are encoded in blocks. {@link #of(ContainerType)} returns the built-in
+ * types, and {@link #of(int, Crdt, Function, Function, Function)} creates a custom type.
  *
- * <p>Immutable; for any number of threads, if the functions given are.
+ * <p>Immutable. Thread-safe if the supplied functions are thread-safe.
  *
- * @param <S> the state, which merging may change in place
- * @param <V> what readers see
- * @param <O> the op; one block carries one
+ * @param <S> the type of the state, which merging may modify in place
+ * @param <V> the type of the view that readers get
+ * @param <O> the type of the op; each block contains one op
  */
 public final class DataType<S, V, O> {
-  /** Least number of a type of one's own. */
+  /** The lowest number of a custom type. */
   public static final int OWN_MIN = 128;
 
-  /** Greatest number of a type: it is one byte of a document's name. */
+  /** The highest type number. The number is stored in one byte of the document name. */
   public static final int OWN_MAX = 255;
 
   private static final List<DataType<DocumentState, DocumentSnapshot, Payload>> CONTAINERS =
@@ -57,25 +57,27 @@ public final class DataType<S, V, O> {
     this.read = read;
   }
 
-  /** Returns the type of documents that have a root of this type. */
+  /** Returns the built-in data type for documents whose root container has the given type. */
   public static DataType<DocumentState, DocumentSnapshot, Payload> of(ContainerType root) {
     return CONTAINERS.get(root.ordinal());
   }
 
   /**
-   * Makes a type of your own. Make it once and keep it in a constant.
+   * Creates a custom data type. Create the type once and store it in a constant.
    *
-   * <p>The number stands in documents' names and in blocks, so it is for ever: all who share a
-   * document must mean the same type by it, and ops that come to mean something else need another.
+   * <p>The number is stored in document names and in blocks, so it is permanent. All peers that
+   * share a document must use the number for the same type. If the meaning of the ops changes, the
+   * type needs a new number.
    *
-   * @param number {@value #OWN_MIN} to {@value #OWN_MAX}; each type of a program has its own
-   * @param crdt how ops merge; the testkit's laws try it
-   * @param view what readers are given of a state: a value that later merging does not change, such
-   *     as {@code Joined::value}
-   * @param write the bytes of an op, at most {@link Block#PAYLOAD_BYTES_MAX}
-   * @param read the op of such bytes, the same on every device. They may be a stranger's: a block
-   *     whose bytes it throws at counts as if it were not there
-   * @throws IllegalArgumentException if the number is not one of these
+   * @param number a number from {@value #OWN_MIN} to {@value #OWN_MAX} that is unique among the
+   *     types of a program
+   * @param crdt the merge logic, which the laws of the testkit can check
+   * @param view converts a state to the value that readers get, such as {@code Joined::value};
+   *     later merges must not modify that value
+   * @param write encodes an op in at most {@link Block#PAYLOAD_BYTES_MAX} bytes
+   * @param read decodes an op, with the same result on every device. The bytes may come from an
+   *     untrusted peer. If the function throws an exception, the block is ignored.
+   * @throws IllegalArgumentException if the number is out of range
    */
   public static <S, V, O> DataType<S, V, O> of(
       int number,
@@ -86,7 +88,7 @@ public final class DataType<S, V, O> {
     if (number < OWN_MIN || number > OWN_MAX) {
       throw new IllegalArgumentException(
           String.format(
-              "a data type of your own has a number from %d to %d, got %d",
+              "a custom data type must have a number from %d to %d, got %d",
               OWN_MIN, OWN_MAX, number));
     }
     return new DataType<>(number, crdt, view, write, block -> readOwn(number, read, block));
@@ -99,52 +101,56 @@ public final class DataType<S, V, O> {
     try {
       return Optional.of(read.apply(block.payload()));
     } catch (RuntimeException | StackOverflowError e) {
-      return Optional.empty(); // a stranger's bytes must not take the document from anybody
+      return Optional.empty(); // untrusted bytes must not make the document unreadable
     }
   }
 
-  /** Returns the number: the root type in the names of documents of this type. */
+  /** Returns the type number, which is the root type in the names of documents of this type. */
   public int number() {
     return number;
   }
 
-  /** Returns how ops merge. */
+  /** Returns the CRDT that merges the ops. */
   public Crdt<S, O> crdt() {
     return crdt;
   }
 
-  /** Returns what readers see of a state. */
+  /** Returns the view of a state that readers get. */
   public V view(S state) {
     return view.apply(state);
   }
 
-  /** Returns the op that a block carries, or nothing if it carries none of this type. */
+  /**
+   * Decodes the op of a block. Returns an empty optional if the block contains no op of this type.
+   */
   public Optional<O> read(Block block) {
     return read.apply(block);
   }
 
   /**
-   * Returns what others will read of a block that {@link #append} made of the op.
+   * Returns the op that other peers will decode from a block that {@link #append} created for
+   * {@code op}.
    *
-   * @throws IllegalArgumentException if the functions write and read do not fit
+   * @throws IllegalArgumentException if the {@code read} function cannot decode the output of the
+   *     {@code write} function
    */
   public O readBack(Block block, O op) {
     return number < OWN_MIN
-        ? op // its bytes are a function of its ops, and the way back was tried already
+        ? op // the bytes are a function of the ops, and the round trip is already tested
         : read(block)
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
                         String.format(
-                            "data type %d cannot read what it has written of %s;"
-                                + " its functions write and read must fit",
+                            "data type %d cannot read the bytes that it wrote for %s; its write"
+                                + " and read functions must be inverses",
                             number, op)));
   }
 
   /**
-   * Makes an author's next block, which carries the op; see {@link Block#append}.
+   * Creates the next block of an author, which contains the op. See {@link Block#append}.
    *
-   * @throws IllegalArgumentException if the op takes too many bytes
+   * @throws IllegalArgumentException if the encoded op is too large
    */
   public Block append(
       AuthorId author, DocumentId document, Optional<Block> back, List<Block> parents, O op) {

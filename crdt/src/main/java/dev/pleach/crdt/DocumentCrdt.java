@@ -1,16 +1,17 @@
 package dev.pleach.crdt;
 
 /**
- * Documents: maps, lists, texts, registers, numbers, counters and sets, nested freely under one
- * root.
+ * The CRDT for documents, which consist of maps, lists, texts, registers, numbers, counters and
+ * sets that are freely nested under one root.
  *
- * <p>Every op has a defined effect in every context; what a release does not know is carried and
- * shows nothing. Immutable; states are not ({@link DocumentState}).
+ * <p>Every op has a defined effect in every context. Ops and types that a release does not know are
+ * preserved but have no visible effect. This class is immutable, but its states are mutable (see
+ * {@link DocumentState}).
  *
- * @param rootType type of the root container, fixed by the document's name
+ * @param rootType the type of the root container, which is determined by the document name
  */
 public record DocumentCrdt(ContainerType rootType) implements Crdt<DocumentState, Payload> {
-  /** Documents as people know them: the root is a map. */
+  /** The CRDT for ordinary documents, whose root is a map. */
   public static final DocumentCrdt MAP = new DocumentCrdt(ContainerType.MAP);
 
   @Override

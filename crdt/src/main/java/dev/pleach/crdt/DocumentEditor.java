@@ -11,23 +11,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Builds the ops of one block against a document as it is now: later calls see what earlier ones
- * did.
+ * Builds the ops of one block from edits to the current state of a document. Each call sees the
+ * effects of the earlier calls.
  *
- * <p>One edit is one block: an edit of more than {@link Block#OPS_MAX} ops or {@link
- * dev.pleach.dag.block.Block#PAYLOAD_BYTES_MAX} bytes is refused, never split, since a reader must
- * not see half of it. Long lists are written in several edits. Texts may be longer, since half of a
- * pasted book does no harm: what is typed into them or deleted goes on in further blocks, if the
- * editor's maker has said how.
+ * <p>One edit produces one block. An edit of more than {@link Block#OPS_MAX} ops or {@link
+ * dev.pleach.dag.block.Block#PAYLOAD_BYTES_MAX} bytes is rejected and is never split, because a
+ * reader must not see a partial edit. Write long lists in several edits. Texts are an exception,
+ * because a partially inserted text does no harm: long insertions and deletions continue in further
+ * blocks if the editor was created with a callback for full blocks.
  *
- * <p>How values are stored: a number as {@link ContainerType#NUMBER}, an object or array as {@link
- * ContainerType#MAP} or {@link ContainerType#LIST} with its content, anything else as {@link
- * ContainerType#REGISTER}; {@link #treatAsScalar} makes exceptions. Whole floats and -0.0 become
- * integers. Missing maps on the way to a path are made.
+ * <p>A number is stored as a {@link ContainerType#NUMBER}. An object or array is stored with its
+ * content as a {@link ContainerType#MAP} or {@link ContainerType#LIST}. Any other value is stored
+ * as a {@link ContainerType#REGISTER}. {@link #treatAsScalar} defines exceptions to these rules.
+ * Floats without a fractional part and -0.0 become integers. Missing maps along a path are created.
  *
- * <p>Every method throws {@link EditException} where the edit cannot be done; the editor is of no
- * use afterwards. For one thread, the one that owns the state; the state must not be advanced
- * meanwhile.
+ * <p>Every method throws {@link EditException} if the edit is not possible, and the editor cannot
+ * be used afterwards. Not thread-safe: use the editor only on the thread that owns the state, and
+ * do not advance the state during the edit.
  */
 public final class DocumentEditor {
   private final DocumentState state;
@@ -42,31 +42,31 @@ public final class DocumentEditor {
     this.block = new BlockDraft(state, isScalar, time);
   }
 
-  /** Starts an edit of the document as it is now, for one block. */
+  /** Starts an edit of the current state that must fit into one block. */
   public static DocumentEditor on(DocumentState state) {
     return new DocumentEditor(state, Optional.empty());
   }
 
   /**
-   * Starts an edit that may take several blocks.
+   * Starts an edit that may span several blocks.
    *
-   * @param next is called when a block is full: it finishes this editor's block and advances the
-   *     state by it
+   * @param next the callback for a full block, which must finish the editor's current block and
+   *     advance the state by that block
    */
   public static DocumentEditor on(DocumentState state, Consumer<DocumentEditor> next) {
     return new DocumentEditor(state, Optional.of(next));
   }
 
   /**
-   * Says which objects and arrays are scalars, as text is. They are stored as a {@link
-   * ContainerType#REGISTER}: of two written apart one shows, never a mixture of them. Without this
-   * call none are.
+   * Sets the predicate that selects the objects and arrays to store as scalars, like strings. Such
+   * a value is stored as a {@link ContainerType#REGISTER}, so one of two concurrent writes is
+   * visible, never a mixture of both. By default, no object or array is a scalar.
    *
-   * @throws IllegalStateException if this edit has ops already
+   * @throws IllegalStateException if this edit already has ops
    */
   public DocumentEditor treatAsScalar(Predicate<Value> test) {
     if (!block.isEmpty()) {
-      throw new IllegalStateException("what is a scalar is said before anything is written");
+      throw new IllegalStateException("treatAsScalar must be called before the first write");
     }
     isScalar = test;
     block = new BlockDraft(state, isScalar, time);
@@ -74,16 +74,16 @@ public final class DocumentEditor {
   }
 
   /**
-   * Says when the edit is made. Of values that are written apart from each other the one written
-   * last shows; an edit without a time is as old as what it stands on. No value shows for its time
-   * that somebody has seen and replaced.
+   * Sets the time of the edit. Among concurrently written values, the value with the latest time is
+   * visible. An edit without a time inherits the time of its parents. A value that another edit has
+   * seen and replaced never becomes visible because of its time.
    *
-   * @param seconds since 1970-01-01T00:00Z, below 2^32
-   * @throws IllegalStateException if this edit has ops already
+   * @param seconds the time in seconds since 1970-01-01T00:00Z, below 2^32
+   * @throws IllegalStateException if this edit already has ops
    */
   public DocumentEditor writtenAt(long seconds) {
     if (!block.isEmpty()) {
-      throw new IllegalStateException("the time is said before anything is written");
+      throw new IllegalStateException("writtenAt must be called before the first write");
     }
     if (seconds < 0 || seconds >>> Integer.SIZE != 0) {
       throw new IllegalArgumentException("time " + seconds + ", must be 0 to 2^32 - 1 seconds");
@@ -93,27 +93,33 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** The block that is built now; another one after {@link #goOn()}. */
+  /** Returns the current block. {@link #goOn()} replaces the current block with a new one. */
   BlockDraft block() {
     return block;
   }
 
-  /** The document, without the block that is built now. */
+  /** Returns the state of the document without the current block. */
   DocumentState state() {
     return state;
   }
 
-  /** The events of the document; after {@link #goOn()} the last is the block that has ended. */
+  /**
+   * Returns the events of the document. After {@link #goOn()}, the last event is the block that was
+   * just finished.
+   */
   Events<?> events() {
     return state.causality().events();
   }
 
-  /** Returns whether further blocks may follow this one. */
+  /** Returns true if the edit may continue in further blocks. */
   boolean canGoOn() {
     return next.isPresent();
   }
 
-  /** Ends the block and goes on with the next, for which this one's ops are in the document. */
+  /**
+   * Finishes the current block and starts the next block, which sees the ops of the finished block
+   * in the document.
+   */
   void goOn() {
     if (!block.isEmpty()) {
       next.orElseThrow().accept(this);
@@ -121,21 +127,21 @@ public final class DocumentEditor {
     }
   }
 
-  /** Returns true if nothing was changed so far. */
+  /** Returns true if the edit has no ops yet. */
   public boolean isEmpty() {
     return block.isEmpty();
   }
 
-  /** Returns the number of ops so far. */
+  /** Returns the number of ops added so far. */
   public int opCount() {
     return block.opCount();
   }
 
   /**
-   * Returns the payload of the block to be.
+   * Returns the payload for the new block.
    *
-   * @throws EditException if it would be longer than a block may be
-   * @throws IllegalStateException if a method of this editor has thrown
+   * @throws EditException if the payload would exceed the size limit of a block
+   * @throws IllegalStateException if a method of this editor has thrown an exception
    */
   public Payload finish() {
     List<Op> all = block.ops();
@@ -147,29 +153,34 @@ public final class DocumentEditor {
   }
 
   /**
-   * Returns the payload of a block that is like no other. Two equal edits of one author on equal
-   * heads are one block, and count once; so they would where a device has forgotten the first, as
-   * after a restore from a backup. The nonce shows nowhere: it is removed as a key of the root,
-   * where only texts are keys.
+   * Returns the payload for the new block, with a nonce that makes the block unique. Without a
+   * nonce, two equal edits by one author on the same heads produce the same block and take effect
+   * only once. That can happen if a device has lost the first edit, for example after a restore
+   * from a backup. The nonce is never visible, because it is encoded as the removal of a byte
+   * string key from the root map, which has only string keys.
    *
-   * @param nonce random bytes; left out where there is no room, and of documents that are no maps
-   * @throws EditException if the payload would be longer than a block may be
-   * @throws IllegalStateException if a method of this editor has thrown
+   * @param nonce random bytes; omitted if they do not fit into the block or if the root is not a
+   *     map
+   * @throws EditException if the payload would exceed the size limit of a block
+   * @throws IllegalStateException if a method of this editor has thrown an exception
    */
   public Payload finish(byte[] nonce) {
-    return Deletes.isDelete(block.ops()) ? finish() : finishWithNote(nonce); // it deletes once
+    return Deletes.isDelete(block.ops())
+        ? finish()
+        : finishWithNote(nonce); // a delete is idempotent
   }
 
   /**
-   * As {@link #finish(byte[])}, for bytes that readers of the block look for: a delete has them
-   * too.
+   * Returns the payload with embedded bytes that readers of the block can look for. The bytes are
+   * encoded like the nonce of {@link #finish(byte[])}, but are also added to a block that deletes
+   * the document.
    */
   public Payload finishWithNote(byte[] note) {
     List<Op> all = block.ops();
     if (block.root.type != ContainerType.MAP) {
       return finish();
     }
-    int at = Deletes.isDelete(all) ? all.size() - 1 : all.size(); // it is known by its last op
+    int at = Deletes.isDelete(all) ? all.size() - 1 : all.size(); // the last op identifies a delete
     all.add(at, Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(note)));
     try {
       return Payload.of(all);
@@ -179,8 +190,9 @@ public final class DocumentEditor {
   }
 
   /**
-   * Writes a value. An object or array takes the place of everything that was there. Of concurrent
-   * writes of one place, objects join by key, and of arrays one shows; the others are conflicts.
+   * Writes a value. An object or array replaces the entire previous value. Concurrently written
+   * objects at one path are merged by key. Of concurrently written arrays, one is visible and the
+   * others are conflicts.
    */
   public DocumentEditor set(Path path, Value value) {
     if (path.isRoot()) {
@@ -193,20 +205,23 @@ public final class DocumentEditor {
   }
 
   /**
-   * Writes a value that is to be there at least: of those written so apart from each other the
-   * greatest shows, by {@link ValueOrder}. Whether what is there is greater already is the caller's
-   * care. An object or array is written as by {@link #set}.
+   * Writes a value as a lower bound. Among concurrent lower bounds, the greatest value by {@link
+   * ValueOrder} is visible. The caller must check whether the current value is already greater. An
+   * object or array is written as by {@link #set}.
    */
   public DocumentEditor setAtLeast(Path path, Value value) {
     return setBound(path, value, OpKind.AT_LEAST);
   }
 
-  /** As {@link #setAtLeast}, for the least. */
+  /**
+   * Writes a value as an upper bound. Works like {@link #setAtLeast}, except that the smallest
+   * value is visible.
+   */
   public DocumentEditor setAtMost(Path path, Value value) {
     return setBound(path, value, OpKind.AT_MOST);
   }
 
-  /** Peers that do not know bounds see a plain write. */
+  /** Writes a lower or upper bound. Peers that do not support bounds see a plain write. */
   private DocumentEditor setBound(Path path, Value value, int kind) {
     if (!path.isRoot()) {
       valueEdit().writeBound(path, block.place(path), value, kind);
@@ -238,7 +253,9 @@ public final class DocumentEditor {
     return block.isEmpty() && !state.snapshot().exists();
   }
 
-  /** Deletes everything that is in the document now; what others write concurrently stays. */
+  /**
+   * Deletes the current content of the document. Concurrent writes by other authors are preserved.
+   */
   public DocumentEditor clear() {
     block.emit(Path.ROOT, Op.plain(OpKind.CLEAR, block.root.ref));
     empty(block.root);
@@ -257,7 +274,10 @@ public final class DocumentEditor {
     }
   }
 
-  /** Makes a container that is visible while it is empty; nothing changes if it is there. */
+  /**
+   * Creates a container that is visible even while it is empty. Does nothing if the container
+   * already exists.
+   */
   public DocumentEditor make(Path path, ContainerType type) {
     if (path.isRoot()) {
       if (type != block.root.type) {
@@ -271,8 +291,8 @@ public final class DocumentEditor {
   }
 
   /**
-   * Deletes a key or a node of a tree; at an element of a list, writes null. Nothing happens where
-   * nothing is.
+   * Deletes a map key or a tree node, or sets a list element to null. Does nothing if the path does
+   * not exist.
    */
   public DocumentEditor unset(Path path) {
     if (path.isRoot()) {
@@ -290,7 +310,7 @@ public final class DocumentEditor {
   }
 
   /**
-   * Adds to a number; where nothing is, 0 is added to.
+   * Adds to a number. A missing number is treated as 0.
    *
    * @param delta an integer or float
    */
@@ -299,14 +319,14 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Adds to a counter, which is made where nothing is. */
+  /** Adds to a counter, and creates the counter if it is missing. */
   public DocumentEditor addToCounter(Path path, long delta) {
     ContainerRef ref = block.leaf(path, ContainerType.COUNTER);
     block.emit(path, Op.value(OpKind.ADD, ref, Value.of(delta)));
     return this;
   }
 
-  /** Adds a member to a set, which is made where nothing is. */
+  /** Adds a member to a set, and creates the set if it is missing. */
   public DocumentEditor addToSet(Path path, Value member) {
     ContainerRef ref = block.leaf(path, ContainerType.SET);
     block.emit(path, Op.value(OpKind.ADD, ref, block.normal(path, member)));
@@ -320,7 +340,7 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Appends values to a list, which is made where nothing is. */
+  /** Appends values to a list, and creates the list if it is missing. */
   public DocumentEditor push(Path path, List<Value> values) {
     Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insert);
@@ -328,8 +348,9 @@ public final class DocumentEditor {
   }
 
   /**
-   * Appends values that are to be there once: of equal ones that are appended like this apart from
-   * each other, or beside any other, one shows. Those that are there already are the caller's care.
+   * Appends values that should occur only once in the list. If an equal value is added
+   * concurrently, with this method or any other, only one of the equal elements is visible. The
+   * caller must filter out the values that the list already contains.
    */
   public DocumentEditor pushOnce(Path path, List<Value> values) {
     Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
@@ -338,10 +359,10 @@ public final class DocumentEditor {
   }
 
   /**
-   * Moves an element of a list. It stays the same one: what others write to it concurrently is in
-   * it, and moved by several it stands at one of their places.
+   * Moves a list element. The element keeps its identity, so concurrent writes to the element are
+   * preserved. An element that is moved concurrently ends up at one of the target positions.
    *
-   * @param to its index afterwards
+   * @param to the index of the element after the move
    */
   public DocumentEditor move(Path path, int from, int to) {
     Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
@@ -355,7 +376,7 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Inserts values into a list, which is made where nothing is. */
+  /** Inserts values into a list, and creates the list if it is missing. */
   public DocumentEditor insertAt(Path path, int index, List<Value> values) {
     Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
     block.requireRange(path, index, 0, list.size());
@@ -363,7 +384,7 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Deletes elements of a list. */
+  /** Deletes elements from a list. */
   public DocumentEditor removeAt(Path path, int index, int count) {
     Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
     block.requireRange(path, index, count, list.size());
@@ -375,11 +396,12 @@ public final class DocumentEditor {
   }
 
   /**
-   * Adds a node to a tree, which is made where nothing is.
+   * Adds a node to a tree, and creates the tree if it is missing.
    *
-   * @param id its name in that tree, where paths find its fields; two nodes that are added under
-   *     one id apart from each other are one, whose fields join
-   * @param fields a map; {@code _id} and {@code children} are no fields
+   * @param id the id of the node in the tree, which is also the path step to its fields; nodes that
+   *     are added concurrently with the same id become one node with merged fields
+   * @param fields the fields of the node; {@code _id} and {@code children} are not allowed as field
+   *     names
    */
   public DocumentEditor addNode(Path tree, String id, Value.MapValue fields, TreePlace place) {
     new TreeEdit(block, tree).add(id, fields, place);
@@ -387,8 +409,8 @@ public final class DocumentEditor {
   }
 
   /**
-   * Puts a node with all that is in it elsewhere in its tree. Of moves made apart that would put
-   * nodes into each other one stands.
+   * Moves a node and its subtree to another position in the tree. If concurrent moves would create
+   * a cycle, only one of the moves takes effect.
    */
   public DocumentEditor moveNode(Path tree, String id, TreePlace place) {
     new TreeEdit(block, tree).move(id, place);
@@ -396,8 +418,8 @@ public final class DocumentEditor {
   }
 
   /**
-   * Deletes a node with all that is in it. What others write to or put into it concurrently stays,
-   * with the nodes that it is in.
+   * Deletes a node and its subtree. Nodes that other authors concurrently edit or add to the
+   * subtree are preserved, together with their ancestors.
    */
   public DocumentEditor removeNode(Path tree, String id) {
     new TreeEdit(block, tree).remove(id);
@@ -405,15 +427,19 @@ public final class DocumentEditor {
   }
 
   /**
-   * Inserts into a text, which is made where nothing is; {@code index} counts code points. A string
-   * that was set is a text too: what others type into it concurrently stays.
+   * Inserts a string into a text, and creates the text if it is missing. {@code index} is in code
+   * points. A string that was set as a value can also be edited as a text, and concurrent
+   * insertions into that string are preserved.
    */
   public DocumentEditor insertText(Path path, int index, String inserted) {
     new TextEdit(this, path).insert(index, inserted, Optional.empty());
     return this;
   }
 
-  /** As {@link #insertText(Path, int, String)}, with exactly these marks. */
+  /**
+   * Inserts a string like {@link #insertText(Path, int, String)}, and gives the inserted characters
+   * exactly the given marks.
+   */
   public DocumentEditor insertText(
       Path path, int index, String inserted, Map<String, Value> marks) {
     new TextEdit(this, path).insert(index, inserted, Optional.of(marks));
@@ -421,30 +447,34 @@ public final class DocumentEditor {
   }
 
   /**
-   * Marks a range of a text: it is bold, a link, commented. Of marks of one name over one letter
-   * the last one counts; marks of different names lie over each other. What is typed at the end of
-   * a marked range is marked as well, unless the mark is a {@code link}, has a colon in its name
-   * ({@code comment:17}), or is about a line ({@code header}, {@code list}).
+   * Applies a mark, such as bold, a link or a comment, to a range of a text. If several marks with
+   * the same name cover a character, the last mark wins. Marks with different names are
+   * independent. Characters typed at the end of a marked range inherit the mark, unless the mark is
+   * a {@code link}, has a colon in its name ({@code comment:17}), or applies to a line ({@code
+   * header}, {@code list}).
    *
-   * @param index the first letter; it and {@code count} count code points
-   * @param value null takes marks of this name off
+   * @param index the index of the first character; {@code index} and {@code count} are in code
+   *     points
+   * @param value the value of the mark, or the null value to remove marks with this name
    */
   public DocumentEditor markText(Path path, int index, int count, String name, Value value) {
     new TextEdit(this, path).mark(index, count, name, value);
     return this;
   }
 
-  /** Deletes from a text or string; {@code index} and {@code count} count code points. */
+  /**
+   * Deletes characters from a text or string. {@code index} and {@code count} are in code points.
+   */
   public DocumentEditor deleteText(Path path, int index, int count) {
     new TextEdit(this, path).delete(index, count);
     return this;
   }
 
   /**
-   * Returns a cursor of the text or string at the path, as it was before this edit; it stays behind
-   * the letter that is before it while others type.
+   * Returns a cursor into the text or string at the path, based on the state before this edit. The
+   * cursor stays directly after the preceding character while other authors edit the text.
    *
-   * @param index 0 to the length of the text, in code points
+   * @param index a position from 0 to the length of the text, in code points
    */
   public TextCursor cursor(Path path, int index) {
     Letters letters =
@@ -460,8 +490,8 @@ public final class DocumentEditor {
   }
 
   /**
-   * Returns where a cursor is in the text or string at the path, in code points, as it was before
-   * this edit; nothing if it was made in another text.
+   * Returns the position of a cursor in the text or string at the path, in code points, based on
+   * the state before this edit. Returns an empty optional if the cursor belongs to another text.
    */
   public OptionalInt indexOf(Path path, TextCursor cursor) {
     return Letters.at(state, path)

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A document as it stood at one frontier. Immutable; for any number of threads.
+ * An immutable view of a document at one frontier. Thread-safe.
  *
- * <p>Absence is an empty {@code Optional}. A path through a value that is no container (a map
- * written as the value of a register) leads nowhere.
+ * <p>Methods return an empty {@code Optional} if nothing is at the path. A path cannot descend into
+ * a value that is not a container, such as a map that is stored as the value of a register.
  */
 public final class DocumentSnapshot {
   private final Node root;
@@ -31,45 +31,47 @@ public final class DocumentSnapshot {
   }
 
   /**
-   * Returns true if anything live is in the document; an empty one that was made on purpose counts.
+   * Returns true if the document has any live content. An empty document that was created
+   * explicitly also exists.
    */
   public boolean exists() {
     return exists;
   }
 
-  /** Returns the type of the root. */
+  /** Returns the type of the root container. */
   public ContainerType rootType() {
     return root.type();
   }
 
   /**
-   * Returns the JSON view: maps and lists as such, text as text, numbers and counters as numbers (a
-   * counter beyond 64 bits saturates), sets as lists, of each register the winning value. Trees are
-   * lists of nodes: maps of their fields, with {@code _id} and the list {@code children}.
+   * Returns the JSON view of the document. Maps and lists keep their structure, texts become
+   * strings, sets become lists, and each register contributes its winning value. Numbers and
+   * counters become numbers, and a counter beyond 64 bits saturates. A tree becomes a list of
+   * nodes, where each node is a map of its fields plus {@code _id} and the list {@code children}.
    */
   public Value toValue() {
     return root.value();
   }
 
-  /** Returns the JSON view of what is at the path. */
+  /** Returns the JSON view of the value at the path. */
   public Optional<Value> get(Path path) {
     return node(path).map(Node::value);
   }
 
-  /** Returns the type of the container that is shown at the path. */
+  /** Returns the type of the visible container at the path. */
   public Optional<ContainerType> type(Path path) {
     return node(path).map(Node::type);
   }
 
-  /** Returns the text at the path, if a text is shown there. */
+  /** Returns the text at the path, or an empty optional if the visible container is not a text. */
   public Optional<String> text(Path path) {
     return node(path, Node.OfText.class).map(Node.OfText::text);
   }
 
   /**
-   * Returns the text or string at the path with its marks: a list of maps {@code {"insert": text,
-   * "attributes": marks}}, the form in which Quill and other editors take documents; where nothing
-   * is marked there are no {@code attributes}.
+   * Returns the text or string at the path with its marks, as a list of maps {@code {"insert":
+   * text, "attributes": marks}}. Quill and other editors accept documents in this format. Spans
+   * without marks have no {@code attributes}.
    */
   public Optional<List<Value>> spans(Path path) {
     return node(path)
@@ -77,19 +79,25 @@ public final class DocumentSnapshot {
         .map(node -> Span.shown(((Value.Text) node.value()).value(), node.spans()));
   }
 
-  /** Returns the exact value of the counter at the path, if a counter is shown there. */
+  /**
+   * Returns the exact value of the counter at the path, or an empty optional if the visible
+   * container is not a counter.
+   */
   public Optional<BigInteger> counter(Path path) {
     return node(path, Node.OfCounter.class).map(counter -> counter.total().toBigInteger());
   }
 
-  /** Returns the members of the set at the path, sorted, if a set is shown there. */
+  /**
+   * Returns the sorted members of the set at the path, or an empty optional if the visible
+   * container is not a set.
+   */
   public Optional<List<Value>> members(Path path) {
     return node(path, Node.OfSet.class).map(Node.OfSet::members);
   }
 
   /**
-   * Returns the values that live at the path, the one that is shown first; so more than one means
-   * that concurrent writes have not been resolved. Empty if nothing is there.
+   * Returns all live values at the path, with the visible value first. More than one value means
+   * that concurrent writes are unresolved. Returns an empty list if nothing is at the path.
    */
   public List<Value> conflicts(Path path) {
     if (path.isRoot()) {
@@ -98,15 +106,16 @@ public final class DocumentSnapshot {
     Optional<Node> parent = node(path.parent());
     List<Value> all =
         parent.flatMap(node -> slot(node, path.last())).map(Node.Slot::conflicts).orElse(List.of());
-    // Objects and lists in a list are put in as null, which stays beside them.
+    // An object or array in a list is inserted as a null placeholder, which remains in the element
+    // and is not a conflict.
     return parent.filter(Node.OfList.class::isInstance).isPresent() && all.size() > 1
         ? all.stream().filter(value -> !value.equals(Value.NULL)).toList()
         : all;
   }
 
   /**
-   * Returns each place that has different values, with what {@link #conflicts(Path)} returns of it;
-   * a place comes before those within it.
+   * Returns every path that has conflicting values, mapped to the result of {@link
+   * #conflicts(Path)}. A path precedes its descendants.
    */
   public Map<Path, List<Value>> conflicts() {
     Map<Path, List<Value>> found = new LinkedHashMap<>();
@@ -116,7 +125,7 @@ public final class DocumentSnapshot {
 
   private void conflictsWithin(Path path, Node node, Map<Path, List<Value>> found) {
     if (path.steps().size() == Path.STEPS_MAX) {
-      return; // what is deeper has no path
+      return; // deeper containers cannot be addressed by a path
     }
     if (node instanceof Node.OfMap map) {
       map.slots().forEach((key, slot) -> conflictsAt(path.key(key), slot, found));
@@ -139,8 +148,9 @@ public final class DocumentSnapshot {
   }
 
   /**
-   * Returns canonical DAG-CBOR of all that is visible, conflicts and types included: equal exactly
-   * where two merged states are. May be nested deeper than {@link DagCbor} reads.
+   * Returns the canonical DAG-CBOR encoding of the visible state, including conflicts and types.
+   * Two merged states have equal encodings if and only if they are equal. The encoding may be
+   * nested deeper than {@link DagCbor} can read.
    */
   public byte[] canonicalBytes() {
     Value all = Value.of(List.of(Value.of(exists), root.canonical()));
@@ -148,17 +158,18 @@ public final class DocumentSnapshot {
   }
 
   /**
-   * Reads what {@link #canonicalBytes} has written: the state shows the same, and has the same
-   * canonical bytes.
+   * Decodes the output of {@link #canonicalBytes}. The result has the same visible content and the
+   * same canonical bytes as the original snapshot.
    *
-   * @return empty if these are other bytes, or if something is in them that this release does not
-   *     know; then merge the document's blocks
+   * @return the snapshot, or an empty optional if the bytes are not a canonical state or contain
+   *     something that this release does not know; in that case, merge the blocks of the document
+   *     instead
    */
   public static Optional<DocumentSnapshot> ofCanonical(byte[] canonical) {
     return CanonicalReader.read(canonical, DocumentSnapshot::new);
   }
 
-  /** Returns the SHA-256 of {@link #canonicalBytes}. */
+  /** Returns the SHA-256 hash of {@link #canonicalBytes}. */
   public Digest contentHash() {
     return Digest.sha256(canonicalBytes());
   }
@@ -197,6 +208,6 @@ public final class DocumentSnapshot {
 
   @Override
   public String toString() {
-    return "DocumentSnapshot(" + root.type() + (exists ? ")" : ", nothing live)");
+    return "DocumentSnapshot(" + root.type() + (exists ? ")" : ", no live content)");
   }
 }

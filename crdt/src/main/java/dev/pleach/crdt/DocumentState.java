@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The merged state of one document.
+ * The merged, mutable state of one document.
  *
- * <p><b>Ownership.</b> A state is changed in place by {@link DocumentCrdt#advance} and belongs to
- * one owner on one thread at a time; it reads the {@link Events} it was advanced with. What is
- * handed out to others is a {@link #snapshot}, which is immutable and shares with the next one all
- * parts that did not change.
+ * <p>Not thread-safe. {@link DocumentCrdt#advance} modifies the state in place, and the state keeps
+ * reading the {@link Events} that it was advanced with, so it must have a single owner. Give other
+ * code a {@link #snapshot} instead. A snapshot is immutable and shares all unchanged parts with the
+ * next snapshot.
  */
 public final class DocumentState {
   private final Causality causality;
@@ -42,26 +42,29 @@ public final class DocumentState {
   }
 
   /**
-   * Returns an equal state with a life of its own: advancing either leaves the other as it is, so
-   * one state may be advanced again and again without replaying. It takes time and memory in
-   * proportion to the state. Both read the same {@link Events}, so they belong on one thread until
-   * each was advanced with events of its own.
+   * Returns an independent copy of this state. Advancing one state does not affect the other, so a
+   * state can be advanced in several ways without a replay. Copying takes time and memory
+   * proportional to the size of the state. Both states read the same {@link Events}, so they must
+   * stay on one thread until each has been advanced with its own events.
    */
   public DocumentState copy() {
     return new DocumentState(this);
   }
 
-  /** Returns how many events are merged. */
+  /** Returns the number of merged events. */
   public int eventCount() {
     return applied;
   }
 
-  /** Returns what the document shows now. */
+  /** Returns an immutable view of the current state. */
   public DocumentSnapshot snapshot() {
     return new DocumentSnapshot(root.node(), root.isVisible());
   }
 
-  /** Returns what {@link #snapshot} has at a path, without the work for all other places. */
+  /**
+   * Returns the value that {@link #snapshot} has at a path, without building the rest of the
+   * snapshot.
+   */
   public Optional<Value> get(Path path) {
     if (path.isRoot() || rootType != ContainerType.MAP) {
       return snapshot().get(path);
@@ -75,7 +78,7 @@ public final class DocumentState {
     return causality;
   }
 
-  /** The container that is shown at a path. */
+  /** Returns the visible container at a path. */
   Optional<Container> shown(Path path) {
     Optional<Container> at = Optional.of(root);
     for (String step : path.steps()) {
@@ -86,7 +89,7 @@ public final class DocumentState {
 
   void advance(Events<Payload> all, int from) {
     if (from != applied) {
-      throw new IllegalStateException("the state holds " + applied + " events, not " + from);
+      throw new IllegalStateException("the state contains " + applied + " events, not " + from);
     }
     if (causality.events() != all) {
       causality.use(all, all instanceof EventGraph<Payload> graph ? graph::others : null);
@@ -94,7 +97,8 @@ public final class DocumentState {
     causality.skips().advance(all, from, Payload::skips);
     causality.times().advance(all, from);
     int first = from;
-    // Only a map is deleted as a whole; of a list or text a clear takes the elements.
+    // Only a map document is deleted as a unit. Clearing a list or text document deletes individual
+    // elements.
     if (rootType == ContainerType.MAP
         && causality.deletes().advance(all, causality.skips(), from, DocumentState::isDelete)) {
       root = Container.create(rootType, causality, null);

@@ -20,8 +20,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an editor knows of a container: as the document shows it, with the edit's own ops on top.
- * Made step by step where the edit goes, so that a small edit of a large document stays small.
+ * An editor's working copy of a container: the visible state of the container with the ops of the
+ * current edit applied. Drafts are created lazily along the paths that the edit touches, so a small
+ * edit of a large document is cheap.
  */
 abstract sealed class Draft
     permits Draft.OfMap, Draft.OfList, Draft.OfText, Draft.OfLeaf, TreeDraft {
@@ -33,7 +34,7 @@ abstract sealed class Draft
     this.ref = ref;
   }
 
-  /** The draft of a document as it is now. */
+  /** Creates the draft of the root container from the current state of a document. */
   static Draft of(DocumentState state) {
     Events<?> events = state.causality().events();
     return of(
@@ -42,7 +43,10 @@ abstract sealed class Draft
         op -> OpRef.of(events.id(Causality.event(op)).digest(), Causality.number(op)));
   }
 
-  /** The draft of what a node shows; {@code names} gives an op of the document its name. */
+  /**
+   * Creates the draft of a snapshot node. {@code opRefs} converts an op of the document to the
+   * reference that a payload uses.
+   */
   static Draft of(ContainerRef ref, Node node, LongFunction<OpRef> names) {
     if (node instanceof Node.OfMap map) {
       return new OfMap(ref, map, names);
@@ -69,13 +73,16 @@ abstract sealed class Draft
     return of(ref, Node.empty(type), names);
   }
 
-  /** A place that holds containers: a key of a map or an element of a list. */
+  /** A location that contains containers, such as a map key or a list element. */
   abstract static class Place {
     final List<Draft> candidates = new ArrayList<>();
     private final Function<ContainerType, ContainerRef> refs;
     private final LongFunction<OpRef> names;
 
-    /** Makes a place with what it shows; {@code refs} names the container of each type there. */
+    /**
+     * Creates a location with its visible nodes. {@code refs} returns the reference to the
+     * container of each type at the location.
+     */
     Place(Function<ContainerType, ContainerRef> refs, List<Node> nodes, LongFunction<OpRef> names) {
       this.refs = refs;
       this.names = names;
@@ -98,7 +105,9 @@ abstract sealed class Draft
       return candidates.stream().filter(draft -> draft.type == type).findFirst().orElse(null);
     }
 
-    /** Puts a draft in front: what was written last is shown. */
+    /**
+     * Makes a draft the first candidate, because the most recently written container is visible.
+     */
     void show(Draft draft) {
       candidates.removeIf(other -> other.type == draft.type);
       candidates.add(0, draft);
@@ -135,13 +144,16 @@ abstract sealed class Draft
     }
   }
 
-  /** A map. */
+  /** The draft of a map. */
   static final class OfMap extends Draft {
     private final LongFunction<OpRef> names;
     private final Map<String, Key> touched = new HashMap<>();
     private SortedMap<String, Node.Slot> base;
 
-    /** Keys that hold what is not shown; writing one of them takes that out first. */
+    /**
+     * The keys that contain only hidden values of objects that lost a conflict. A write to such a
+     * key first removes these values.
+     */
     private final Set<String> hidden;
 
     OfMap(ContainerRef ref, Node.OfMap node, LongFunction<OpRef> names) {
@@ -160,7 +172,10 @@ abstract sealed class Draft
       return new Key(this, key, slot == null ? List.of() : slot.candidates(), names);
     }
 
-    /** True if the key holds what is not shown; asked once, before the key is written. */
+    /**
+     * Returns true if the key contains hidden values, and unregisters the key. Called once, before
+     * the key is written.
+     */
     boolean takeHidden(String key) {
       return hidden.remove(key);
     }
@@ -172,14 +187,15 @@ abstract sealed class Draft
     }
   }
 
-  /** A list. */
+  /** The draft of a list. */
   static final class OfList extends Draft {
     private final LongFunction<OpRef> names;
     private final Node.OfList base;
 
     /**
-     * All that ops count. Elements of the document are their old index until they are touched;
-     * those that are not shown are the reason why.
+     * All elements that the positions in ops refer to. An existing element is represented by its
+     * old index until the edit touches it. A hidden element is represented by the reason why it is
+     * hidden.
      */
     private final List<Object> elements;
 
@@ -208,7 +224,10 @@ abstract sealed class Draft
       return elements.size() - hiddenCount;
     }
 
-    /** Where ops find the element that is shown at the index; the end if there is none. */
+    /**
+     * Converts the index of a visible element to the position that ops use. Returns the end
+     * position if no element has the index.
+     */
     int place(int index) {
       if (hiddenCount == 0) {
         return index;
@@ -222,7 +241,9 @@ abstract sealed class Draft
       return at;
     }
 
-    /** Forgets what has lost and returns where it stood, last first. */
+    /**
+     * Removes the elements that lost a conflict, and returns their positions in descending order.
+     */
     List<Integer> dropLost() {
       List<Integer> places = new ArrayList<>();
       for (int place = elements.size() - 1; hiddenCount > 0 && place >= 0; place--) {
@@ -266,7 +287,7 @@ abstract sealed class Draft
       elements.addAll(place, made);
     }
 
-    /** Moves an element and returns its place afterwards. */
+    /** Moves an element and returns its new position. */
     int move(int place, int index) {
       Object moved = elements.remove(place);
       int to = place(index);
@@ -284,14 +305,14 @@ abstract sealed class Draft
     }
   }
 
-  /** A text: its length matters, and what is marked in it. */
+  /** The draft of a text, which tracks only the length and the marks. */
   static final class OfText extends Draft {
     int length;
 
-    /** None as long as there are no marks. */
+    /** The marks of the text. The list is empty if the text has no marks. */
     private List<Span> spans;
 
-    /** What is under a letter that is typed right behind each letter. */
+    /** For each character, the marks that would cover a character inserted directly after it. */
     private List<Span> behind;
 
     OfText(ContainerRef ref, Node.OfText node) {
@@ -301,12 +322,14 @@ abstract sealed class Draft
       this.behind = node.behind();
     }
 
-    /** The marks over the letter at an index; none beyond either end. */
+    /**
+     * Returns the marks of the character at an index, or an empty map if the index is out of range.
+     */
     SortedMap<String, Value> marksAt(int index) {
       return Span.at(spans, index);
     }
 
-    /** The marks that lie over a letter that is inserted at the index. */
+    /** Returns the marks that would cover a character inserted at the index. */
     SortedMap<String, Value> marksBetween(int index) {
       return Span.at(behind, index - 1);
     }
@@ -331,11 +354,11 @@ abstract sealed class Draft
     }
   }
 
-  /** Anything without places inside. */
+  /** The draft of a container that has no children. */
   static final class OfLeaf extends Draft {
     final Value value;
 
-    /** The op that wrote the value, if one did. */
+    /** The op that wrote the value, or null if there is no such op. */
     private final @Nullable OpRef writtenBy;
 
     private Node.@Nullable OfText edited;
@@ -359,12 +382,15 @@ abstract sealed class Draft
       return type == ContainerType.REGISTER && value.equals(Value.NULL) && !hasConflict;
     }
 
-    /** True for an empty string in which nobody has typed. */
+    /** Returns true for an empty string that has never been edited as a text. */
     boolean isBlank() {
       return value.equals(Value.of("")) && edited == null && text == null;
     }
 
-    /** The string that this is, to be edited as a text. */
+    /**
+     * Returns a text draft for editing the string value, or an empty optional if the value is not
+     * an editable string.
+     */
     Optional<OfText> text() {
       if (text == null && value instanceof Value.Text string && writtenBy != null) {
         ContainerRef ofText = ref.child(writtenBy, ContainerType.TEXT.number());
@@ -374,7 +400,7 @@ abstract sealed class Draft
       return Optional.ofNullable(text);
     }
 
-    /** Returns the number that it holds; 0 if it holds none. */
+    /** Returns the numeric value, or 0 if the value is not a number. */
     BigDecimal number() {
       return Numbers.exact(value).orElse(BigDecimal.ZERO);
     }

@@ -1,8 +1,9 @@
 package dev.pleach.crdt;
 
 /**
- * An edit cannot be done as asked: a path leads through something that is no container, an index is
- * out of range, a value passes a limit, a number is asked of a text. Nothing of the edit was done.
+ * Thrown if an edit is not possible. For example, a path descends into a value that is not a
+ * container, an index is out of range, a value exceeds a limit, or a text is incremented. No part
+ * of the edit is applied.
  */
 public final class EditException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -20,23 +20,26 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one document, appended block by block in causal order.
+ * Stores the events of one document, which are appended block by block in causal order, and answers
+ * ancestry queries.
  *
- * <p><b>How ancestry is answered.</b> The past of an event holds, of every chain, a prefix; so a
- * vector of one count per chain says it all, and "is x in the past of y" is one look-up. An event
- * that stands on its {@code back} alone has the vector of {@code back}: a line of such events is
- * one <em>stretch</em>, and costs a few words a block. Where branches meet, the vectors are joined,
- * sharing what they have in common ({@link VersionVector}). All walks are loops, so depth costs no
- * stack.
+ * <p>The causal past of an event contains a prefix of every chain. A version vector with one count
+ * per chain therefore describes the past completely, and an ancestry query is one lookup. An event
+ * whose only parent is its {@code back} has the same vector as its {@code back}. Consecutive events
+ * of this kind form one segment, which costs a few words of memory per block. Where branches merge,
+ * their vectors are joined and share their common parts (see {@link VersionVector}). All traversals
+ * are iterative, so a deep graph cannot overflow the stack.
  *
- * <p>For one thread at a time.
+ * <p>Not thread-safe.
  */
 public final class EventGraph<O> implements Events<O> {
   private static final int[] NO_PARENTS = {};
 
   /**
-   * What is kept of each event: its stretch, its place in its chain, and its back. The last is
-   * stored as it is if the event stands on that alone; else as -2 - back, with -1 for no back.
+   * The offsets of the three ints that are stored per event: its segment, its position in its
+   * chain, and its {@code back}. The {@code back} is stored unchanged if it is the only parent of
+   * the event. Otherwise it is stored as {@code -2 - back}, where {@code back} is -1 if the event
+   * has none.
    */
   private static final int STRETCH = 0;
 
@@ -45,13 +48,13 @@ public final class EventGraph<O> implements Events<O> {
   private static final int WIDTH = 3;
 
   /**
-   * Events of one chain with equally many ops, of which all but the first stand on their back
-   * alone.
+   * Consecutive events of one chain that have the same op count, where every event after the first
+   * has its {@code back} as its only parent.
    *
-   * @param position of the first in the chain
-   * @param lamport of the first
-   * @param parents what the first stands on beside its back
-   * @param others what they know of other chains
+   * @param position the position of the first event in the chain
+   * @param lamport the Lamport number of the first event
+   * @param parents the parents of the first event other than its {@code back}
+   * @param others the version vector of the events for the other chains
    */
   private record Stretch(
       int chain, int position, long lamport, int opCount, int[] parents, VersionVector others) {
@@ -60,12 +63,12 @@ public final class EventGraph<O> implements Events<O> {
     }
   }
 
-  /** Of each author the newest chain. */
+  /** The newest chain of each author. */
   private final Map<AuthorId, Integer> authors = new HashMap<>();
 
   private CidIndex names = new CidIndex();
 
-  /** Of each block that is no event the events below it. */
+  /** Maps each block that is not an event to its nearest ancestor events. */
   private final Map<Digest, int[]> passed = new HashMap<>();
 
   private Pages<O> ops = new Pages<>();
@@ -73,44 +76,49 @@ public final class EventGraph<O> implements Events<O> {
   private Stretch[] stretches = new Stretch[4];
   private int stretchCount;
 
-  /** By chain: its author, the first bytes of the author's key, and its last event. */
+  /**
+   * The author of each chain. The next two fields store, for each chain, the first bytes of the
+   * author's key and the last event.
+   */
   private final List<AuthorId> chainAuthors = new ArrayList<>();
 
   private long[] chainPrefixes = new long[2];
   private Ints chainEnds = new Ints();
   private int size;
 
-  /** The events that do not count; nothing while all do. */
+  /** The skipped events, or null if no event is skipped. */
   private @Nullable BitSet skipped;
 
   /**
-   * Appends a block that counts, as {@link #append(Block, Object, boolean)} does.
+   * Appends a block that takes effect, as {@link #append(Block, Object, boolean)} does.
    *
-   * @param block the block; all its links are in the graph
-   * @param op what it carries
+   * @param block the block, all of whose links must already be in the graph
+   * @param op the content of the block
    * @return the number of the event
-   * @throws IllegalStateException if a link is missing: the caller's broken promise
+   * @throws IllegalStateException if a linked block is missing, which is a bug in the caller
    */
   public int append(Block block, O op) {
     return append(block, op, true);
   }
 
   /**
-   * Appends a block whose structure was found valid. A block that is in the graph already is left
-   * as it is, so repeating does no harm; nor does it change whether the block counts. For that make
-   * a new graph and replay it.
+   * Appends a block whose structure has been validated. The method is idempotent: a block that is
+   * already in the graph is left unchanged, including whether it is skipped. To change whether a
+   * block is skipped, build a new graph and replay it.
    *
-   * @param block the block; all its links are in the graph
-   * @param op what it carries
-   * @param counts false if what it carries is to show nowhere ({@link Events#counts})
+   * @param block the block, all of whose links must already be in the graph
+   * @param op the content of the block
+   * @param counts false if the block is skipped, so that its content has no visible effect (see
+   *     {@link Events#counts})
    * @return the number of the event
-   * @throws IllegalStateException if a link is missing: the caller's broken promise
+   * @throws IllegalStateException if a linked block is missing, which is a bug in the caller
    */
   public int append(Block block, O op, boolean counts) {
     int back = endBelow(block);
     boolean goesOn = back >= 0;
     if (!goesOn) {
-      // Else nothing in the graph has this back, so the block is new.
+      // Only this case needs a lookup. A block that extends the end of a chain must be new, because
+      // no event has that back yet.
       int known = authors.containsKey(block.author()) ? names.find(block.cid()) : -1;
       if (known >= 0) {
         return known;
@@ -142,7 +150,10 @@ public final class EventGraph<O> implements Events<O> {
     return event;
   }
 
-  /** The block's back if that is the last event, or ends its author's newest chain; else -1. */
+  /**
+   * Returns the event of the block's {@code back} if that event is the last event or the end of the
+   * author's newest chain. Otherwise returns -1.
+   */
   private int endBelow(Block block) {
     Optional<Cid> back = block.back();
     if (back.isEmpty() || size == 0) {
@@ -163,7 +174,10 @@ public final class EventGraph<O> implements Events<O> {
         && block.lamport() == stretch.lamportAt(position);
   }
 
-  /** Begins a stretch with the block, and at position 0 a chain; returns the stretch's number. */
+  /**
+   * Starts a segment with the block, and also starts a chain if the position is 0. Returns the
+   * number of the segment.
+   */
   private int begin(Block block, int back, int position) {
     int[] above = passed.isEmpty() ? requireAll(block.parents()) : events(block, back);
     int chain = position > 0 ? chain(back) : beginChain(block.author());
@@ -181,7 +195,8 @@ public final class EventGraph<O> implements Events<O> {
     if (chain == chainPrefixes.length) {
       chainPrefixes = Arrays.copyOf(chainPrefixes, 2 * chain);
     }
-    chainPrefixes[chain] = author.prefix64() + Long.MIN_VALUE; // signed, in the order of keys
+    chainPrefixes[chain] =
+        author.prefix64() + Long.MIN_VALUE; // signed comparison then gives the key order
     chainAuthors.add(author);
     chainEnds.add(size);
     authors.put(author, chain);
@@ -202,11 +217,11 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   /**
-   * Takes in a block that carries nothing of what is merged here. It is no event: what stands on it
-   * stands on the events below it. Repeating does no harm.
+   * Adds a block that contains nothing for this CRDT to merge. The block does not become an event,
+   * and its children depend on its nearest ancestor events instead. The method is idempotent.
    *
-   * @param block the block; all its links are in the graph
-   * @throws IllegalStateException if a link is missing: the caller's broken promise
+   * @param block the block, all of whose links must already be in the graph
+   * @throws IllegalStateException if a linked block is missing, which is a bug in the caller
    */
   public void pass(Block block) {
     if (!contains(block.cid())) {
@@ -214,14 +229,15 @@ public final class EventGraph<O> implements Events<O> {
     }
   }
 
-  /** Returns true if the block is in the graph, as an event or passed. */
+  /** Returns true if the block is in the graph, either as an event or through {@link #pass}. */
   public boolean contains(Cid block) {
     return isPassed(block) || find(block).isPresent();
   }
 
   /**
-   * Returns what {@link #contains(Cid)} does of the block's name, but at once for a block that goes
-   * on with its author's chain: who appends a long history so has no index of names made.
+   * Returns the same result as {@link #contains(Cid)} for the CID of the block, but needs no lookup
+   * for a block that extends its author's chain. Appending a long history therefore does not build
+   * the CID index.
    */
   public boolean contains(Block block) {
     return isPassed(block.cid())
@@ -234,7 +250,7 @@ public final class EventGraph<O> implements Events<O> {
     return !passed.isEmpty() && passed.containsKey(block.digest());
   }
 
-  /** The events that the block stands on, each once, without {@code back}. */
+  /** Returns the distinct parent events of the block, excluding {@code back}. */
   private int[] events(Block block, int back) {
     return block.links().stream()
         .flatMapToInt(
@@ -266,7 +282,7 @@ public final class EventGraph<O> implements Events<O> {
     return event;
   }
 
-  /** What an event of the chain knows of other chains. */
+  /** Computes the version vector of a new event of the chain for the other chains. */
   private VersionVector past(int chain, int back, int[] above) {
     VersionVector vector = VersionVector.EMPTY;
     if (back >= 0) {
@@ -281,7 +297,7 @@ public final class EventGraph<O> implements Events<O> {
     return vector;
   }
 
-  /** What the event knows of other chains than its own. */
+  /** Returns the version vector of the event for all chains other than its own. */
   VersionVector others(int event) {
     return stretch(event).others;
   }
@@ -376,7 +392,7 @@ public final class EventGraph<O> implements Events<O> {
     return byAuthor != 0 ? byAuthor : names.get(event).compareTo(names.get(otherEvent));
   }
 
-  /** Returns a graph with the same events, which grows by itself; it shares their ops. */
+  /** Returns an independent graph with the same events. The two graphs share the op objects. */
   public EventGraph<O> copy() {
     EventGraph<O> copy = new EventGraph<>();
     copy.authors.putAll(authors);

@@ -4,13 +4,13 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * What {@link Crdt#ofJoin} makes: a state-based type as one over events. An event that does not
- * count leaves behind what its author saw.
+ * Adapts a state-based CRDT to the event-based {@link Crdt} interface. {@link Crdt#ofJoin} creates
+ * the instances. The state after a skipped event is the state that its author saw.
  *
- * @param initial the state of no events
- * @param apply applies an op to the state its author saw
- * @param join the least state that has what either has
- * @param bytes canonical bytes of a state
+ * @param initial the state without any events
+ * @param apply applies an op to the state that its author saw
+ * @param join returns the least upper bound of two states
+ * @param bytes returns the canonical encoding of a state
  */
 public record JoinCrdt<T, O>(
     T initial, Apply<T, O> apply, BinaryOperator<T> join, Function<T, byte[]> bytes)

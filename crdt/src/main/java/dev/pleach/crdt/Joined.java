@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state of a type brought in by {@link Crdt#ofJoin}: one value for each event, since a new
- * event may stand on any of them.
+ * The state of a CRDT that was created by {@link Crdt#ofJoin}. The state stores one value per
+ * event, because any event may become the parent of a new event.
  *
- * @param <T> the state-based type
+ * @param <T> the state type of the state-based CRDT
  */
 public final class Joined<T> {
   final List<T> after = new ArrayList<>();
@@ -17,7 +17,7 @@ public final class Joined<T> {
     value = empty;
   }
 
-  /** Returns the join over all events. */
+  /** Returns the join of the states after all events. */
   public T value() {
     return value;
   }

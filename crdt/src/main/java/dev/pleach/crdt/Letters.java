@@ -11,12 +11,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongPredicate;
 
-/** The letters of one text of a document, by the names that they have on all replicas. */
+/**
+ * Gives access to the characters of one text in a document through identities that are the same on
+ * all replicas.
+ */
 final class Letters {
   private final Causality causality;
   private final TextContainer text;
 
-  /** The op that wrote the string that the text began as; -1 if it began empty. */
+  /** The op that wrote the initial string of the text, or -1 if the text started empty. */
   private final long writtenBy;
 
   private Letters(Causality causality, TextContainer text, long writtenBy) {
@@ -25,7 +28,7 @@ final class Letters {
     this.writtenBy = writtenBy;
   }
 
-  /** The letters of the text or string that is shown at a path. */
+  /** Returns the characters of the visible text or string at a path. */
   static Optional<Letters> at(DocumentState state, Path path) {
     Causality causality = state.causality();
     Optional<Container> shown = state.shown(path);
@@ -37,22 +40,25 @@ final class Letters {
         .map(found -> new Letters(causality, (TextContainer) found, -1));
   }
 
-  /** What the text shows. */
+  /** Returns the visible content of the text. */
   Value value() {
     return text.node().value();
   }
 
-  /** The ids of the letters that these ops alone leave, in order. */
+  /**
+   * Returns, in text order, the ids of the characters that remain if only the matching ops are
+   * applied.
+   */
   int[] ids(LongPredicate ops) {
     return text.ids().leftBy(op -> causality.counts(op) && ops.test(op));
   }
 
-  /** The op that wrote the letter with an id. */
+  /** Returns the op that wrote the character with the given id. */
   long op(int id) {
     return id < text.ids().startLength() ? writtenBy : text.ids().opOf(id);
   }
 
-  /** The letter with an id as all states of the document know it. */
+  /** Returns a hash that identifies the character in every state of the document. */
   long fingerprint(int id) {
     long ofOp = causality.fingerprint(op(id));
     return id < text.ids().startLength() ? ofOp + ((long) id << Short.SIZE) : ofOp;
@@ -71,7 +77,10 @@ final class Letters {
     return new TextCursor(Optional.of(letter), isOfStart ? id : 0);
   }
 
-  /** Where the cursor is; nothing if its letter never was in this text. */
+  /**
+   * Returns the index of the cursor, or an empty optional if the cursor's character was never in
+   * this text.
+   */
   OptionalInt indexOf(TextCursor cursor) {
     if (cursor.letter().isEmpty()) {
       return OptionalInt.of(0);

@@ -16,12 +16,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** What {@link Redo} does to a list: edits, moves, inserts and deletes elements. */
+/**
+ * Performs the three-way merge of {@link Redo} for a list, by editing, moving, inserting and
+ * deleting elements.
+ */
 final class ListRedo {
-  /** Pairs of changed elements that are compared at most; of more, only neighbours are. */
+  /**
+   * The maximum number of pairs of changed elements to compare. Above this limit, only neighbouring
+   * elements are compared.
+   */
   private static final long PAIRS_MAX = 250_000;
 
-  /** In {@link #order}: a place that shows nothing, and that ops count. */
+  /** The entry in {@link #order} for a hidden element, which still occupies a position in ops. */
   private static final int HIDDEN = -1;
 
   private final Redo redo;
@@ -32,7 +38,7 @@ final class ListRedo {
   private final int[] fromOwn;
   private final int[] toNow;
 
-  /** The index that the element at each place has now. */
+  /** For each position, the index of its element in the current list. */
   private final List<Integer> order = new ArrayList<>();
 
   ListRedo(Redo redo, Target target, Node.OfList base, Node.OfList own, Node.OfList now) {
@@ -51,7 +57,8 @@ final class ListRedo {
         order.add(why == null ? index++ : HIDDEN);
       }
     }
-    // Who goes on with a list takes it as it shows.
+    // An author who edits a list accepts its visible content, so the elements that lost a conflict
+    // are deleted.
     list = target.after(() -> lost.forEach(place -> delete(target, place)));
   }
 
@@ -85,7 +92,7 @@ final class ListRedo {
       }
       last = index;
     }
-    if (redo.yields()) { // what comes back stands where it stood, before what others have pushed
+    if (redo.yields()) { // restored elements precede elements that other authors appended
       behind.put(last, absent);
       absent = List.of();
     }
@@ -100,7 +107,7 @@ final class ListRedo {
         place = insert(place + 1, old < 0 ? List.of() : behind.getOrDefault(index, List.of()));
       }
     }
-    insert(place, absent); // what was pushed follows what others have pushed
+    insert(place, absent); // appended elements follow those of other authors
   }
 
   private void edit(Redo.Place place, int ownIndex) {
@@ -117,7 +124,10 @@ final class ListRedo {
     }
   }
 
-  /** Inserts own elements that are not there now; returns the place behind them. */
+  /**
+   * Inserts the local elements that are missing from the current list, and returns the position
+   * after them.
+   */
   private int insert(int start, List<Integer> absent) {
     int place = start;
     for (int k = 0; k < absent.size(); ) {
@@ -134,7 +144,10 @@ final class ListRedo {
     return place;
   }
 
-  /** Gives an edit of an element that others took out a new one; returns 1 if there was an edit. */
+  /**
+   * Applies a local edit of an element that another author removed to a newly inserted element.
+   * Returns 1 if there was an edit, and 0 otherwise.
+   */
   private int editAlone(int place, int ownIndex) {
     List<Name> made = new ArrayList<>();
     Target grown =
@@ -159,7 +172,7 @@ final class ListRedo {
     return nodes.stream().map(Node::value).toList();
   }
 
-  /** Returns for each element its index in another state of the same list, or -1. */
+  /** Returns, for each element, its index in another state of the same list, or -1. */
   private static int[] byIdentity(Node.OfList from, Node.OfList to) {
     if (from.slots().isEmpty()
         || to.slots().isEmpty()
@@ -168,13 +181,13 @@ final class ListRedo {
       return byContent(shown(from), shown(to));
     }
     int[] partners = same(from, to);
-    // An array that was written anew has new elements, and most often mostly the same.
+    // An array that was rewritten has new elements, but most of its values are usually unchanged.
     return Arrays.stream(partners).anyMatch(partner -> partner >= 0)
         ? partners
         : byValue(shown(from), shown(to));
   }
 
-  /** For each element the index of the very same one, or -1. */
+  /** Returns, for each element, the index of the element with the same identity, or -1. */
   static int[] same(Node.OfList from, Node.OfList to) {
     int[] partners = Alignment.none(from.slots().size());
     pairEqual(fingerprints(from), fingerprints(to), partners);
@@ -191,7 +204,7 @@ final class ListRedo {
     return partners;
   }
 
-  /** Pairs what has no partner yet with equal items, wherever they are. */
+  /** Matches the unmatched items with equal items, regardless of their positions. */
   private static <T> void pairEqual(List<T> from, List<T> to, int[] partners) {
     Map<T, Deque<Integer>> free = new HashMap<>();
     for (int j : single(Alignment.inverse(partners, to.size()))) {
@@ -209,7 +222,7 @@ final class ListRedo {
 
   private record Pair(int from, int to, int likeness) {}
 
-  /** Pairs equal elements, then those that are most alike. */
+  /** Matches equal elements first, and then the most similar elements. */
   static int[] byLikeness(List<Node> from, List<Node> to) {
     int[] partners = byValue(from, to);
     int[] back = Alignment.inverse(partners, to.size());
@@ -236,7 +249,10 @@ final class ListRedo {
     return partners;
   }
 
-  /** Pairs by likeness, then what stands at the same place and may have been edited there. */
+  /**
+   * Matches elements by similarity first, and then matches elements at the same position that may
+   * have been edited in place.
+   */
   static int[] byContent(List<Node> from, List<Node> to) {
     int[] partners = byLikeness(from, to);
     int[] back = Alignment.inverse(partners, to.size());
@@ -254,7 +270,7 @@ final class ListRedo {
     return partners;
   }
 
-  /** The fields of an object, the items of an array. */
+  /** Returns the fields of an object or the items of an array. */
   private static Set<Object> parts(Node node) {
     if (node instanceof Node.OfMap && node.value() instanceof Value.MapValue map) {
       return new HashSet<>(map.entries().entrySet());
@@ -262,7 +278,7 @@ final class ListRedo {
     return node.value() instanceof Value.ListValue items ? new HashSet<>(items.values()) : Set.of();
   }
 
-  /** The parts in common; 0 unless they are at least half of those there were. */
+  /** Returns the number of common parts, or 0 if they are fewer than half of the original parts. */
   private static int likeness(Set<Object> before, Set<Object> after) {
     int common = (int) before.stream().filter(after::contains).count();
     return 2 * common >= before.size() ? common : 0;

@@ -19,29 +19,40 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what nodes show into containers that hold nothing. */
+/** Writes the ops that copy the visible content of snapshot nodes into empty containers. */
 final class NodeCopy {
-  /** Code points in one op: a block has room for two such ops, or for one of four bytes each. */
+  /**
+   * The maximum number of code points in one op. A block fits two such ops, or one op whose code
+   * points take four bytes each.
+   */
   static final int LETTERS_MAX = 32_000;
 
-  /** Elements in one op. */
+  /** The maximum number of elements in one op. */
   private static final int ELEMENTS_MAX = 60_000;
 
-  /** Bytes of their values. */
+  /** The maximum total size, in bytes, of the element values in one op. */
   private static final int RUN_BYTES_MAX = 160_000;
 
-  /** Bytes for the ops that begin a list, with the keys on the way to it. */
+  /**
+   * The bytes reserved for the ops that start a list, including the keys on the path to the list.
+   */
   private static final int LIST_BYTES = 8_192;
 
   private final OpWriter out;
 
-  /** True if texts are written as strings, and counters as numbers. */
+  /**
+   * True if texts are written as strings and counters as numbers, so that concurrent copies do not
+   * add up.
+   */
   private final boolean isOnce;
 
-  /** Is told of each op that sets a number. */
+  /** The listener that is notified of each op that sets a number. */
   private final BiConsumer<Name, Node.OfNumber> numbers;
 
-  /** True if the originals may show again, as they do where their delete is overruled. */
+  /**
+   * True if the originals may become visible again, which happens if a concurrent edit overrides
+   * their deletion.
+   */
   private final boolean mayMeetOriginals;
 
   NodeCopy(OpWriter out, boolean isOnce) {
@@ -63,12 +74,15 @@ final class NodeCopy {
     this.isOnce = isOnce;
   }
 
-  /** The same, for what a delete of the document has taken. */
+  /** Returns a writer with the same settings for restoring the content of a deleted document. */
   NodeCopy ofDeleted() {
     return new NodeCopy(out, isOnce, numbers, true);
   }
 
-  /** Writes to a key or element, of which {@code place} names the container of each type. */
+  /**
+   * Writes a node to a map key or list element. {@code place} returns the container of each type at
+   * that location.
+   */
   void put(Function<ContainerType, Target> place, Node node) {
     Target target = place.apply(node.type());
     if (isOnce && node instanceof Node.OfCounter) {
@@ -115,7 +129,9 @@ final class NodeCopy {
     map.slots().forEach((key, slot) -> put(type -> target.child(key, type), slot.shown()));
   }
 
-  /** Adds exactly so much, which may be more than one value can say. */
+  /**
+   * Adds exactly the given amount, with several ops if a single value cannot represent the amount.
+   */
   static void add(Target target, BigDecimal sum, boolean isCounter) {
     BigDecimal rest = sum;
     do {
@@ -125,7 +141,10 @@ final class NodeCopy {
     } while (rest.signum() != 0);
   }
 
-  /** A string that no block has room for was typed into, and is so again. */
+  /**
+   * Writes a string. A string that is too long for one block was originally built by text
+   * insertions, and is written in the same way.
+   */
   private static void string(Target register, String string, List<Span> spans) {
     boolean fits = OpWriter.size(Value.of(string)) <= OpWriter.BYTES_ROOM;
     int end = fits ? string.length() : string.offsetByCodePoints(0, LETTERS_MAX);
@@ -147,7 +166,10 @@ final class NodeCopy {
     }
   }
 
-  /** Marks a text from its beginning, with one op for each mark that goes on over neighbours. */
+  /**
+   * Writes the marks of a text from its start, with one op for each mark even if the mark covers
+   * several adjacent spans.
+   */
   static void mark(Target text, List<Span> spans) {
     Map<String, Integer> starts = new HashMap<>();
     Map<String, Value> open = Map.of();
@@ -170,9 +192,10 @@ final class NodeCopy {
   }
 
   /**
-   * The elements that are to give way to their originals. No clear reaches what a delete has taken,
-   * and only an array that was written whole loses against the copy. An element that equals an
-   * earlier one is none of them: it would give way to that.
+   * Selects the elements to write as insert-once elements, which are hidden if their originals
+   * become visible again. A clear op does not affect deleted content, and only an array that was
+   * written atomically loses against the copy. An element that equals an earlier element is not
+   * selected, because it would be hidden as a duplicate of the earlier element.
    */
   private IntPredicate twins(Node.OfList list) {
     if (!mayMeetOriginals) {
@@ -186,7 +209,10 @@ final class NodeCopy {
     return index -> twins[index];
   }
 
-  /** What the block that clears and makes a list inserts is one value; so that is all it can be. */
+  /**
+   * Writes a list. The elements that a block inserts after clearing and creating a list form one
+   * atomic value, so only the elements that fit into that block are atomic.
+   */
   private void list(Target list, List<Node> nodes, IntPredicate twins) {
     List<Node> whole = nodes.subList(0, Math.min(nodes.size(), ELEMENTS_MAX));
     List<Value> values = plain(whole);
@@ -238,7 +264,10 @@ final class NodeCopy {
     }
   }
 
-  /** What elements are inserted as: null for containers, and for values that have no room. */
+  /**
+   * Returns the values for the insert op. Containers and values that do not fit into the op get a
+   * null placeholder.
+   */
   private static List<Value> plain(List<Node> nodes) {
     List<Value> values = new ArrayList<>(nodes.size());
     int room = RUN_BYTES_MAX;
@@ -264,7 +293,7 @@ final class NodeCopy {
         });
   }
 
-  /** The id of a node as ops say it; null for the top. */
+  /** Returns the id of a tree node as ops encode it, or the null value for the top level. */
   static Value id(@Nullable TreeItem item) {
     return item == null ? Value.NULL : Value.of(item.id);
   }
@@ -273,7 +302,10 @@ final class NodeCopy {
     tree.value(OpKind.PLACE, Value.of(List.of(Value.of(id), parent, Value.of(key))));
   }
 
-  /** A node that was deleted has its fields yet, for those who go on with it. */
+  /**
+   * Clears the fields of a tree node. A deleted node retains its fields for authors who edit the
+   * node concurrently.
+   */
   static Target clearFields(Target tree, String id) {
     Target fields = tree.child(id, ContainerType.MAP);
     fields.plain(OpKind.CLEAR);

@@ -4,7 +4,7 @@ import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 
-/** An edit of one number, from what it is now. */
+/** Writes the ops that increment one number, based on its current value. */
 final class NumberEdit {
   private final BlockDraft block;
   private final Path path;
@@ -41,7 +41,10 @@ final class NumberEdit {
     place.show(new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.shown(before.add(exact))));
   }
 
-  /** An element of a list holds its number as a plain value until it is first added to. */
+  /**
+   * Converts a register to a number container. A list element stores its number as a plain value
+   * until the first increment.
+   */
   private void becomeNumber(Draft.Place place, Draft shown) {
     if (!(shown instanceof Draft.OfLeaf leaf)
         || shown.type != ContainerType.REGISTER

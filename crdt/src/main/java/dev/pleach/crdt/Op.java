@@ -6,16 +6,16 @@ import dev.pleach.dag.history.internal.bytes.KindShape;
 import java.util.List;
 
 /**
- * One op, or one run of ops of the same kind at neighbouring places. Which fields are in use
- * follows from the kind ({@link OpKind}); the others hold 0, 1 or nothing.
+ * One op, or one run of ops of the same kind at adjacent positions. The kind determines which
+ * fields are used (see {@link OpKind}). Unused fields are 0, 1 or empty.
  *
- * @param kind a byte of {@link OpKind}, known or not
- * @param container what it is applied to
- * @param position index at the version of the op's parents
- * @param length number of elements; 1 where the kind has no length
- * @param references ops it names
- * @param values values it carries
- * @param text text it carries
+ * @param kind a kind byte of {@link OpKind}, which may be unknown to this release
+ * @param container the container that the op is applied to
+ * @param position the index at the version of the op's parents
+ * @param length the number of elements, or 1 if the kind has no length
+ * @param references the ops that this op refers to
+ * @param values the values of the op
+ * @param text the text of the op
  */
 public record Op(
     int kind,
@@ -26,22 +26,28 @@ public record Op(
     List<Value> values,
     String text) {
 
-  /** Deepest nesting of a value; a scalar has depth 0. */
+  /** The maximum nesting depth of a value. A scalar has depth 0. */
   public static final int VALUE_NESTING_MAX = 64;
 
-  /** Checks that fields and kind agree. */
+  /** Validates that the fields match the kind. */
   public Op {
     references = List.copyOf(references);
     values = List.copyOf(values);
-    require(kind >= 0 && kind <= 255, "the kind is one byte");
-    require(position >= 0, "a position is not negative");
+    require(kind >= 0 && kind <= 255, "the kind must fit into one byte");
+    require(position >= 0, "a position must not be negative");
     require(position == 0 || KindShape.has(kind, KindShape.POSITION), "the kind has no position");
-    require(length >= 1, "a length is at least 1");
+    require(length >= 1, "a length must be at least 1");
     require(length == 1 || KindShape.has(kind, KindShape.LENGTH), "the kind has no length");
     require(KindShape.opCount(kind, length) <= Block.OPS_MAX, "a block has at most 65,535 ops");
-    require(references.size() == KindShape.references(kind), "the kind has other references");
-    require(values.size() == KindShape.values(kind, length), "the kind has other values");
-    require(textLength(kind, length) == text.codePointCount(0, text.length()), "wrong text");
+    require(
+        references.size() == KindShape.references(kind),
+        "the number of references does not match the kind");
+    require(
+        values.size() == KindShape.values(kind, length),
+        "the number of values does not match the kind");
+    require(
+        textLength(kind, length) == text.codePointCount(0, text.length()),
+        "the text does not match the kind and length");
     require(text.isEmpty() || isUnicode(text), "text has an unpaired surrogate");
     values.forEach(Op::checkValue);
   }
@@ -71,10 +77,10 @@ public record Op(
   }
 
   /**
-   * Requires that a value may stand in a payload.
+   * Validates that a value is allowed in a payload.
    *
-   * @throws IllegalArgumentException if it is nested deeper than {@link #VALUE_NESTING_MAX} or
-   *     holds an integer beyond 64 bits
+   * @throws IllegalArgumentException if the value is nested deeper than {@link #VALUE_NESTING_MAX}
+   *     or contains an integer beyond 64 bits
    */
   static void checkValue(Value value) {
     checkValue(value, VALUE_NESTING_MAX);
@@ -92,51 +98,51 @@ public record Op(
     }
   }
 
-  /** Makes an op of no fields, such as {@link OpKind#MAKE}. */
+  /** Creates an op without fields, such as {@link OpKind#MAKE}. */
   public static Op plain(int kind, ContainerRef container) {
     return new Op(kind, container, 0, 1, List.of(), List.of(), "");
   }
 
-  /** Makes an op of one value, such as {@link OpKind#SET}. */
+  /** Creates an op with one value, such as {@link OpKind#SET}. */
   public static Op value(int kind, ContainerRef container, Value value) {
     return new Op(kind, container, 0, 1, List.of(), List.of(value), "");
   }
 
-  /** Makes {@link OpKind#SET_AT}. */
+  /** Creates an {@link OpKind#SET_AT} op. */
   public static Op setAt(ContainerRef container, int position, Value value) {
     return new Op(OpKind.SET_AT, container, position, 1, List.of(), List.of(value), "");
   }
 
-  /** Makes {@link OpKind#INSERT} of at least one value. */
+  /** Creates an {@link OpKind#INSERT} op with at least one value. */
   public static Op insert(ContainerRef container, int position, List<Value> values) {
     return new Op(OpKind.INSERT, container, position, values.size(), List.of(), values, "");
   }
 
-  /** Makes {@link OpKind#INSERT_ONCE} of at least one value. */
+  /** Creates an {@link OpKind#INSERT_ONCE} op with at least one value. */
   public static Op insertOnce(ContainerRef container, int position, List<Value> values) {
     return new Op(OpKind.INSERT_ONCE, container, position, values.size(), List.of(), values, "");
   }
 
   /**
-   * Makes {@link OpKind#MOVE}.
+   * Creates an {@link OpKind#MOVE} op.
    *
-   * @param index where the element stands afterwards
+   * @param index the index of the element after the move
    */
   public static Op move(ContainerRef container, int position, int index) {
     Value to = Value.of((long) index);
     return new Op(OpKind.MOVE, container, position, 1, List.of(), List.of(to), "");
   }
 
-  /** Makes {@link OpKind#INSERT_TEXT} of at least one code point. */
+  /** Creates an {@link OpKind#INSERT_TEXT} op with at least one code point. */
   public static Op insertText(ContainerRef container, int position, String text) {
     int length = text.codePointCount(0, text.length());
     return new Op(OpKind.INSERT_TEXT, container, position, length, List.of(), List.of(), text);
   }
 
   /**
-   * Makes {@link OpKind#MARK}.
+   * Creates an {@link OpKind#MARK} op.
    *
-   * @param value null takes marks of this name off
+   * @param value the value of the mark, or the null value to remove marks with this name
    */
   public static Op mark(
       ContainerRef container, int position, int length, String name, Value value) {
@@ -144,12 +150,15 @@ public record Op(
     return new Op(OpKind.MARK, container, position, length, List.of(), List.of(pair), "");
   }
 
-  /** Makes {@link OpKind#DELETE} or {@link OpKind#DELETE_BACKWARD}. */
+  /** Creates an {@link OpKind#DELETE} or {@link OpKind#DELETE_BACKWARD} op. */
   public static Op delete(int kind, ContainerRef container, int position, int length) {
     return new Op(kind, container, position, length, List.of(), List.of(), "");
   }
 
-  /** Returns how many op numbers this takes: the elements of a run, else 1. */
+  /**
+   * Returns the number of op numbers that this op consumes, which is the length for a run and 1
+   * otherwise.
+   */
   public int opCount() {
     return KindShape.opCount(kind, length);
   }

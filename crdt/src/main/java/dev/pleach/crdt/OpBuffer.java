@@ -6,7 +6,7 @@ import dev.pleach.dag.history.internal.bytes.KindShape;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ops of one edit in order; neighbours that make one run are joined at the end. */
+/** Collects the ops of one edit in order, and finally combines adjacent ops into runs. */
 final class OpBuffer {
   private final List<Op> ops = new ArrayList<>();
   private int opCount;
@@ -19,7 +19,7 @@ final class OpBuffer {
     return opCount;
   }
 
-  /** Adds an op and returns its number; false room shows as -1. */
+  /** Adds an op and returns its number, or returns -1 if the op does not fit into the block. */
   int add(Op op) {
     if (opCount + op.opCount() > Block.OPS_MAX) {
       return -1;
@@ -47,7 +47,7 @@ final class OpBuffer {
     return joined;
   }
 
-  /** A run that grows as long as the next op continues it. */
+  /** A run that is extended as long as the next op continues it. */
   private static final class Run {
     private final Op first;
     private final StringBuilder text;

@@ -1,11 +1,12 @@
 package dev.pleach.crdt;
 
 /**
- * Numbers of op kinds, one byte each, fixed for ever (docs/SPEC.md lists them).
+ * Defines the one-byte numbers of the op kinds. The numbers must never change, and docs/SPEC.md
+ * lists them.
  *
- * <p>The upper six bits say which columns of a payload the kind draws from, so that a reader can
- * carry and re-encode kinds it has never heard of; the lower two tell kinds of one shape apart.
- * What a kind <em>means</em> depends on the type of the container it is applied to.
+ * <p>The upper six bits specify which payload columns the kind uses, so that a reader can preserve
+ * and re-encode unknown kinds. The lower two bits distinguish kinds that use the same columns. The
+ * meaning of a kind depends on the type of the container that the op is applied to.
  *
  * <pre>
  * 0x80  position      one entry of column pos
@@ -18,59 +19,65 @@ package dev.pleach.crdt;
  * </pre>
  */
 public final class OpKind {
-  /** Any container: it exists, even while it is empty. */
+  /** Any container: creates the container, which is then visible even while it is empty. */
   public static final int MAKE = 0x00;
 
-  /** Any container: what this op's past put into it becomes inert. */
+  /** Any container: removes the effects of all ops in the causal past of this op. */
   public static final int CLEAR = 0x01;
 
   /**
-   * Register and number: what the block writes next is a bound. Of concurrent writes it replaces
-   * the lesser ones only.
+   * Register and number: declares the next write of the block as a lower bound, which replaces only
+   * the concurrent writes with smaller values.
    */
   public static final int AT_LEAST = 0x04;
 
-  /** Register and number: as {@link #AT_LEAST}, of the greater ones. */
+  /**
+   * Register and number: declares the next write of the block as an upper bound. Works like {@link
+   * #AT_LEAST}, but replaces only the concurrent writes with greater values.
+   */
   public static final int AT_MOST = 0x05;
 
-  /** Flag: reserved. */
+  /** Reserved for enabling a flag. */
   public static final int ENABLE = 0x02;
 
-  /** Flag: reserved. */
+  /** Reserved for disabling a flag. */
   public static final int DISABLE = 0x03;
 
-  /** Register and number: write the value. */
+  /** Register and number: writes the value. */
   public static final int SET = 0x10;
 
-  /** Counter and number: add the delta. Set: add the member. Log: reserved. */
+  /** Counter and number: adds the delta. Set: adds the member. Log: reserved. */
   public static final int ADD = 0x11;
 
-  /** Set: remove the member. Map: delete the key, which is the value. Tree: delete the node. */
+  /**
+   * Set: removes the member. Map: deletes the key that the value specifies. Tree: deletes the node.
+   */
   public static final int REMOVE = 0x12;
 
-  /** Register: write with a time, the value being the list [time, value]. */
+  /** Register: writes a value with a timestamp. The value of the op is the list [time, value]. */
   public static final int SET_TIMED = 0x13;
 
   /**
-   * Tree: put a node, new or not, into another. The value is the list [id, id of the other or null
-   * for the top, key among those there].
+   * Tree: places a new or existing node under a parent. The value is the list [node id, parent id
+   * or null for the top level, sort key among the siblings].
    */
   public static final int PLACE = 0x14;
 
   /**
-   * Root, at the head of a block: what its author had skipped ({@link Events#counts}), so that
-   * indexes do not count it. The value is a list of links to blocks from which on those of an
-   * author are skipped or, every other time, count again.
+   * Root, at the start of a block: declares the blocks that the author had skipped (see {@link
+   * Events#counts}), so that indexes exclude their changes. The value is a list of links to blocks.
+   * Each linked block toggles whether that block and the following blocks of its author are
+   * skipped.
    */
   public static final int SKIP = 0x15;
 
   /**
-   * Root: when the block was written. The value is an integer, seconds since 1970-01-01T00:00Z. Of
-   * several in one block the first counts.
+   * Root: records when the block was written. The value is an integer, in seconds since
+   * 1970-01-01T00:00Z. If a block has several such ops, the first one applies.
    */
   public static final int TIME = 0x16;
 
-  /** As {@link #PLACE}. */
+  /** An alias of {@link #PLACE}. */
   public static final int TREE_CREATE_TOP = PLACE;
 
   /** Reserved. */
@@ -85,34 +92,40 @@ public final class OpKind {
   /** Reserved. */
   public static final int TREE_MOVE = 0x34;
 
-  /** List: write the element at the position. */
+  /** List: writes the element at the position. */
   public static final int SET_AT = 0x90;
 
-  /** List: move the element at the position to the index that is the value. */
+  /** List: moves the element at the position to the index that the value specifies. */
   public static final int MOVE = 0x91;
 
   /** Rich text: reserved for a block marker at the position. */
   public static final int INSERT_BLOCK = 0x92;
 
-  /** List and text: delete so many elements from the position on, upwards. */
+  /** List and text: deletes {@code length} elements, from the position forward. */
   public static final int DELETE = 0xc0;
 
-  /** List and text: delete the element at the position, then those before it, downwards. */
+  /**
+   * List and text: deletes the element at the position, and then the preceding elements, going
+   * backward.
+   */
   public static final int DELETE_BACKWARD = 0xc1;
 
-  /** Text: insert the text at the position. */
+  /** Text: inserts the text at the position. */
   public static final int INSERT_TEXT = 0xc8;
 
-  /** List: insert the values at the position. */
+  /** List: inserts the values at the position. */
   public static final int INSERT = 0xd0;
 
-  /** List: insert values that are to be there once, though others insert them too. */
+  /**
+   * List: inserts values that should be visible only once, even if other authors insert them
+   * concurrently.
+   */
   public static final int INSERT_ONCE = 0xd1;
 
-  /** Text: mark the range from the position on; the value is the list [name, value]. */
+  /** Text: marks the range that starts at the position. The value is the list [name, value]. */
   public static final int MARK = 0xd4;
 
-  /** Text: reserved; a mark whose value is null takes marks off. */
+  /** Text: reserved. Marks are removed by a mark whose value is null instead. */
   public static final int UNMARK = 0xd5;
 
   private OpKind() {}

@@ -5,14 +5,15 @@ import dev.pleach.dag.block.Block;
 import java.util.Optional;
 
 /**
- * How a payload names an op: by its block and its number there. The payload's own block cannot be
- * named by a digest that does not exist yet, so it is absent.
+ * A reference to an op in a payload, which consists of a block and the number of the op in that
+ * block. The digest is absent for the payload's own block, because that digest does not exist yet.
  *
- * @param block digest of another block, or nothing for the block this payload is in
- * @param number the op's number in its block, from 0
+ * @param block the digest of another block, or an empty optional for the block that contains the
+ *     payload
+ * @param number the zero-based number of the op in its block
  */
 public record OpRef(Optional<Digest> block, int number) {
-  /** Checks the number. */
+  /** Validates the range of the op number. */
   public OpRef {
     if (number < 0 || number >= Block.OPS_MAX) {
       throw new IllegalArgumentException(
@@ -20,12 +21,12 @@ public record OpRef(Optional<Digest> block, int number) {
     }
   }
 
-  /** Names an op of the block that the payload will be in. */
+  /** Returns a reference to an op in the block that will contain the payload. */
   public static OpRef own(int number) {
     return new OpRef(Optional.empty(), number);
   }
 
-  /** Names an op of another block. */
+  /** Returns a reference to an op in another block. */
   public static OpRef of(Digest block, int number) {
     return new OpRef(Optional.of(block), number);
   }

@@ -13,28 +13,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts any number of ops into an editor's blocks, and begins the next where one is full. It goes
- * past the editor's drafts, which take time by the size of a text or list for each op.
+ * Writes any number of ops into the blocks of an editor, and starts a new block when the current
+ * block is full. The writer bypasses the drafts of the editor, whose cost per op is proportional to
+ * the size of the text or list.
  */
 final class OpWriter {
-  /** Ops that go into one block; the rest is for its time, its skips and its nonce. */
+  /**
+   * The maximum number of ops to write into one block. The remainder is reserved for the timestamp,
+   * the skip declaration and the nonce.
+   */
   static final int OPS_ROOM = Block.OPS_MAX - 1_024;
 
-  /** Bytes that go into one block, as they are estimated here. */
+  /** The maximum number of bytes to write into one block, as estimated by this class. */
   static final int BYTES_ROOM = Block.PAYLOAD_BYTES_MAX - 16_384;
 
-  /** Most bytes of an op beside its values and text, and of a container beside its key. */
+  /**
+   * The maximum size, in bytes, of an op without its values and text, and of a container reference
+   * without its key.
+   */
   private static final int HEAD_BYTES = 16;
 
-  /** Most bytes of the name of another block. */
+  /** The maximum size, in bytes, of a link to another block. */
   private static final int LINK_BYTES = 48;
 
   private final DocumentEditor editor;
 
-  /** The event that each block has become, which is not the one begun. */
+  /** The event number of each finished block of this edit. */
   private final List<Integer> ended = new ArrayList<>();
 
-  /** The containers and other blocks that the block begun names. */
+  /** The containers and other blocks that the current block refers to. */
   private final Set<Object> named = new HashSet<>();
 
   private int bytes;
@@ -44,9 +51,11 @@ final class OpWriter {
   }
 
   /**
-   * An op of the document or of this edit; the name of the latter changes when its block ends.
+   * Identifies an op of the document or of this edit. The payload reference to an op of this edit
+   * changes when its block is finished.
    *
-   * @param event negative for a block of this edit: -1 for the first
+   * @param event the event number, or a negative number for a block of this edit, starting with -1
+   *     for the first block
    */
   record Name(int event, int number) {
     static Name of(long op) {
@@ -58,7 +67,10 @@ final class OpWriter {
     }
   }
 
-  /** A container, with what has to be written before the first op in or below it. */
+  /**
+   * A container to write to, with any preparation that must be written before the first op in the
+   * container or its descendants.
+   */
   final class Target {
     final int depth;
     private final @Nullable Target parent;
@@ -79,7 +91,10 @@ final class OpWriter {
       return new Target(this, depth + 1, () -> ref.get().child(ref(element.get()), type.number()));
     }
 
-    /** The same container, for which something is written first, once, if anything is. */
+    /**
+     * Returns a target for the same container that runs the preparation once, before the first
+     * write. The preparation does not run if nothing is written.
+     */
     Target after(Runnable preparation) {
       Target prepared = new Target(this, depth, ref);
       prepared.first = preparation;
@@ -126,7 +141,10 @@ final class OpWriter {
     return new Target(null, 0, () -> ContainerRef.ROOT);
   }
 
-  /** Begins the next block, and returns true, if this one has no room for so much. */
+  /**
+   * Starts the next block and returns true if the given ops and bytes do not fit into the current
+   * block.
+   */
   boolean reserve(int ops, int size) {
     boolean isFull = editor.opCount() + ops > OPS_ROOM || bytes + size > BYTES_ROOM;
     if (!isFull || !editor.canGoOn() || editor.isEmpty()) {
@@ -139,7 +157,10 @@ final class OpWriter {
     return true;
   }
 
-  /** The op of this edit with a name, once its last block has become this event. */
+  /**
+   * Resolves the id of an op of this edit, after the last block of the edit has become the event
+   * {@code lastEvent}.
+   */
   long op(Name name, int lastEvent) {
     int block = -1 - name.event();
     return Causality.op(block < ended.size() ? ended.get(block) : lastEvent, name.number());
@@ -154,7 +175,10 @@ final class OpWriter {
     return OpRef.of(editor.events().id(event).digest(), name.number());
   }
 
-  /** Notes that the block names a container, and returns the bytes that this adds. */
+  /**
+   * Records that the block refers to a container, and returns the number of bytes that the
+   * reference adds.
+   */
   private int name(ContainerRef container) {
     if (container.parent().isEmpty() || !named.add(container)) {
       return 0;

@@ -6,23 +6,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A place in a document: keys of maps and indexes of lists from the root on. An index is a step
- * like {@code 0}; which of the two a step is, is decided by what it meets.
+ * A location in a document, as a sequence of map keys and list indexes from the root. An index is a
+ * step such as {@code 0}. The container at each step determines whether the step is a key or an
+ * index.
  *
- * @param steps keys, or indexes in decimal
+ * @param steps the keys, or the indexes in decimal notation
  */
 public record Path(List<String> steps) {
   /** The root of the document. */
   public static final Path ROOT = new Path(List.of());
 
-  /** Most steps: as deep as containers are nested. */
+  /** The maximum number of steps, which equals the maximum nesting depth of containers. */
   public static final int STEPS_MAX = ContainerRef.DEPTH_MAX;
 
-  /** Longest step in UTF-8 bytes. */
+  /** The maximum length of a step, in UTF-8 bytes. */
   public static final int STEP_BYTES_MAX = 1_024;
 
   /**
-   * Checks the limits.
+   * Validates the limits.
    *
    * @throws IllegalArgumentException if there are more steps than {@link #STEPS_MAX}, or a step is
    *     longer than {@link #STEP_BYTES_MAX} or has an unpaired surrogate
@@ -44,34 +45,34 @@ public record Path(List<String> steps) {
     }
   }
 
-  /** Returns the path of these steps. */
+  /** Returns the path with the given steps. */
   public static Path of(String... steps) {
     return new Path(List.of(steps));
   }
 
-  /** Splits at dots; the empty text is the root. */
+  /** Parses a path whose steps are separated by dots. The empty string is the root. */
   public static Path parse(String dotted) {
     return dotted.isEmpty() ? ROOT : new Path(List.of(dotted.split("\\.", -1)));
   }
 
-  /** Returns the path one key further. */
+  /** Returns this path extended by a key. */
   public Path key(String key) {
     List<String> longer = new ArrayList<>(steps);
     longer.add(key);
     return new Path(longer);
   }
 
-  /** Returns the path one index further. */
+  /** Returns this path extended by an index. */
   public Path index(int index) {
     return key(Integer.toString(index));
   }
 
-  /** Returns true for the path without steps. */
+  /** Returns true if the path has no steps. */
   public boolean isRoot() {
     return steps.isEmpty();
   }
 
-  /** Returns the path without its last step; of the root, the root. */
+  /** Returns the path without its last step. The parent of the root is the root. */
   public Path parent() {
     return isRoot() ? this : new Path(steps.subList(0, steps.size() - 1));
   }

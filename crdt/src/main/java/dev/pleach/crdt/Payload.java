@@ -17,40 +17,41 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ops of one block and their bytes: field {@code o} of a block of type 0.
+ * The ops of one block and their encoding, which is field {@code o} of a block of type 0.
  *
- * <p>The bytes are a function of the list of ops and are hashed into blocks; their layout is final.
- * No ops: no bytes. Else the first byte is the form:
+ * <p>The bytes are a function of the list of ops and are hashed into blocks, so their layout must
+ * never change. A payload without ops has no bytes. Otherwise the first byte selects the form:
  *
  * <ul>
- *   <li>{@code 01} one text insertion into the root: uvarint position, UTF-8 text to the end;
- *   <li>{@code 02} one deletion in the root: uvarint position; the length is the block's number of
- *       ops;
- *   <li>{@code 03} the same, backward;
- *   <li>{@code 00} everything else: uvarint number of runs, then the columns kind, cont, pos, len,
- *       ref, val, text, ctab, btab, each a uvarint byte length and the bytes, trailing empty
- *       columns left out.
+ *   <li>{@code 01}: one text insertion into the root, encoded as a uvarint position followed by
+ *       UTF-8 text up to the end.
+ *   <li>{@code 02}: one deletion in the root, encoded as a uvarint position. The length is the op
+ *       count of the block.
+ *   <li>{@code 03}: one backward deletion in the root, encoded like {@code 02}.
+ *   <li>{@code 00}: everything else, encoded as a uvarint number of runs followed by the columns
+ *       kind, cont, pos, len, ref, val, text, ctab and btab. Each column is a uvarint byte length
+ *       followed by the bytes. Trailing empty columns are omitted.
  * </ul>
  *
- * <p>docs/SPEC.md has the columns. One rule makes the form unique: decode, encode again, compare;
- * where the bytes differ, the payload is <em>void</em>: it does nothing, and its op numbers are
- * used up.
+ * <p>docs/SPEC.md describes the columns. To guarantee a unique encoding, the decoder re-encodes the
+ * ops and compares the bytes. If the bytes differ, the payload is invalid (see {@link #isVoid}). An
+ * invalid payload has no effect, but still consumes its op numbers.
  *
- * <p>An immutable value; compares by its ops.
+ * <p>Immutable. Instances are compared by their ops.
  */
 public final class Payload {
-  /** The payload without ops: a pure merge block has it. */
+  /** The payload without ops, which is used by blocks that only merge heads. */
   public static final Payload EMPTY = new Payload(List.of(), 0, new byte[0]);
 
-  /** The ops of a void payload; no other list is this one. */
+  /** The sentinel op list of an invalid payload, which is compared by identity. */
   private static final List<Op> VOID = Collections.unmodifiableList(new ArrayList<>());
 
   private final int opCount;
   private final byte[] bytes;
 
   /**
-   * Null until they are asked for, since a run in a short form is merged without them. Two threads
-   * that read them at once make equal ones.
+   * The decoded ops, or null until they are requested, because a run in a short form is merged
+   * without them. Threads that race to decode the ops produce equal lists.
    */
   private @Nullable List<Op> ops;
 
@@ -63,8 +64,8 @@ public final class Payload {
   /**
    * Encodes ops.
    *
-   * @throws IllegalArgumentException if they are more than {@link Block#OPS_MAX} or take more than
-   *     {@link Block#PAYLOAD_BYTES_MAX}
+   * @throws IllegalArgumentException if there are more than {@link Block#OPS_MAX} ops, or if their
+   *     encoding is larger than {@link Block#PAYLOAD_BYTES_MAX}
    */
   public static Payload of(List<Op> ops) {
     List<Op> own = List.copyOf(ops);
@@ -81,8 +82,8 @@ public final class Payload {
   }
 
   /**
-   * Reads the payload of a block that was accepted. Never throws: what cannot be read is void, and
-   * so is the payload of any type but {@link Block#TYPE_OPS}.
+   * Returns the payload of an accepted block. The method never throws. A payload that cannot be
+   * decoded, or whose type is not {@link Block#TYPE_OPS}, is invalid and has no effect.
    */
   public static Payload of(Block block) {
     boolean isOps = block.payloadType() == Block.TYPE_OPS;
@@ -90,10 +91,10 @@ public final class Payload {
   }
 
   /**
-   * Reads foreign bytes strictly.
+   * Decodes untrusted bytes strictly. The method never throws.
    *
-   * @param opCount the number of ops that the block states
-   * @return the ops, or why the payload is void; never an exception
+   * @param opCount the number of ops that the block declares
+   * @return the payload, or the reason why the payload is invalid
    */
   public static Decoded<Payload> decode(byte[] bytes, int opCount) {
     if (bytes.length > Block.PAYLOAD_BYTES_MAX) {
@@ -107,11 +108,15 @@ public final class Payload {
     }
   }
 
-  /** Besides {@link MalformedException} constructors of ops and values throw, of their bounds. */
+  /**
+   * Decodes and validates the ops. In addition to {@link MalformedException}, the method propagates
+   * the exceptions that the constructors of ops and values throw if a limit is exceeded.
+   */
   private static List<Op> read(byte[] own, int opCount) {
     List<Op> ops = List.copyOf(PayloadDecoder.decode(own, opCount));
     if (count(ops) != opCount) {
-      throw new MalformedException("the ops are not as many as the block states");
+      throw new MalformedException(
+          "the number of ops differs from the number that the block declares");
     }
     if (!ShortRun.isShort(own) && !Arrays.equals(own, PayloadEncoder.encode(ops))) {
       throw new MalformedException("not canonical");
@@ -127,7 +132,7 @@ public final class Payload {
     return count;
   }
 
-  /** Returns the runs of ops in order; none if the payload is void. */
+  /** Returns the runs of ops in order, or an empty list if the payload is invalid. */
   public List<Op> ops() {
     List<Op> known = ops;
     if (known == null) {
@@ -145,7 +150,10 @@ public final class Payload {
     }
   }
 
-  /** Reads the ops into a run; false if they are of another form or void. */
+  /**
+   * Decodes a short-form payload into {@code run}. Returns false if the payload has another form or
+   * is invalid.
+   */
   @SuppressWarnings("ReferenceEquality")
   boolean readInto(ShortRun run) {
     if (ops == VOID || !ShortRun.isShort(bytes)) {
@@ -160,8 +168,8 @@ public final class Payload {
   }
 
   /**
-   * Returns what {@link #ops} does, sooner where the last payload that the reader was given is of
-   * the same text.
+   * Returns the same ops as {@link #ops}, but faster if the previous payload that the reader
+   * decoded edits the same text.
    */
   List<Op> ops(FieldRun reader) {
     if (ops != null || !FieldRun.is(bytes)) {
@@ -178,12 +186,16 @@ public final class Payload {
     return read;
   }
 
-  /** True if it is known without reading them that the ops insert or delete, and do no more. */
+  /**
+   * Returns true if the first bytes prove, without decoding, that the ops only insert or delete.
+   */
   boolean isPlain() {
     return bytes.length == 0 || ShortRun.isShort(bytes) || FieldRun.is(bytes);
   }
 
-  /** What the author had skipped, if the block says so. */
+  /**
+   * Returns the declaration of the blocks that the author had skipped, if the payload contains one.
+   */
   Optional<Value> skips() {
     if (isPlain() || ops().isEmpty()) {
       return Optional.empty();
@@ -195,9 +207,9 @@ public final class Payload {
   }
 
   /**
-   * Returns when the block was written by its author's clock, in seconds since 1970-01-01T00:00Z.
-   * Nothing if it does not say: it is of an earlier release, or was written shortly after what it
-   * stands on.
+   * Returns the time at which the block was written according to the author's clock, in seconds
+   * since 1970-01-01T00:00Z. Returns an empty optional if the block has no timestamp, because it
+   * comes from an earlier release or was written shortly after its parents.
    */
   public OptionalLong time() {
     if (isPlain()) {
@@ -215,17 +227,20 @@ public final class Payload {
     return OptionalLong.empty();
   }
 
-  /** Returns the number of ops, field {@code n} of the block; also of a void payload. */
+  /**
+   * Returns the number of ops, which is field {@code n} of the block. The number is also defined
+   * for an invalid payload.
+   */
   public int opCount() {
     return opCount;
   }
 
-  /** Returns a fresh copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** Returns true if the bytes could not be read. */
+  /** Returns true if the bytes could not be decoded. Such a payload has no effect. */
   @SuppressWarnings("ReferenceEquality")
   public boolean isVoid() {
     return ops() == VOID;

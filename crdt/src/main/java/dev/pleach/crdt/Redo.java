@@ -21,8 +21,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three-way merge of {@link Transcript#redo}: what leads from {@code base} to {@code own} is
- * written to {@code now}. What is not there now counts as empty, and is made by the first op in it.
+ * Performs the three-way merge of {@link Transcript#redo}, which applies the changes from {@code
+ * base} to {@code local} to the {@code current} state. A container that is missing from the current
+ * state is treated as empty, and the first op in the container creates it.
  */
 sealed class Redo permits Undo {
   final NodeCopy copy;
@@ -37,22 +38,26 @@ sealed class Redo permits Undo {
     this.copy = copy;
   }
 
-  /** True if what others have done since prevails: what they moved or took out stays so. */
+  /**
+   * Returns true if later changes by other authors take precedence, so that their moves and
+   * removals are preserved.
+   */
   boolean yields() {
     return false;
   }
 
-  /** For each element of the base its index now, or -1. */
+  /** Returns, for each element of the base list, its index in the current list, or -1. */
   int[] found(Node.OfList base, Node.OfList now) {
     return ListRedo.byContent(ListRedo.shown(base), ListRedo.shown(now));
   }
 
   /**
-   * A key, an element or the root.
+   * A map key, a list element or the root.
    *
-   * @param targets names its container of each type
-   * @param nodes what it holds now, what is shown first
-   * @param isElement true if it holds a null at least, which shows rather than a mere sum
+   * @param targets returns the container of each type at the location
+   * @param nodes the current content, with the visible node first
+   * @param isElement true for a list element, which always contains at least a null that would win
+   *     over a number that has only increments
    */
   record Place(Function<ContainerType, Target> targets, List<Node> nodes, boolean isElement) {
     Target target(ContainerType type) {
@@ -73,7 +78,7 @@ sealed class Redo permits Undo {
     } else if (base != null && now.exists()) {
       if (isTaken(base, now.root())) {
         out.root().plain(OpKind.CLEAR);
-      } else if (base.type() != ContainerType.MAP) { // whoever writes overrules a map's delete
+      } else if (base.type() != ContainerType.MAP) { // any write overrides the delete of a map
         place(root, base, Node.empty(base.type()));
       }
     }
@@ -87,7 +92,7 @@ sealed class Redo permits Undo {
     } else if (base != null && !isNew && isTypedInto(own)) {
       letters(place, base, own);
     } else if (base == null && type == ContainerType.TEXT && showsLetters(place)) {
-      letters(place, Node.empty(type), own); // two texts that were begun apart are one
+      letters(place, Node.empty(type), own); // concurrently created texts are merged
     } else if (type == ContainerType.REGISTER) {
       if (base == null || isNew || !isSame(base, own)) {
         replace(place, own);
@@ -137,7 +142,10 @@ sealed class Redo permits Undo {
     }
   }
 
-  /** A text may be a string now, and the other way round. */
+  /**
+   * Merges the edits of a text or string. A text may have become a string in the current state, and
+   * vice versa.
+   */
   private void letters(Place place, Node base, Node own) {
     Node now = place.nodes().isEmpty() ? null : place.nodes().get(0);
     if (isSame(base, own)) {
@@ -172,7 +180,8 @@ sealed class Redo permits Undo {
     if (wasSum && exact(own).compareTo(before) == 0) {
       return;
     }
-    // An element holds its number as a plain value until it is first added to, which sets it.
+    // A list element stores its number as a plain value until the first increment, which sets the
+    // number.
     boolean wasPlain = !isCounter && place.isElement() && base != null && isPlainNumber(base);
     boolean isSet =
         own instanceof Node.OfNumber number
@@ -190,7 +199,7 @@ sealed class Redo permits Undo {
       }
       target.value(OpKind.SET, plain.map(Node::value).orElse(Value.of(0)));
     }
-    // A transcript has a number as it was shown, rounded.
+    // A copied state contains the rounded, visible value of a number.
     BigDecimal written = isCounter ? before : Numbers.exact(Numbers.shown(before)).orElseThrow();
     NodeCopy.add(target, exact(own).subtract(written), isCounter);
   }
@@ -216,7 +225,7 @@ sealed class Redo permits Undo {
     removed.forEach(member -> target.value(OpKind.REMOVE, member));
     own.stream().filter(m -> !before.contains(m)).forEach(m -> target.value(OpKind.ADD, m));
     if (own.isEmpty() && !removed.isEmpty()) {
-      target.plain(OpKind.MAKE); // else it would go with its last member
+      target.plain(OpKind.MAKE); // otherwise the set would vanish with its last member
     }
   }
 
@@ -242,7 +251,10 @@ sealed class Redo permits Undo {
             });
   }
 
-  /** True if an unset takes all that is there now; else others have written into it. */
+  /**
+   * Returns true if an unset may remove the entire current value, and false if other authors have
+   * written into the value.
+   */
   private static boolean isTaken(Node base, Node now) {
     return switch (base.type()) {
       case REGISTER, NUMBER, COUNTER -> true;
@@ -259,19 +271,25 @@ sealed class Redo permits Undo {
         type -> open.child(key, type), slot == null ? List.of() : slot.candidates(), false);
   }
 
-  /** The nodes of one tree, each after the one that it is in. */
+  /** Merges the nodes of one tree, and visits each parent before its children. */
   private final class Nodes {
     private final Target tree;
     private final Map<String, Stand> base;
     private final Map<String, Stand> now;
 
-    /** The keys that are taken in each node. */
+    /** The sibling keys in use under each parent. */
     private final Map<Value, TreeMap<byte[], String>> taken = new HashMap<>();
 
-    /** In each node, the key of the last one that was gone through and stands there. */
+    /**
+     * For each parent, the sibling key of the most recently visited child that is under that
+     * parent.
+     */
     private final Map<Value, byte[]> lastKeys = new HashMap<>();
 
-    /** Of each node, what makes it if it is not there now. */
+    /**
+     * For each node, the target for its fields, which creates the node if the node is missing from
+     * the current state.
+     */
     private final Map<Value, Target> fields = new HashMap<>();
 
     private record Stand(TreeItem item, Value parent, int index) {}
@@ -357,7 +375,10 @@ sealed class Redo permits Undo {
       NodeCopy.place(tree, id, parent, key);
     }
 
-    /** In each node, the most that were in it before and have kept their order. */
+    /**
+     * Returns, for all parents, the largest set of children that have the same parent and the same
+     * relative order as in the base.
+     */
     private Set<String> unmoved(Map<String, Stand> own) {
       Map<Value, List<Stand>> stayed = new HashMap<>();
       own.forEach(

@@ -9,11 +9,12 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Blocks that one author has written to a document in a row, with what it showed before and after:
- * enough to take them back by a new edit, whatever others have written since. Immutable.
+ * An undoable edit: consecutive blocks that one author wrote to a document, with snapshots from
+ * before and after them. This information is enough to revert the blocks with a new edit,
+ * regardless of what other authors have written since. Immutable.
  *
- * <p>Editors are those of {@link DocumentEditor#on(DocumentState, Consumer)}, without ops yet, and
- * are used on the thread that owns them.
+ * <p>The editors passed to this class must come from {@link DocumentEditor#on(DocumentState,
+ * Consumer)}, must have no ops yet, and must be used on the thread that owns them.
  */
 public final class Reversible {
   private final DocumentSnapshot before;
@@ -28,7 +29,7 @@ public final class Reversible {
     this.last = last;
   }
 
-  /** A document as it was before an edit. */
+  /** The state of a document before an edit. */
   public static final class Start {
     private final DocumentSnapshot before;
     private final int eventCount;
@@ -40,9 +41,11 @@ public final class Reversible {
     }
 
     /**
-     * Returns what was written since; empty if nothing was.
+     * Returns the edit that was written since this start, or an empty optional if nothing was
+     * written.
      *
-     * @param editor a later one of the same document; no block of others has come in between
+     * @param editor a later editor of the same document; no block of another author may have been
+     *     merged in between
      */
     public Optional<Reversible> end(DocumentEditor editor) {
       Events<?> events = editor.events();
@@ -58,33 +61,37 @@ public final class Reversible {
   }
 
   /**
-   * Which letters and numbers of one document were put back, so that earlier edits of them can be
-   * taken back too. For the thread that owns the document.
+   * Maps the characters and numbers that an undo restored in one document to their originals, so
+   * that earlier edits of the originals can be undone too. Not thread-safe: use it only on the
+   * thread that owns the document.
    */
   public static final class Copies {
     private final Map<Long, Long> originals = new HashMap<>();
 
-    /** Begins without any. */
+    /** Creates an empty mapping. */
     public Copies() {}
 
-    /** By fingerprints, what something is a copy of, or else itself. */
+    /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */
     long original(long copy) {
       return originals.getOrDefault(copy, copy);
     }
   }
 
-  /** Begins with what an editor is about to write. */
+  /** Starts recording the edit that the editor is about to write. */
   public static Start start(DocumentEditor editor) {
     return new Start(editor);
   }
 
-  /** Returns true if the document has another value after this than before; marks aside. */
+  /** Returns true if this edit changed the value of the document. Marks are ignored. */
   public boolean changesValue() {
     return before.exists() != after.exists() || !before.root().value().equals(after.root().value());
   }
 
-  /** Returns this and the next as one, unless something else was written between them. */
-  @SuppressWarnings("ReferenceEquality") // a snapshot shares its root with the next until a change
+  /**
+   * Combines this edit and the next edit into one. Returns an empty optional if something else was
+   * written between them.
+   */
+  @SuppressWarnings("ReferenceEquality") // snapshots share the root until a change
   public Optional<Reversible> joined(Reversible next) {
     return after.root() == next.before.root()
         ? Optional.of(new Reversible(before, next.after, first, next.last))
@@ -92,24 +99,27 @@ public final class Reversible {
   }
 
   /**
-   * Writes what takes this back. The author's later edits have been taken back before, so what else
-   * has changed since is of others, and stays:
+   * Writes the ops that revert this edit. The author's later edits must already be reverted, so all
+   * other changes since this edit come from other authors and are preserved:
    *
    * <ul>
-   *   <li>A value is put back unless others have written it since. If a concurrent write has lost
-   *       against it, that one is written instead. What was added to a number is subtracted.
-   *   <li>Letters, marks, members, elements and nodes are put in, moved and taken out among those
-   *       of others. What others have taken out does not come back.
-   *   <li>A text that comes back as a whole is a string with its marks, a counter a number: one
-   *       value, which does not join what is written concurrently.
-   *   <li>A document, element, node or string that others have written into is not taken out.
+   *   <li>A value is restored unless another author has written it since. If a concurrent write
+   *       lost against the value, that write is restored instead. An increment of a number is
+   *       subtracted.
+   *   <li>Characters, marks, set members, list elements and tree nodes are inserted, moved and
+   *       removed among those of other authors. Content that another author removed is not
+   *       restored.
+   *   <li>A text that is restored entirely becomes a string with its marks, and a counter becomes a
+   *       number. The result is a single value, which is not merged with concurrent writes.
+   *   <li>A document, element, node or string that another author has written into is not removed.
    * </ul>
    *
-   * <p>Nothing is written to a document that lacks these blocks, as one does that was erased, or
-   * whose history was forgotten.
+   * <p>Nothing is written if the document does not contain the blocks of this edit, for example
+   * because the document was erased or its history was purged.
    *
-   * @param copies the same for all that is taken back of this document
-   * @return the start of this edit, which is to be ended; that can be taken back in turn
+   * @param copies the mapping that is shared by all undo operations on this document
+   * @return the start of the reverting edit; the caller must end it, and the result can be reverted
+   *     in turn
    */
   public Start undo(DocumentEditor editor, Copies copies) {
     Start start = new Start(editor);

@@ -6,28 +6,28 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys by which the nodes in one node of a tree are ordered, bytes unsigned: between any two there
- * is another. This is known as fractional indexing.
+ * Generates the keys that order sibling nodes in a tree, using fractional indexing. Keys are
+ * compared as unsigned bytes, and there is always another key between any two keys.
  *
- * <p>A key is a number of four bytes, a fraction, and two bytes that follow from the node's id, so
- * that two nodes that are put into one gap apart from each other have different keys. What is put
- * at an end takes the next number, so that keys stay short there; in between, the fraction grows by
- * a bit each time the gap is halved.
+ * <p>A key consists of a four-byte number, a fraction, and two bytes derived from the node id. The
+ * last two bytes give different keys to two nodes that are inserted concurrently into the same gap.
+ * A node inserted at either end takes the next number, so keys stay short there. Between two nodes,
+ * the fraction grows by one bit each time the gap is halved.
  */
 final class SiblingKey {
   private static final int NUMBER_BYTES = 4;
 
-  /** The number of the first node; there is as much room before it as behind it. */
+  /** The number of the first node, which leaves equally many numbers before and after it. */
   private static final long MIDDLE = 1L << 31;
 
   private SiblingKey() {}
 
   /**
-   * Returns a key between two others.
+   * Returns a key between two other keys.
    *
-   * @param before nothing for the beginning
-   * @param after greater than {@code before}; nothing for the end
-   * @param id of the node that the key is for
+   * @param before the lower key, or null for the start
+   * @param after the upper key, which is greater than {@code before}, or null for the end
+   * @param id the id of the node that gets the key
    */
   static byte[] between(byte @Nullable [] before, byte @Nullable [] after, String id) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
@@ -52,7 +52,7 @@ final class SiblingKey {
       }
       key.write(low);
       if (high != low) {
-        bound = new byte[0]; // whatever follows is less
+        bound = new byte[0]; // any suffix is below the upper bound
       }
     }
   }
@@ -68,7 +68,7 @@ final class SiblingKey {
   private static byte[] withEnd(ByteArrayOutputStream key, String id) {
     byte[] end = Digest.sha256(id.getBytes(StandardCharsets.UTF_8)).bytes();
     key.write(end[0]);
-    key.write(end[1] | 1); // before a key that ended in 0 there might be no room
+    key.write(end[1] | 1); // there might be no free key before a key that ends in 0
     return key.toByteArray();
   }
 }

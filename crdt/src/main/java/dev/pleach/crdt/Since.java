@@ -9,9 +9,12 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A document as it is now, seen from a step: blocks that one author has written in a row. */
+/**
+ * Relates the current state of a document to the step that is being undone. A step is a run of
+ * consecutive blocks by one author.
+ */
 final class Since {
-  /** The ops of this edit that put something back, and the fingerprints of what they copy. */
+  /** Maps the ops of the undo edit that restore something to the fingerprints of the originals. */
   final Map<OpWriter.Name, Long> copied = new HashMap<>();
 
   private final Reversible.Copies copies;
@@ -21,7 +24,7 @@ final class Since {
   private final int first;
   private final int last;
 
-  /** Of texts and strings; found when the first is asked for. */
+  /** The paths of all texts and strings, which are computed on first use. */
   private final Map<Node, Path> paths = new IdentityHashMap<>();
 
   Since(DocumentState state, int first, int last, Reversible.Copies copies) {
@@ -33,22 +36,22 @@ final class Since {
     this.last = last;
   }
 
-  /** True for an op that the step stands on. */
+  /** Returns true if the op is in the causal past of the step. */
   boolean isBefore(long op) {
     return Causality.event(op) != first && events.isAncestor(Causality.event(op), first);
   }
 
-  /** True for those, and for the ops of the step. */
+  /** Returns true if the op is part of the step or in its causal past. */
   boolean isKnown(long op) {
     return Causality.event(op) == last || events.isAncestor(Causality.event(op), last);
   }
 
-  /** True for an op of somebody else that the step did not know. */
+  /** Returns true if the op is by another author and is not in the causal past of the step. */
   boolean isOfOthers(long op) {
     return !isKnown(op) && !events.author(Causality.event(op)).equals(events.author(last));
   }
 
-  /** By fingerprints, what something is a copy of, or else itself. */
+  /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */
   long original(long copy) {
     return copies.original(copy);
   }
@@ -57,12 +60,13 @@ final class Since {
     copied.put(op, original(of));
   }
 
-  /** The letters of a text or string that is shown now. */
+  /** Returns the characters of a currently visible text or string. */
   Optional<Letters> letters(Node text) {
     if (paths.isEmpty()) {
       find(Path.ROOT, root);
     }
-    // An edit of several blocks has advanced the state, so something else may be there.
+    // An edit that spans several blocks has advanced the state, so the path may have another value
+    // now.
     return Optional.ofNullable(paths.get(text))
         .flatMap(path -> Letters.at(state, path))
         .filter(letters -> letters.value().equals(text.value()));

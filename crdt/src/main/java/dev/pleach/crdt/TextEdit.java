@@ -10,13 +10,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An edit of one text. What a block has no room for goes on in further ones, if there may be any.
+ * Writes the ops that edit one text. An edit that does not fit into one block continues in further
+ * blocks if the editor allows that.
  */
 final class TextEdit {
-  /** Ops of texts that go into one block: others of the same edit may come after them. */
+  /**
+   * The maximum number of text ops to write into one block. The remainder is reserved for later ops
+   * of the same edit.
+   */
   private static final int ROOM = Block.OPS_MAX - 4_096;
 
-  /** Code points of a long text that go into one block, which has room for four bytes each. */
+  /**
+   * The maximum number of code points of a long text in one block, which allows four bytes per code
+   * point.
+   */
   private static final int PART_MAX = Block.OPS_MAX / 2;
 
   private final DocumentEditor editor;
@@ -28,8 +35,9 @@ final class TextEdit {
   }
 
   /**
-   * The text as the block begun knows it; made where nothing is. An empty string under a key makes
-   * way for one, so that what is typed apart into documents that were inserted apart joins.
+   * Returns the draft of the text in the current block, and creates the text if it is missing. An
+   * empty string under a map key is replaced by a text, so that concurrent typing into concurrently
+   * inserted documents is merged.
    */
   private Draft.OfText text() {
     BlockDraft block = editor.block();
@@ -48,14 +56,17 @@ final class TextEdit {
     return editor.canGoOn() && elements > ROOM - editor.opCount();
   }
 
-  /** Inserts with marks, or as if it were typed: with the marks that it takes on there. */
+  /**
+   * Inserts a string with the given marks. If no marks are given, the string inherits marks as
+   * typed text does.
+   */
   void insert(int index, String inserted, Optional<Map<String, Value>> wanted) {
     Draft.OfText before = text();
     editor.block().requireRange(path, index, 0, before.length);
     if (inserted.isEmpty()) {
       return;
     }
-    Value.of(inserted); // refuses half a surrogate pair
+    Value.of(inserted); // rejects an unpaired surrogate
     SortedMap<String, Value> marks = new TreeMap<>(Value.KEY_ORDER);
     marks.putAll(wanted.orElseGet(() -> takenOn(before, index)));
     marks.values().removeIf(Value.NULL::equals);
@@ -91,7 +102,10 @@ final class TextEdit {
         });
   }
 
-  /** What is typed has the marks of the letter before it, if they grow or go on behind it. */
+  /**
+   * Returns the marks that typed text inherits: the marks of the preceding character that expand or
+   * that also cover the following character.
+   */
   private static Map<String, Value> takenOn(Draft.OfText text, int index) {
     Map<String, Value> marks = new HashMap<>(text.marksAt(index - 1));
     SortedMap<String, Value> next = text.marksAt(index);
@@ -107,7 +121,7 @@ final class TextEdit {
     text.mark(index, count, name, value);
   }
 
-  /** Marks a range, or takes marks of this name off it if the value is null. */
+  /** Marks a range, or removes the marks with this name from the range if the value is null. */
   void mark(int index, int count, String name, Value value) {
     Draft.OfText text = text();
     editor.block().requireRange(path, index, count, text.length);

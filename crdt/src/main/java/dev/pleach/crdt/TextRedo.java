@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What {@link Redo} does to a text or string: types, deletes and marks letters. */
+/**
+ * Performs the three-way merge of {@link Redo} for a text or string, by inserting, deleting and
+ * marking characters.
+ */
 final class TextRedo {
   private final int[] letters;
   private final int[] toOwn;
@@ -20,7 +23,10 @@ final class TextRedo {
   private final List<Map<String, Value>> baseMarks;
   private final List<Map<String, Value>> ownMarks;
 
-  /** For the text as far as it is gone through, the marks to write; null takes one off. */
+  /**
+   * The marks to write for the part of the text that has been processed. A null value removes a
+   * mark.
+   */
   private final List<Span> marks = new ArrayList<>();
 
   private int length;
@@ -50,13 +56,14 @@ final class TextRedo {
   }
 
   /**
-   * What was typed goes right behind the letter that it follows; where others have taken that out,
-   * before the next one that is left. Marks come last, so that no letter takes them on by chance.
+   * Writes the ops. An insertion goes directly after the character that precedes it. If another
+   * author has deleted that character, the insertion goes before the next remaining character.
+   * Marks are written last, so that no character inherits them unintentionally.
    */
   void write(Target text) {
-    int passed = 0; // letters of the text as it is now
-    int typed = 0; // the first own letter that is not dealt with
-    int last = -1; // the last letter of the base that is an own one too
+    int passed = 0; // processed characters of the current text
+    int typed = 0; // the first unprocessed local character
+    int last = -1; // the last base character that the local text retains
     int[] nextOwn = following(toOwn, letters.length);
     int[] nextNow = following(toNow, nowLength);
     for (int i = 0; i <= toOwn.length; i++) {
@@ -84,7 +91,10 @@ final class TextRedo {
     NodeCopy.mark(text, marks);
   }
 
-  /** For each index, the first partner from there on; the end if there is none. */
+  /**
+   * Returns, for each index, the first match at or after the index, or {@code end} if there is
+   * none.
+   */
   private static int[] following(int[] partners, int end) {
     int[] next = new int[partners.length + 1];
     next[partners.length] = end;
@@ -94,7 +104,10 @@ final class TextRedo {
     return next;
   }
 
-  /** Types own letters; what lies over that place needs no marking, whoever has marked it. */
+  /**
+   * Inserts local characters. Marks that already cover the position are not written again,
+   * regardless of their author.
+   */
   private void type(Target text, int from, int to, int behind) {
     NodeCopy.type(text, length, new String(letters, from, to - from));
     Map<String, Value> over = new TreeMap<>();
@@ -114,7 +127,7 @@ final class TextRedo {
     }
   }
 
-  /** Goes past letters whose marks are to change like this. */
+  /** Advances over characters whose marks must change from {@code before} to {@code after}. */
   private void pass(int count, Map<String, Value> before, Map<String, Value> after) {
     if (count == 0) {
       return;

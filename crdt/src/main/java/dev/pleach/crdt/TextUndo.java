@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What {@link Undo} does to a text or string. Letters are told apart by their ids, so none of
- * others is taken for an equal own one; those of a text that was put back as a whole, by their
- * content.
+ * Performs the merge of {@link Undo} for a text or string. Characters are matched by their ids, so
+ * a character of another author is never mistaken for an equal local character. The characters of a
+ * text that was restored entirely are matched by content.
  */
 final class TextUndo {
   private final Since since;
@@ -30,18 +30,21 @@ final class TextUndo {
   private final Side before;
   private final Side now;
 
-  /** For each letter after the step, its index before it and now, or -1. */
+  /**
+   * For each character after the step, its index before the step, or -1. The next field contains
+   * its current index.
+   */
   private final int[] toBefore;
 
   private final int[] toNow;
 
-  /** None if they are not known. */
+  /** The ids of the characters before the step. The array is empty if the ids are unknown. */
   private final int[] idsBefore;
 
-  /** Takes off each mark that a typed letter might take on. */
+  /** Null values that remove every mark that an inserted character might inherit. */
   private final SortedMap<String, Value> unmarked = new TreeMap<>(Value.KEY_ORDER);
 
-  /** For the text as far as it is gone through, the marks to write. */
+  /** The marks to write for the part of the text that has been processed. */
   private final List<Span> marks = new ArrayList<>();
 
   private int length;
@@ -71,7 +74,7 @@ final class TextUndo {
     int[] idsNow = ids(op -> true, now);
     int[] idsAfter = ids(since::isKnown, after);
     int[] idsOld = ids(since::isBefore, before);
-    // A text that was put back as a whole has nothing of the step in its past.
+    // A text that was restored entirely has no op of the step in its history.
     boolean hasPast =
         idsNow.length == now.size()
             && idsAfter.length == after.size()
@@ -88,7 +91,10 @@ final class TextUndo {
         .forEach(span -> span.marks().keySet().forEach(name -> unmarked.put(name, Value.NULL)));
   }
 
-  /** The ids of the letters that some ops leave; none unless they are those of the side. */
+  /**
+   * Returns the ids of the characters that remain after the matching ops, or an empty array if
+   * their number differs from the length of the given version.
+   */
   private int[] ids(LongPredicate ops, Side side) {
     return letters
         .map(all -> all.ids(ops))
@@ -96,7 +102,7 @@ final class TextUndo {
         .orElse(new int[0]);
   }
 
-  /** As {@link #same}, where a letter that was put back stands for what it is a copy of. */
+  /** Matches ids like {@link #same}, but also matches a restored character with its original. */
   private int[] withCopies(int[] from, int[] to) {
     int[] partners = same(from, to);
     Map<Long, Integer> missing = new HashMap<>();
@@ -125,7 +131,7 @@ final class TextUndo {
     return Arrays.stream(from).map(id -> indexes[id]).toArray();
   }
 
-  /** Pairs what is between two letters that were found by its content. */
+  /** Matches the unmatched characters between two matched characters by content. */
   private void findAlike(IntPredicate isOfOthers) {
     int from = 0;
     int fromNow = 0;
@@ -147,7 +153,10 @@ final class TextUndo {
     }
   }
 
-  /** What comes back goes right behind the last letter before it that is left. Marks come last. */
+  /**
+   * Writes the ops. A restored character goes directly after the nearest preceding character that
+   * still exists. Marks are written last.
+   */
   void write(Target text) {
     Map<Integer, List<Integer>> behind = new HashMap<>();
     int[] fromBefore = Alignment.inverse(toBefore, before.size());
@@ -200,7 +209,10 @@ final class TextUndo {
     }
   }
 
-  /** The marks of a letter that the step has changed, and nobody since, as they were. */
+  /**
+   * Returns the previous values of the marks of a character that the step changed and that have not
+   * been changed since.
+   */
   private Map<String, Value> marksBack(int index) {
     Map<String, Value> left = after.marks.get(index);
     Map<String, Value> old = before.marks.get(toBefore[index]);
@@ -216,7 +228,7 @@ final class TextUndo {
     return back;
   }
 
-  /** Goes past a letter that is to get these marks; null takes one off. */
+  /** Advances over one character that must get the given marks. A null value removes a mark. */
   private void pass(Map<String, Value> changed) {
     int last = marks.size() - 1;
     if (last >= 0 && marks.get(last).marks().equals(changed)) {

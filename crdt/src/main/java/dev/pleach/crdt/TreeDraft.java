@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A tree as an editor knows it. */
+/** An editor's working copy of a tree. */
 final class TreeDraft extends Draft {
   private static final byte[] NO_KEY = {};
   private static final Node NO_FIELDS = Node.empty(ContainerType.MAP);
 
-  /** A node with those in it, in their order. */
+  /** A tree node with its ordered children. */
   final class Branch {
     final String id;
     final List<Branch> children = new ArrayList<>();
 
-    /** What it is in; the top is in itself. */
+    /** The parent node. The root is its own parent. */
     Branch parent;
 
     byte[] key;
 
-    /** True if it was deleted, and is there for the sake of what is in it. */
+    /** True if the node was deleted and is retained only because it has live descendants. */
     boolean isKept;
 
     private final Node shown;
@@ -45,7 +45,7 @@ final class TreeDraft extends Draft {
       return at == other;
     }
 
-    /** Levels from this node to the deepest that is in it. */
+    /** Returns the number of levels from this node down to its deepest descendant. */
     int height() {
       int height = 0;
       for (List<Branch> level = List.of(this); !level.isEmpty(); height++) {
@@ -54,7 +54,7 @@ final class TreeDraft extends Draft {
       return height;
     }
 
-    /** Nodes from the top to this one. */
+    /** Returns the number of nodes on the path from the top level to this node. */
     int level() {
       int level = 0;
       for (Branch at = this; at != top; at = at.parent) {
@@ -64,7 +64,9 @@ final class TreeDraft extends Draft {
     }
   }
 
-  /** The map of a node's fields, which is all that a node can be. */
+  /**
+   * The location of the field map of a tree node. A node can contain no other type of container.
+   */
   static final class Fields extends Place {
     private Fields(ContainerRef tree, String id, Node shown, LongFunction<OpRef> names) {
       super(type -> ref(tree, id, type), List.of(shown), names);
@@ -81,12 +83,15 @@ final class TreeDraft extends Draft {
   final Branch top = new Branch("", null, NO_KEY, NO_FIELDS);
   private final LongFunction<OpRef> names;
 
-  /** Made where the edit goes. */
+  /** The field drafts of the nodes, which are created when the edit touches a node. */
   private final Map<String, Fields> fields = new HashMap<>();
 
   private final Map<String, Branch> branches = new HashMap<>();
 
-  /** What is not in {@link #branches} yet; nothing once a node was put somewhere. */
+  /**
+   * The snapshot that has not been loaded into {@link #branches} yet. Empty once a node has been
+   * placed.
+   */
   private Optional<Node.OfTree> base;
 
   TreeDraft(ContainerRef ref, Node.OfTree tree, LongFunction<OpRef> names) {
@@ -95,7 +100,7 @@ final class TreeDraft extends Draft {
     base = Optional.of(tree);
   }
 
-  /** Returns the fields of a node, if it is there. */
+  /** Returns the fields of a node, or an empty optional if the node does not exist. */
   Optional<Place> fields(String id) {
     Optional<Node> shown =
         base.isPresent()
@@ -110,7 +115,9 @@ final class TreeDraft extends Draft {
     return Optional.ofNullable(branches.get(id));
   }
 
-  /** Reads where all nodes stand, for which an edit of fields has no use. */
+  /**
+   * Loads the positions of all nodes. An edit that only changes fields does not need the positions.
+   */
   private void open() {
     List<TreeItem> items = base.map(Node.OfTree::top).orElse(List.of());
     base = Optional.empty();
@@ -125,7 +132,7 @@ final class TreeDraft extends Draft {
         });
   }
 
-  /** Makes a node without fields; whoever asks for it puts it somewhere. */
+  /** Creates a node without fields. The caller must place the node. */
   Branch add(String id) {
     open();
     Branch branch = new Branch(id, top, NO_KEY, NO_FIELDS);

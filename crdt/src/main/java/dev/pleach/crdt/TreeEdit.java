@@ -5,7 +5,7 @@ import dev.pleach.dag.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An edit of one tree. */
+/** Writes the ops that add, move and remove the nodes of one tree. */
 final class TreeEdit {
   private final BlockDraft block;
   private final Path path;
@@ -20,12 +20,15 @@ final class TreeEdit {
   /** Adds a node. */
   void add(String id, Value.MapValue fields, TreePlace place) {
     if (id.isEmpty() || tree.find(id).isPresent()) {
-      throw block.fail(path, id.isEmpty() ? "a node has an id" : "there is a node '" + id + "'");
+      throw block.fail(
+          path,
+          id.isEmpty() ? "a node id must not be empty" : "there is already a node '" + id + "'");
     }
-    place.node().ifPresent(this::find); // before the new one could be found as its own neighbour
+    place.node().ifPresent(this::find); // check first, or the new node could be its own anchor
     TreeDraft.Branch added = tree.add(id);
     put(added, place);
-    // A node that was deleted has its fields yet, for those who go on with it.
+    // A deleted node retains its fields for authors who edit the node concurrently, so the fields
+    // must be cleared.
     block.emit(path, Op.plain(OpKind.CLEAR, tree.ref.child(id, ContainerType.MAP)));
     Draft empty = tree.fields(id).orElseThrow().make(ContainerType.MAP);
     new ValueEdit(block).fill(path, empty, fields);
@@ -45,12 +48,13 @@ final class TreeEdit {
       TreeDraft.Branch other = find(place.node().get());
       boolean isBelow = other.isInOrBelow(moved);
       if (isBelow) {
-        throw block.fail(path, "'" + moved.id + "' cannot be put beside or into itself");
+        throw block.fail(
+            path, "'" + moved.id + "' cannot be moved next to or into itself or its descendants");
       }
     }
   }
 
-  /** Deletes a node with all that is in it. */
+  /** Deletes a node and its subtree. */
   void remove(String id) {
     TreeDraft.Branch removed = find(id);
     List<TreeDraft.Branch> all = new ArrayList<>(List.of(removed));
@@ -95,16 +99,22 @@ final class TreeEdit {
     siblings.add(index, branch);
   }
 
-  /** What merging has made too deep may be moved about, but not down. */
+  /**
+   * Enforces the depth limit. A subtree that a merge has made too deep may still be moved, but not
+   * to a deeper level.
+   */
   private void requireRoom(TreeDraft.Branch branch, TreeDraft.Branch parent) {
     int levels = parent.level() + branch.height();
     if (levels > TreeItem.LEVELS_MAX && parent.level() > branch.parent.level()) {
       throw block.fail(
-          path, "a tree of " + levels + " levels, at most " + TreeItem.LEVELS_MAX + " are shown");
+          path, "a tree of " + levels + " levels, at most " + TreeItem.LEVELS_MAX + " are visible");
     }
   }
 
-  /** What was shown for the sake of a node that leaves it is there for its own from now on. */
+  /**
+   * Restores the deleted ancestors that were visible only because of a departing node, so that they
+   * stay visible.
+   */
   private void keep(TreeDraft.Branch former) {
     for (TreeDraft.Branch at = former; at != tree.top; at = at.parent) {
       if (at.isKept) {

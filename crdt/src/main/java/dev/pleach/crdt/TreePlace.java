@@ -3,45 +3,45 @@ package dev.pleach.crdt;
 import java.util.Optional;
 
 /**
- * Where a node of a tree is put, told by another node.
+ * The target position of a tree node, relative to another node.
  *
- * @param side on which side of that node
- * @param node the node's id; nothing for the top of the tree
+ * @param side the position relative to the other node
+ * @param node the id of the other node, or an empty optional for the top level of the tree
  */
 public record TreePlace(Side side, Optional<String> node) {
-  /** On which side of a node. */
+  /** A position relative to a node. */
   public enum Side {
-    /** Among the nodes in it, as the last; of the top, as the last there. */
+    /** The last child of the node, or the last top-level node if no node is given. */
     INTO,
-    /** Before it, in the node that it is in. */
+    /** The sibling directly before the node. */
     BEFORE,
-    /** After it, in the node that it is in. */
+    /** The sibling directly after the node. */
     AFTER
   }
 
-  /** Checks that only {@link Side#INTO} goes without a node. */
+  /** Validates that a node is given unless the side is {@link Side#INTO}. */
   public TreePlace {
     if (side != Side.INTO && node.isEmpty()) {
-      throw new IllegalArgumentException(side + " which node?");
+      throw new IllegalArgumentException(side + " requires a node");
     }
   }
 
-  /** Returns the place behind all that are in no other node. */
+  /** Returns the position after all top-level nodes. */
   public static TreePlace top() {
     return new TreePlace(Side.INTO, Optional.empty());
   }
 
-  /** Returns the place behind all that are in a node. */
+  /** Returns the position after all children of a node. */
   public static TreePlace into(String node) {
     return new TreePlace(Side.INTO, Optional.of(node));
   }
 
-  /** Returns the place before a node. */
+  /** Returns the position directly before a node. */
   public static TreePlace before(String node) {
     return new TreePlace(Side.BEFORE, Optional.of(node));
   }
 
-  /** Returns the place after a node. */
+  /** Returns the position directly after a node. */
   public static TreePlace after(String node) {
     return new TreePlace(Side.AFTER, Optional.of(node));
   }

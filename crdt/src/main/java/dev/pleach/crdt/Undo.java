@@ -12,16 +12,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three-way merge of {@link Reversible#undo}: what leads from {@code after} a step back to
- * {@code before} it is written to {@code now}, where it yields to all that others have done since.
+ * Performs the three-way merge of {@link Reversible#undo}, which applies the changes from the state
+ * {@code after} a step back to the state {@code before} it to the {@code current} state. All later
+ * changes by other authors take precedence.
  */
-@SuppressWarnings("ReferenceEquality") // snapshots share the nodes that a step has not touched
+@SuppressWarnings("ReferenceEquality") // snapshots share unchanged nodes
 final class Undo extends Redo {
   private final Since since;
 
   Undo(OpWriter out, Since since) {
-    // A text comes back as a string: letters would join those that another undo puts back, or the
-    // old ones where a delete is overruled.
+    // A text is restored as a string. Restored characters would otherwise be merged with those that
+    // another undo restores, or with the originals if a concurrent edit overrides the delete.
     super(out, new NodeCopy(out, true, (op, number) -> since.copy(op, number.write())));
     this.since = since;
   }
@@ -68,7 +69,10 @@ final class Undo extends Redo {
             });
   }
 
-  /** A key that the step has made goes, or else what the step has put into it. */
+  /**
+   * Removes a key that the step created. If the key has changed since, removes only what the step
+   * added to it.
+   */
   private void takeOut(Place place, Node after, Runnable remove) {
     Node now = place.nodes().get(0);
     if (isUntouched(after, now)) {
@@ -89,7 +93,8 @@ final class Undo extends Redo {
         replace(place, before);
       }
     } else if (after == null) {
-      // What is the same as before was put back by another who had removed it too.
+      // If the value equals the old one, another author who had also removed it has already
+      // restored it.
       if (hasParts(before) && before.type() == now.type() && !isSame(before, now)) {
         within(place, Node.empty(before.type()), before, now);
       }
@@ -104,10 +109,10 @@ final class Undo extends Redo {
     return node.type() != ContainerType.REGISTER && node.type() != ContainerType.NUMBER;
   }
 
-  /** True if the step has changed what was there, rather than put something else in its place. */
+  /** Returns true if the step edited the existing value instead of replacing it. */
   private static boolean isEdited(Place place, Node before, Node after) {
     if (after instanceof Node.OfNumber number) {
-      // An element holds its number as a plain value until it is first added to.
+      // A list element stores its number as a plain value until the first increment.
       return before instanceof Node.OfNumber old
           ? old.write() == number.write()
           : place.isElement() && isPlainNumber(before);
@@ -115,12 +120,15 @@ final class Undo extends Redo {
     if (before instanceof Node.OfRegister old && after instanceof Node.OfRegister string) {
       return string.text().isPresent() && old.writtenBy() == string.writtenBy();
     }
-    // Who types into an empty string makes it a text.
+    // Typing into an empty string converts the string to a text.
     return before.type() == after.type()
         || (after instanceof Node.OfText && before.value().equals(Value.of("")));
   }
 
-  /** True for an array of the step that shows in place of another, which an edit would drop. */
+  /**
+   * Returns true if the step wrote an array that won against a concurrent array, which an in-place
+   * edit would discard.
+   */
   private static boolean hasWon(Node before, Node after, Node now) {
     return before instanceof Node.OfList old
         && after instanceof Node.OfList list
@@ -144,14 +152,20 @@ final class Undo extends Redo {
     return isSame(after, now);
   }
 
-  /** True if nobody has set a number since; others may have added to it. */
+  /**
+   * Returns true if the number has not been set since the step. Other authors may have incremented
+   * it.
+   */
   private boolean isSameSum(Node after, Node now) {
     return after instanceof Node.OfNumber left
         && now instanceof Node.OfNumber number
         && since.original(left.write()) == since.original(number.write());
   }
 
-  /** What would be shown without the write that is. The register of an element is ignored. */
+  /**
+   * Returns the value that would be visible without the winning write. The register of a list
+   * element is ignored.
+   */
   private static Optional<Node> rival(Place place) {
     return Stream.<Node>concat(
             place.nodes().get(0).losers().stream(),
@@ -177,7 +191,7 @@ final class Undo extends Redo {
       return;
     }
     if (isCounter || isSameSum(after, now)) {
-      // A number that was put back is as it was shown, rounded.
+      // A restored number has the rounded value that was visible.
       BigDecimal from = exact(isSame(after, now) ? now : after);
       NodeCopy.add(place.target(now.type()), exact(before).subtract(from), isCounter);
     } else if (isUntouched(after, now)) {
@@ -199,7 +213,7 @@ final class Undo extends Redo {
     new TextUndo(since, after, before, now).write(text);
   }
 
-  /** Elements are found by their names; those that were put back, by their content. */
+  /** Matches list elements by identity, and restored elements by content. */
   @Override
   int[] found(Node.OfList after, Node.OfList now) {
     int[] partners = ListRedo.same(after, now);

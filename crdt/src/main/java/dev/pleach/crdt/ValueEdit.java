@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Writes values to places of a document, with all that is in them. */
+/** Writes the ops that store a value, including its nested content, at a location in a document. */
 final class ValueEdit {
   private final BlockDraft block;
 
@@ -15,7 +15,7 @@ final class ValueEdit {
     this.block = block;
   }
 
-  /** Makes the op of an insertion. */
+  /** Creates an insert op. */
   interface Insertion {
     Op of(ContainerRef list, int position, List<Value> values);
   }
@@ -25,9 +25,10 @@ final class ValueEdit {
   }
 
   /**
-   * Writes a value that is a bound, unless it is an object or array.
+   * Writes a value as a lower or upper bound. An object or array is always written as a plain
+   * value.
    *
-   * @param kind {@link OpKind#SET} if it is none
+   * @param kind the kind of bound, or {@link OpKind#SET} for a plain write
    */
   void writeBound(Path path, Draft.Place place, Value value, int kind) {
     ContainerType type = block.type(value);
@@ -40,7 +41,7 @@ final class ValueEdit {
       ContainerRef ref = block.ref(path, place, type);
       boolean isNew = type == ContainerType.MAP && block.isNew(ref);
       if (!isNew && !block.isEmptied(ref)) {
-        // Readers know by this that the array or object is one value.
+        // The clear op signals to readers that the array or object is one atomic value.
         block.emit(path, Op.plain(OpKind.CLEAR, ref));
       }
       Draft made = block.make(path, place, type);
@@ -86,7 +87,9 @@ final class ValueEdit {
     element.show(new Draft.OfLeaf(ContainerType.REGISTER, ref, value, OpRef.own(number)));
   }
 
-  /** Makes what is at a place inert, so that nothing of it comes back under the new value. */
+  /**
+   * Removes the existing content of a location, so that none of it reappears under the new value.
+   */
   private void vacate(Path path, Draft.Place place) {
     if (place instanceof Draft.Key key) {
       removeKey(path, key);

@@ -10,22 +10,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The total order of values, by which filters, sorts and bounds compare: null, numbers, text, maps,
- * lists, bytes, links, false, true. Numbers compare by what they are worth, whether whole or not (2
- * = 2.0, exact at every size), text by code points, bytes unsigned, maps entry by entry in
- * canonical key order.
+ * The total order of values that filters, sorts and bounds use: null, numbers, strings, maps,
+ * lists, bytes, links, false, true. Integers and floats are compared by numeric value, exactly at
+ * every magnitude (2 = 2.0). Strings are compared by code point, bytes as unsigned values, and maps
+ * entry by entry in canonical key order.
  *
- * <p>It is coarser than {@code Value.equals} only for numbers. For any number of threads.
+ * <p>Numbers are the only values for which this order is coarser than {@code Value.equals}.
+ * Thread-safe.
  */
 public final class ValueOrder implements Comparator<Value> {
-  /** The order. */
+  /** The singleton instance. */
   public static final ValueOrder INSTANCE = new ValueOrder();
 
   private ValueOrder() {}
 
   /**
-   * Returns the rank of a value's kind: all values of one stand before those of the next. Whole
-   * numbers and floats have the same.
+   * Returns the rank of the value's kind. All values of one rank sort before the values of the next
+   * rank. Integers and floats have the same rank.
    */
   public static int bracket(Value value) {
     return switch (value.kind()) {
@@ -40,7 +41,7 @@ public final class ValueOrder implements Comparator<Value> {
     };
   }
 
-  /** Returns true if neither value stands before the other. */
+  /** Returns true if the two values are equal in this order. */
   public static boolean equal(Value left, Value right) {
     return INSTANCE.compare(left, right) == 0;
   }
@@ -53,9 +54,9 @@ public final class ValueOrder implements Comparator<Value> {
   }
 
   /**
-   * Compares two values of one bracket.
+   * Compares two values that have the same {@link #bracket}.
    *
-   * @param parts the order of what lies in lists and maps
+   * @param parts the order for the items of lists and the values of maps
    */
   public static int compareAlike(Value left, Value right, Comparator<Value> parts) {
     return switch (bracket(left)) {
@@ -79,7 +80,7 @@ public final class ValueOrder implements Comparator<Value> {
       return l.big().compareTo(r.big());
     }
     if (left instanceof Value.Float64 l && right instanceof Value.Float64 r) {
-      // Not Double.compare: -0.0 is worth what 0.0 is.
+      // Double.compare is not used, because -0.0 must equal 0.0.
       return l.value() < r.value() ? -1 : l.value() > r.value() ? 1 : 0;
     }
     return decimal(left).compareTo(decimal(right));
@@ -91,7 +92,10 @@ public final class ValueOrder implements Comparator<Value> {
         : new BigDecimal(((Value.Float64) number).value());
   }
 
-  /** By code points, which is the order of the UTF-8 bytes; UTF-16 units would differ. */
+  /**
+   * Compares strings by code point, which matches the order of their UTF-8 bytes. The order of
+   * UTF-16 code units would differ.
+   */
   static int compareText(String left, String right) {
     int length = Math.min(left.length(), right.length());
     for (int i = 0; i < length; i++) {

@@ -1,17 +1,19 @@
 /**
- * Conflict-free data types over the update graph. Its classes stand in groups:
+ * Provides conflict-free replicated data types (CRDTs) whose ops are stored in a graph of blocks.
+ * The classes form these groups:
  *
  * <ul>
- *   <li>documents: {@link DocumentCrdt}, {@link DocumentState}, {@link DocumentSnapshot}
- *   <li>edits: {@link DocumentEditor} turns what an application asks for into ops. {@code
- *       BlockDraft} gathers those of one block, {@code Draft} is the document as they leave it
- *   <li>what blocks carry: {@link Payload}, {@link Op}, {@link OpKind}
- *   <li>the graph: {@link Events}, {@link EventGraph}
- *   <li>types of one's own: {@link DataType}, {@link Crdt}, {@link JoinCrdt}
+ *   <li>Documents: {@link DocumentCrdt}, {@link DocumentState}, {@link DocumentSnapshot}.
+ *   <li>Editing: {@link DocumentEditor} converts the edits of an application to ops. {@code
+ *       BlockDraft} collects the ops of one block, and {@code Draft} is the state of the document
+ *       after these ops.
+ *   <li>Block content: {@link Payload}, {@link Op}, {@link OpKind}.
+ *   <li>The event graph: {@link Events}, {@link EventGraph}.
+ *   <li>Custom types: {@link DataType}, {@link Crdt}, {@link JoinCrdt}.
  * </ul>
  *
- * <p>Below {@code internal}, {@code container} merges maps, lists, texts and the other types,
- * {@code sequence} finds the order of lists and texts, {@code graph} answers which op came before
- * which, and {@code payload} reads and writes bytes.
+ * <p>Under {@code internal}, the package {@code container} merges maps, lists, texts and the other
+ * types, {@code sequence} determines the order of the elements of lists and texts, {@code graph}
+ * answers queries about the causal order of ops, and {@code payload} encodes and decodes bytes.
  */
 package dev.pleach.crdt;

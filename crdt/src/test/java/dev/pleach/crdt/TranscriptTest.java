@@ -17,7 +17,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
-/** A state is written into an empty document. */
+/** Tests that {@link Transcript} copies the visible state of a document into an empty document. */
 class TranscriptTest {
   private static final Path A = Path.of("a");
 
@@ -168,6 +168,6 @@ class TranscriptTest {
   void anotherRootIsRefused() {
     DocumentSnapshot text = new Replica(1, ContainerType.TEXT).snapshot();
     assertThatThrownBy(() -> Replica.map(2).edit(editor -> Transcript.writeOnce(text, editor)))
-        .hasMessageContaining("a TEXT is not written into a MAP");
+        .hasMessageContaining("a TEXT cannot be copied into a MAP");
   }
 }
