@@ -5,20 +5,22 @@ import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.LatestMap;
 import java.util.Map;
 
-/** Documents whose exchange with the peer failed, and when it may be tried again. */
+/** Computes the exponential backoff for documents whose exchange with the peer has failed. */
 final class Backoffs {
   private static final int DOCUMENTS_MAX = 1_024;
   private static final long FIRST_DELAY = 5 * ExchangeTimers.SECOND;
   private static final long DELAY_MAX = 600 * ExchangeTimers.SECOND;
 
-  /** Longest delay after a failure that loss, or a peer that cannot just now, may have caused. */
+  /**
+   * The maximum delay after a failure that message loss or a temporarily busy peer may have caused.
+   */
   private static final long DELAY_UNLUCKY_MAX = 10 * ExchangeTimers.SECOND;
 
   private record Failures(int count, long until) {}
 
   private final Map<DocumentId, Failures> failures = new LatestMap<>(DOCUMENTS_MAX);
 
-  /** Notes a failure; returns when the next attempt may be made. */
+  /** Records a failure and returns the earliest time of the next attempt. */
   long failed(DocumentId document, boolean isPeersFault, long now) {
     int count = failures.getOrDefault(document, new Failures(0, now)).count() + 1;
     long most = isPeersFault ? DELAY_MAX : DELAY_UNLUCKY_MAX;
@@ -31,7 +33,9 @@ final class Backoffs {
     failures.remove(document);
   }
 
-  /** Returns when the document may be tried: {@code now} or later. */
+  /**
+   * Returns the earliest time at which the document may be synced, which is {@code now} or later.
+   */
   long notBefore(DocumentId document, long now) {
     return Math.max(now, failures.getOrDefault(document, new Failures(0, now)).until());
   }

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Blocks that are with the intake, and what waits for the result. */
+/** Tracks the deliveries of blocks that the driver is validating and storing. */
 final class Deliveries {
   /**
-   * One delivery.
+   * A delivery whose result is pending.
    *
    * @param scope the scope of the document
    * @param document the document
-   * @param origin how the blocks came
-   * @param xid the exchange they came in; 0 if in none
-   * @param pack index of the pack in it; -1 if it is not one of the exchange's own
-   * @param charge what is given back to the peer afterwards
+   * @param origin the way in which the blocks arrived
+   * @param xid the id of the exchange in which the blocks arrived; 0 if there is none
+   * @param pack the index of the pack in the exchange; -1 if the pack is not part of the exchange
+   * @param charge the credit that is returned to the peer afterwards
    */
   record UnderWay(
       SharedScope scope,
@@ -41,7 +41,7 @@ final class Deliveries {
     this.context = context;
   }
 
-  /** Blocks are to be judged. */
+  /** Passes blocks to the driver for validation and storage. */
   void begin(UnderWay delivery, Optional<DocumentName> name, List<PackRecord> records) {
     long number = nextNumber++;
     delivery.charge().hold();
@@ -66,14 +66,14 @@ final class Deliveries {
   }
 
   /**
-   * A result came.
+   * Completes a delivery whose result has arrived.
    *
-   * @throws IllegalArgumentException if no delivery of that number is under way
+   * @throws IllegalArgumentException if no delivery with that number is pending
    */
   UnderWay end(long number) {
     UnderWay delivery = underWay.remove(number);
     if (delivery == null) {
-      throw new IllegalArgumentException("no delivery " + number + " is under way");
+      throw new IllegalArgumentException("no delivery " + number + " is pending");
     }
     delivery.scope().workEnds();
     delivery.charge().release();

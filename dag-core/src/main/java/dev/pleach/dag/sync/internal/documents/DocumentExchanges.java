@@ -36,12 +36,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** All exchanges of documents of one session, and what is pushed beside them. */
+/** Coordinates all document exchanges and pushes of one session. */
 public final class DocumentExchanges {
-  /** Most exchanges open at a time with one peer, whoever opened them. */
+  /** The maximum number of open exchanges with one peer, regardless of the initiator. */
   public static final int OPEN_MAX = 256;
 
-  /** Most of them that this side may open; the rest is left to the peer. */
+  /** The maximum number of exchanges that this side may open. The rest is reserved for the peer. */
   private static final int OWN_OPEN_MAX = 128;
 
   private static final long COALESCE_MIN = 50_000_000L;
@@ -60,7 +60,7 @@ public final class DocumentExchanges {
   private final Backoffs backoffs = new Backoffs();
   private final Questions questions = new Questions();
 
-  /** Open exchanges by document and by the numbers that they have had lately. */
+  /** The open exchanges, indexed by document and by their recent ids. */
   private final Map<DocumentId, OpenExchange> byDocument = new HashMap<>();
 
   private final Map<Long, OpenExchange> byXid = new HashMap<>();
@@ -87,7 +87,7 @@ public final class DocumentExchanges {
     return byDocument.size();
   }
 
-  /** Returns how many documents are open or wait; one that does so twice counts twice. */
+  /** Returns the number of documents that are open or queued, counting each occurrence. */
   public int unsettledCount() {
     return byDocument.size() + wishes.size() + newDocuments.size();
   }
@@ -96,20 +96,20 @@ public final class DocumentExchanges {
     return unsettledCount() == 0 && deliveries.isEmpty();
   }
 
-  /** Opens the document after the short while in which further reasons are gathered. */
+  /** Schedules an exchange of the document after a short delay that coalesces further requests. */
   public void wish(DocumentId document) {
     long spread = Long.remainderUnsigned(context.random().getAsLong(), COALESCE_SPAN);
     wish(document, COALESCE_MIN + spread);
   }
 
-  /** Opens the document as soon as there is room. */
+  /** Schedules an exchange of the document as soon as the limits allow it. */
   public void wishNow(DocumentId document) {
     wish(document, 0);
   }
 
   private void wish(DocumentId document, long delay) {
     if (byDocument.containsKey(document)) {
-      return; // the exchange that is open finds out the same
+      return; // the open exchange finds the same difference
     }
     Optional<SharedScope> scope = scopes.sharedScopeOf(document);
     long at = backoffs.notBefore(document, context.now() + delay);
@@ -123,7 +123,7 @@ public final class DocumentExchanges {
     newDocuments.add(scope, document);
   }
 
-  /** Pushes what is newer than a state that the peer has shown, told under this key. */
+  /** Pushes the blocks that are newer than the peer's state, which is hashed under the key. */
   public void pushNewer(SharedScope scope, DocumentId document, StateKey key, long state8) {
     if (!byDocument.containsKey(document)) {
       newDocuments.addNewer(scope, document, key, state8);
@@ -138,14 +138,12 @@ public final class DocumentExchanges {
     return OpenExchange.isEnough(byDocument.values(), context.outbox());
   }
 
-  /**
-   * Returns when {@link #openWished} is due; without room it is not, since room comes by inputs.
-   */
+  /** Returns when {@link #openWished} is due. At capacity, only an input can make it due. */
   public long wishAt() {
     return mayOpen() ? wishes.nextAt() : Long.MAX_VALUE;
   }
 
-  /** Opens the documents whose time has come, as far as there is room. */
+  /** Opens the exchanges of the documents that are due, as far as the limits allow. */
   public void openWished() {
     while (wishes.size() > 0 && mayOpen()) {
       Optional<DocumentId> next = wishes.take(context.now());
@@ -198,9 +196,9 @@ public final class DocumentExchanges {
     return open;
   }
 
-  // ---- what arrives ----
+  // ---- incoming messages ----
 
-  /** Returns the exchange that a number belongs to. */
+  /** Returns the exchange with the given id. */
   public Optional<Exchange> exchange(long xid) {
     return Optional.ofNullable(byXid.get(xid)).map(open -> open.exchange);
   }
@@ -213,7 +211,7 @@ public final class DocumentExchanges {
     OpenExchange open = byDocument.get(message.document());
     boolean isOwnNumber = !context.isPeersXid(message.xid());
     if (isOwnNumber && (open == null || open.exchange.xid() != message.xid())) {
-      context.faults().strange("opens an exchange under a number of ours");
+      context.faults().strange("opens an exchange with an id that is reserved for this side");
       return;
     }
     if (scope.isEmpty()) {
@@ -242,7 +240,7 @@ public final class DocumentExchanges {
     step(one, () -> one.exchange.message(message, context.now()), Optional.of(charge));
   }
 
-  /** Answers openings that have waited until less was held for the peer. */
+  /** Answers the DOC_OPEN requests that were deferred until the peer's memory use dropped. */
   private void answerWaiting() {
     while (!openings.isEmpty() && byDocument.size() < OPEN_MAX && !isLoaded()) {
       openings.next(context.now()).ifPresent(this::answer);
@@ -259,7 +257,7 @@ public final class DocumentExchanges {
     opening.charge().release();
   }
 
-  /** Handles requests that waited while much was still to be sent, once that has gone. */
+  /** Handles the requests that were deferred until the exchange's send backlog was drained. */
   private void goOn(OpenExchange open) {
     while (!open.waiting.isEmpty() && !open.exchange.isFull()) {
       OpenExchange.Heard heard = open.waiting.removeFirst();
@@ -271,7 +269,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** A message of an exchange that is open, or was. */
+  /** Handles a message of an open or recently closed exchange. */
   public void message(Message message, Charge charge) {
     OpenExchange open = byXid.get(message.xid());
     if (open == null) {
@@ -290,7 +288,7 @@ public final class DocumentExchanges {
     step(open, () -> open.exchange.message(message, context.now()), Optional.of(charge));
   }
 
-  /** A last word after the end: heads that are not known here are worth a new exchange. */
+  /** Handles a DONE for a closed exchange. Unknown heads cause a new exchange. */
   private void late(Message message) {
     Optional<DocumentId> document = ended.document(message.xid());
     Optional<DocumentView> view = document.flatMap(this::viewOf);
@@ -315,7 +313,7 @@ public final class DocumentExchanges {
         .flatMap(scope -> scope.document(document));
   }
 
-  /** The peer ended an exchange; returns false if the number is not of a document's. */
+  /** Handles a RESET. Returns false if the id does not belong to a document exchange. */
   public boolean wasReset(Message.Reset reset) {
     OpenExchange open = byXid.get(reset.xid());
     if (open == null) {
@@ -335,7 +333,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** A pack of an exchange that begins with it, or of none. */
+  /** Handles a pack that starts a new exchange or belongs to no exchange. */
   private void packOfOther(Message.Pack pack, DocumentId document, Charge charge) {
     Optional<Places.Place> place = places.of(document, pack.intro(), pack.xid());
     Optional<List<PackRecord>> records =
@@ -387,7 +385,7 @@ public final class DocumentExchanges {
         records);
   }
 
-  // ---- what happened here ----
+  // ---- local events ----
 
   public void stored(DeliveryResult result) {
     Deliveries.UnderWay ended = deliveries.end(result.number());
@@ -440,7 +438,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** Pushes that waited for the exchange go out, except what it sends anyhow. */
+  /** Sends the pushes that waited for the exchange, except for blocks that the exchange sends. */
   private void releaseHeld(OpenExchange open) {
     DocumentId document = open.exchange.document();
     if (!pushes.isHolding(document) || open.exchange.holdsPushes()) {
@@ -459,7 +457,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** Returns when {@link #retry} is due. */
+  /** Returns the time at which {@link #retry} must be called. */
   public long retryAt() {
     long next = Long.MAX_VALUE;
     for (OpenExchange open : byDocument.values()) {
@@ -468,7 +466,7 @@ public final class DocumentExchanges {
     return next;
   }
 
-  /** Asks again in exchanges that have waited for long enough, or gives them up. */
+  /** Retries or abandons the exchanges whose deadline has passed. */
   public void retry(boolean isBusy) {
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       boolean isSlow = isBusy || questions.isStillToCome(open.question, context.now());
@@ -478,7 +476,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** Does, after each input and each frame, what it has made possible. */
+  /** Performs the work that the last input or sent frame has made possible. */
   public void settle() {
     openWished();
     for (OpenExchange open : List.copyOf(byDocument.values())) {
@@ -492,7 +490,7 @@ public final class DocumentExchanges {
     answerWaiting();
   }
 
-  /** The peer takes nothing: all that is under way for it ends, and begins anew once it does. */
+  /** Drops all work because the peer is not reading. Sync restarts when the peer reads again. */
   public void suspend() {
     openings.clear();
     wishes.clear();
@@ -503,7 +501,7 @@ public final class DocumentExchanges {
     }
   }
 
-  /** Ends what is under way in scopes that are not shared any more. */
+  /** Ends the exchanges in scopes that are no longer shared. */
   public void dropUnshared() {
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       if (!scopes.isShared(open.scope)) {
@@ -515,7 +513,7 @@ public final class DocumentExchanges {
 
   // ---- effects ----
 
-  /** Lets an exchange take an event; if its document cannot be read here, it ends. */
+  /** Passes an event to an exchange, and ends the exchange if its document is unreadable. */
   private void step(
       OpenExchange open, Supplier<List<ExchangeEffect>> event, Optional<Charge> charge) {
     List<ExchangeEffect> effects;

@@ -8,7 +8,7 @@ import dev.pleach.dag.sync.internal.session.LatestMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Exchanges that ended lately, by every number that they had: a last word may still come. */
+/** Retains recently ended exchanges under all their ids, because a DONE may still arrive. */
 final class EndedExchanges {
   private static final int ENDED_MAX = 256;
 
@@ -28,11 +28,11 @@ final class EndedExchanges {
     return Optional.ofNullable(byXid.get(xid)).map(Ended::document);
   }
 
-  /** Returns what the two had told each other, the last word with it. */
+  /** Applies a late DONE and returns the heads that both sides have announced. */
   AnnouncedHeads heads(Message.Done lastWord) {
     Ended one = byXid.get(lastWord.xid());
     if (one == null) {
-      throw new IllegalArgumentException("no exchange " + lastWord.xid() + " has ended lately");
+      throw new IllegalArgumentException("no exchange " + lastWord.xid() + " has ended recently");
     }
     one.heads().heardIn(lastWord);
     one.heads().forgetLists();

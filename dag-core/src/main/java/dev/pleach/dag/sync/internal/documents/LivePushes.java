@@ -22,21 +22,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * New blocks that are pushed as they come, and those that wait for an exchange of their document.
+ * Pushes new blocks to the peer as they are written, and defers blocks while an exchange of their
+ * document is open.
  */
 final class LivePushes {
-  /** Most bytes of blocks in one push; more is left to an exchange. */
+  /** The maximum total size of the blocks in one push. An exchange transfers anything larger. */
   static final int PUSH_BYTES_MAX = 65_536;
 
-  /** Most bytes of pushes that wait for credit. */
+  /** The maximum total size of the pushes that wait for credit. */
   static final long QUEUED_BYTES_MAX = 1 << 20;
 
-  /** Most blocks of a document that wait for its exchange. */
+  /** The maximum number of blocks of a document that are deferred during its exchange. */
   static final int HELD_MAX = 1_024;
 
   /**
-   * Documents that the peer is remembered to know: the latest, for each of thousands of peers. A
-   * push of another costs an intro more.
+   * The number of most recent documents that are recorded as known to the peer. The number is small
+   * because there can be thousands of peers. Pushing any other document costs an additional intro.
    */
   private static final int KNOWN_MAX = 256;
 
@@ -48,12 +49,12 @@ final class LivePushes {
     this.context = context;
   }
 
-  /** The peer has shown that it knows the document, or is told by what is sent now. */
+  /** Records that the peer knows the document, or will know it from the message being sent. */
   void peerKnows(DocumentId document) {
     known.put(document, true);
   }
 
-  /** Holds blocks until {@link #takeHeld}. Returns false if there are too many. */
+  /** Defers blocks until {@link #takeHeld} is called. Returns false if there are too many. */
   boolean hold(DocumentId document, List<SignedBlock> blocks) {
     List<Cid> waiting = held.computeIfAbsent(document, any -> new ArrayList<>());
     if (waiting.size() + blocks.size() > HELD_MAX) {
@@ -76,7 +77,7 @@ final class LivePushes {
     return waiting == null ? List.of() : waiting;
   }
 
-  /** Queues a push; returns false if the blocks are better sent by an exchange. */
+  /** Queues a push. Returns false if an exchange should send the blocks instead. */
   boolean push(SharedScope scope, DocumentView view, List<SignedBlock> blocks) {
     int bytes = blocks.stream().mapToInt(signed -> signed.block().length()).sum();
     boolean isTooMuch =

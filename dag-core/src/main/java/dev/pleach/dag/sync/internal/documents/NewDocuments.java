@@ -23,16 +23,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Pushes unasked what the peer is known to lack. A document that it does not know goes whole: in a
- * single pack where it fits, else in an exchange of its own. Of a document whose older state it has
- * shown it gets the newer blocks in a pack; where they are too many, an exchange is opened.
+ * Pushes documents and blocks that the peer is known to lack. A document that is unknown to the
+ * peer is sent completely: in a single pack if it fits, and otherwise in its own exchange. If the
+ * peer has an older state of a document, the newer blocks are sent in one pack; if there are too
+ * many, an exchange is opened.
  */
 final class NewDocuments implements BulkSource {
 
-  /** Documents of one truncated name that are pushed; so many can only be made on purpose. */
+  /**
+   * The maximum number of pushed documents with the same id prefix. So many collisions can only be
+   * constructed deliberately.
+   */
   private static final int CLASHING_MAX = 16;
 
-  /** A further document of a truncated name. */
+  /** An additional document with the same id prefix as a queue entry. */
   private record Clashing(PushQueue.Entry entry, DocumentId document) {}
 
   private final SessionContext context;
@@ -44,9 +48,11 @@ final class NewDocuments implements BulkSource {
   private final Deque<Clashing> clashing = new ArrayDeque<>();
 
   /**
-   * @param hasRoom true while a further exchange may be opened
-   * @param pushInExchange pushes a document that does not fit a pack
-   * @param open opens a document of which the newer blocks do not
+   * Creates a pusher with an empty queue.
+   *
+   * @param hasRoom returns true while another exchange may be opened
+   * @param pushInExchange pushes a document that does not fit into one pack
+   * @param open opens the exchange of a document whose newer blocks do not fit into one pack
    */
   NewDocuments(
       SessionContext context,
@@ -67,12 +73,12 @@ final class NewDocuments implements BulkSource {
     }
   }
 
-  /** Adds a document of which the peer has the state {@code state8}, told under {@code key}. */
+  /** Queues a document of which the peer has the state {@code state8}, hashed under {@code key}. */
   void addNewer(SharedScope scope, DocumentId document, StateKey key, long state8) {
     if (scope.sends()) {
       add(scope, Optional.of(key), document, state8);
     } else {
-      open.accept(document); // the peer may have what is not here
+      open.accept(document); // the peer may have blocks that are missing locally
     }
   }
 
@@ -91,7 +97,7 @@ final class NewDocuments implements BulkSource {
     return queue.isEmpty() && clashing.isEmpty();
   }
 
-  /** Forgets what waits. */
+  /** Discards all queued documents. */
   void clear() {
     clashing.clear();
     while (!queue.isEmpty()) {
@@ -139,7 +145,7 @@ final class NewDocuments implements BulkSource {
                   entry.kind().key().isPresent() || entry.kind().scope().mayPushWhole(view, now))
           .flatMap(view -> push(entry, view));
     } catch (UnreadableDocumentException e) {
-      return Optional.empty(); // it is not here, as far as the peer is concerned
+      return Optional.empty(); // to the peer, the document does not exist
     }
   }
 

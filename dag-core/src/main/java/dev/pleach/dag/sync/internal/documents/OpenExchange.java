@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** An exchange with its place in the session. */
+/** An open document exchange together with the state that the session stores for it. */
 final class OpenExchange {
-  /** Most bytes held for the peer before nothing more is begun for it. */
+  /** The memory use for the peer, in bytes, above which no further exchange is started. */
   static final long HELD_BYTES_MAX = 2 << 20;
 
-  /** The same if the peer has left this side without credit. */
+  /** The lower memory limit that applies while the peer grants no credit. */
   static final long HELD_BYTES_CLOSED = 1 << 19;
 
-  /** Most numbers of an exchange that are known; whoever opens it anew adds one each time. */
+  /** The maximum number of ids retained for an exchange. Each reopening adds an id. */
   static final int XIDS_MAX = 64;
 
   final DocumentExchange exchange;
@@ -33,22 +33,22 @@ final class OpenExchange {
   final Delivery.Origin origin;
   final Optional<DocumentName> name;
 
-  /** Its numbers, the present one last. */
+  /** The ids of the exchange, with the current id last. */
   final Set<Long> xids = new LinkedHashSet<>();
 
-  /** Requests of the peer that wait while much is still to be sent; their credit waits too. */
+  /** The peer's requests that are deferred during a large send backlog, along with their credit. */
   final Deque<Heard> waiting = new ArrayDeque<>();
 
-  /** The credit of its present number. */
+  /** The credit of the current exchange id. */
   ExchangeCredit credit;
 
-  /** The number of the question in it that was asked last. */
+  /** The sequence number of the last request that was sent in this exchange. */
   long question;
 
   boolean isWishedAgain;
   long openedAt = Long.MIN_VALUE;
 
-  /** A message that waits, and what is given back once it is dealt with. */
+  /** A deferred message, and the credit that is returned after the message is handled. */
   record Heard(Message message, Charge charge) {}
 
   OpenExchange(
@@ -63,13 +63,13 @@ final class OpenExchange {
     this.credit = exchange.credit();
   }
 
-  /** Blocks of it on their way to the store. */
+  /** Creates the pending delivery for blocks of this exchange. */
   Deliveries.UnderWay underWay(ExchangeEffect.Deliver deliver, Charge charge) {
     return new Deliveries.UnderWay(
         scope, exchange.document(), origin, deliver.xid(), deliver.pack(), charge);
   }
 
-  /** Takes out a number so old that nothing of an honest peer comes under it any more. */
+  /** Removes and returns the oldest id if it is so old that an honest peer no longer uses it. */
   Optional<Long> outdated() {
     Optional<Long> oldest =
         xids.size() > XIDS_MAX ? Optional.of(xids.iterator().next()) : Optional.empty();
@@ -78,8 +78,8 @@ final class OpenExchange {
   }
 
   /**
-   * Returns how long the answer to the own first opening took, though it was opened anew meanwhile;
-   * empty for anything else.
+   * Returns the round-trip time if the message answers the first local DOC_OPEN, even if the
+   * exchange was reopened in the meantime. Returns empty for any other message.
    */
   OptionalLong roundTrip(long xid, long now) {
     boolean isFirstAnswer =
@@ -90,7 +90,8 @@ final class OpenExchange {
   }
 
   /**
-   * True if so much is held for the peer, in open exchanges and what waits, that no more is begun.
+   * Returns true if the open exchanges and the outbox use so much memory that no further exchange
+   * may be started.
    */
   static boolean isEnough(Collection<OpenExchange> all, Outbox outbox) {
     long bytes = outbox.bytes();

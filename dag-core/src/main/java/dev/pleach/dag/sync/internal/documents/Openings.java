@@ -9,23 +9,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Openings of the peer that wait until less is held for it, the last one of each document. Their
- * credit waits with them, so there is little of it.
+ * Queues the peer's DOC_OPEN requests, the latest for each document, until the memory use for the
+ * peer drops. The credit for a queued request is withheld, which keeps the queue small.
  */
 public final class Openings {
-  /** Most bytes of openings that wait: a part of the window, so that it never closes on them. */
+  /**
+   * The maximum total size of the queued requests. The limit is only a fraction of the receive
+   * window, so the queued requests never exhaust the window.
+   */
   static final long BYTES_MAX = 1 << 18;
 
-  /** Longest wait of an opening; the peer has given up long before. */
+  /** The maximum time that a request stays queued. The peer has given up long before. */
   private static final long WAIT_MAX = ExchangeTimers.PROGRESS_MAX;
 
-  /** An opening, and what is given back once it is dealt with. */
+  /** A queued DOC_OPEN, and the credit that is returned after the request is handled. */
   record Opening(Message.DocOpen message, Charge charge, long since) {}
 
   private final Map<DocumentId, Opening> waiting = new LinkedHashMap<>();
   private long bytes;
 
-  /** Adds an opening, instead of an earlier one of its document. Returns false for want of room. */
+  /**
+   * Queues a request, replacing an earlier one for its document. Returns false if the queue is
+   * full.
+   */
   boolean add(Message.DocOpen message, Charge charge, long now) {
     take(message.document()).ifPresent(older -> older.charge().release());
     if (bytes + charge.bytes() > BYTES_MAX || waiting.size() == DocumentExchanges.OPEN_MAX) {
@@ -47,7 +53,7 @@ public final class Openings {
     return waiting.isEmpty();
   }
 
-  /** Takes the oldest one that is not too old. */
+  /** Removes and returns the oldest request that has not expired. */
   Optional<Opening> next(long now) {
     while (!waiting.isEmpty()) {
       Optional<Opening> oldest = take(waiting.keySet().iterator().next());

@@ -17,15 +17,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Recognises what a peer holds of a document by its state: if that is all but the last few blocks
- * in topological order, the peer is merely behind and lacks exactly these. Nothing is remembered
- * for it: the newest blocks are taken away one by one, and the heads that remain are hashed.
+ * Determines whether a peer's state hash matches an earlier state of the local document. If the
+ * peer has all but the last few blocks in topological order, the peer is only behind and lacks
+ * exactly those blocks. The search needs no stored history: it removes the newest blocks one at a
+ * time and hashes the remaining heads.
  */
 public final class PastState {
-  /** Most blocks that are taken away. */
+  /** The maximum number of blocks that are removed. */
   public static final int BLOCKS_MAX = 64;
 
-  /** Most blocks looked at, for each that may be taken away. */
+  /** The maximum number of blocks that are visited for each block that may be removed. */
   private static final int LOOKS_EACH = 4;
 
   private final DocumentView view;
@@ -34,7 +35,7 @@ public final class PastState {
       new PriorityQueue<>(BlockHeader.TOPOLOGICAL.reversed());
   private final Set<Cid> queued = new HashSet<>();
 
-  /** The newest blocks, the last one first. */
+  /** The visited blocks, newest first. */
   private final List<BlockHeader> newest = new ArrayList<>();
 
   private final Set<Cid> met = new HashSet<>();
@@ -55,8 +56,8 @@ public final class PastState {
   }
 
   /**
-   * Returns the blocks that whoever holds this state of the document lacks, the newest first, or
-   * empty if the state is not recognised.
+   * Returns the blocks that a peer with the given state lacks, newest first, or empty if the state
+   * is not recognised.
    */
   static Optional<List<BlockHeader>> lackedBy(DocumentView view, StateKey key, long state8) {
     PastState past = new PastState(view, BLOCKS_MAX);
@@ -66,15 +67,17 @@ public final class PastState {
   }
 
   /**
-   * True if whoever holds this state of the document lacks just its newest blocks.
+   * Returns true if a peer with the given state lacks only the newest blocks of the document.
    *
-   * @param blocksMax how many these may be, {@link #BLOCKS_MAX} at most
+   * @param blocksMax the maximum number of lacking blocks, at most {@link #BLOCKS_MAX}
    */
   public static boolean isBehind(DocumentView view, StateKey key, long state8, int blocksMax) {
     return new PastState(view, blocksMax).find(key, state8);
   }
 
-  /** Takes the newest blocks away until this state remains; returns false if it does not. */
+  /**
+   * Removes the newest blocks until the given state remains. Returns false if it is not reached.
+   */
   private boolean find(StateKey key, long state8) {
     TreeSet<Cid> heads = new TreeSet<>(view.heads().heads());
     if (key.state8(view.heads()) == state8) {
@@ -99,7 +102,7 @@ public final class PastState {
     return false;
   }
 
-  /** Looks further until a block was met, and so all that name it. */
+  /** Continues the traversal until the block, and thus every block that links to it, is visited. */
   private boolean lookAt(Cid cid) {
     boolean hasMore = true;
     while (hasMore && !met.contains(cid)) {
@@ -108,7 +111,10 @@ public final class PastState {
     return met.contains(cid);
   }
 
-  /** Makes sure that the block of this number, from the newest on, was met. */
+  /**
+   * Continues the traversal until the block with the given index, counted from the newest, is
+   * visited.
+   */
   private boolean look(int number) {
     while (newest.size() <= number && newest.size() < LOOKS_EACH * blocksMax && !queue.isEmpty()) {
       BlockHeader next = queue.remove();

@@ -13,7 +13,7 @@ import dev.pleach.dag.sync.internal.session.SharedScopes;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out where blocks that a peer sends belong, and reads them. */
+/** Resolves the scope and document of the blocks that a peer sends, and decodes the blocks. */
 final class Places {
   private final SessionContext context;
   private final SharedScopes scopes;
@@ -23,10 +23,12 @@ final class Places {
     this.scopes = scopes;
   }
 
-  /** The scope that blocks belong to, and the document's name if it is not known here. */
+  /** The scope that blocks belong to, and the name of the document if it is unknown locally. */
   record Place(SharedScope scope, Optional<DocumentName> name) {}
 
-  /** Returns the place; empty if there is none, which the peer is told. */
+  /**
+   * Returns the destination of the blocks. If there is none, notifies the peer and returns empty.
+   */
   Optional<Place> of(DocumentId document, Optional<Message.Intro> intro, long xid) {
     Optional<Place> place = find(document, intro, xid);
     if (place.isEmpty() || place.get().scope().takes()) {
@@ -59,7 +61,7 @@ final class Places {
     return Optional.of(new Place(scope.get(), Optional.of(name)));
   }
 
-  /** Returns the records; empty if they cannot be read, which the peer is told. */
+  /** Decodes the records. If they cannot be decoded, notifies the peer and returns empty. */
   Optional<List<PackRecord>> records(PackBody content, DocumentId document, long xid) {
     if (!content.isSpoken()) {
       context.err(ErrorCode.UNSUPPORTED, xid, "encoding " + content.enc());

@@ -8,37 +8,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Documents that wait to be pushed, first in, first out, 20 bytes each: a newcomer lacks all there
- * are.
+ * A FIFO queue of documents to push. An entry takes only 20 bytes, because a new replica lacks
+ * every document.
  */
 final class PushQueue {
-  /** Most documents that wait; more are left to the next comparison of scopes. */
+  /** The maximum queue length. Further documents are left to the next scope comparison. */
   static final int QUEUED_MAX = 1 << 19;
 
   private static final int LENGTH_FIRST = 64;
 
   /**
-   * The part of a document that is pushed.
+   * The scope and the type of a push, which many entries share.
    *
-   * @param scope the scope that it is in
-   * @param key under which the state that the peer has is told; empty if it has nothing of it
+   * @param scope the scope that contains the document
+   * @param key the key under which the peer's state is hashed; empty if the peer lacks the document
+   *     entirely
    */
   record Kind(SharedScope scope, Optional<StateKey> key) {}
 
-  /** A document by its truncated name, with the state that the peer has. */
+  /** The id prefix of a document, with the state that the peer has. */
   record Entry(Kind kind, long doc8, long state8) {}
 
   private long[] doc8s = new long[LENGTH_FIRST];
   private long[] state8s = new long[LENGTH_FIRST];
   private int[] kinds = new int[LENGTH_FIRST];
 
-  /** The kinds that entries name, until the queue is empty. */
+  /** The distinct kinds that the entries refer to. The list is cleared when the queue is empty. */
   private final List<Kind> named = new ArrayList<>();
 
   private int first;
   private int size;
 
-  /** Returns false if there is no room. */
+  /** Appends an entry. Returns false if the queue is full. */
   boolean add(Kind kind, long doc8, long state8) {
     if (size == QUEUED_MAX) {
       return false;
@@ -88,13 +89,13 @@ final class PushQueue {
   }
 
   /**
-   * Takes the first one.
+   * Removes and returns the first entry.
    *
-   * @throws IllegalStateException if there is none
+   * @throws IllegalStateException if the queue is empty
    */
   Entry remove() {
     if (size == 0) {
-      throw new IllegalStateException("nothing waits");
+      throw new IllegalStateException("the queue is empty");
     }
     Entry entry = new Entry(named.get(kinds[first]), doc8s[first], state8s[first]);
     first = (first + 1) % doc8s.length;

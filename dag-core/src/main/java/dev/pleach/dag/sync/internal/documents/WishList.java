@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Documents that are to be synced, each once, at a time or as soon as there is room. */
+/** A queue of documents to sync, ordered by due time. Each document is queued at most once. */
 final class WishList {
-  /** Most documents that wait; more are left to the next comparison of scopes. */
+  /** The maximum queue length. Further documents are left to the next scope comparison. */
   static final int WISHES_MAX = 1 << 14;
 
   private record Wish(DocumentId document, long at, long number) {}
@@ -19,7 +19,7 @@ final class WishList {
       new TreeSet<>(Comparator.comparingLong(Wish::at).thenComparingLong(Wish::number));
   private long nextNumber;
 
-  /** Adds a wish; an earlier time for the same document stands. Returns true if it is a new one. */
+  /** Queues a document, unless it is already due earlier. Returns true if it was newly added. */
   boolean add(DocumentId document, long at) {
     Wish before = byDocument.get(document);
     if (before != null && before.at() <= at || isFull()) {
@@ -48,7 +48,7 @@ final class WishList {
     }
   }
 
-  /** Takes the document whose time came first. */
+  /** Removes and returns the document that has been due longest, or empty if none is due. */
   Optional<DocumentId> take(long now) {
     if (nextAt() > now) {
       return Optional.empty();
@@ -58,7 +58,7 @@ final class WishList {
     return Optional.of(next);
   }
 
-  /** Returns when the next time comes, or the greatest long. */
+  /** Returns the earliest due time, or {@code Long.MAX_VALUE} if the queue is empty. */
   long nextAt() {
     return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().at();
   }

@@ -1,2 +1,2 @@
-/** All documents of a session: what is exchanged, pushed, delivered and tried again. */
+/** Coordinates the exchanges, pushes, deliveries and retries of all documents of a session. */
 package dev.pleach.dag.sync.internal.documents;
