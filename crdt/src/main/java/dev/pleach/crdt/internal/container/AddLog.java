@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The adds of a counter or number. What one op dominates is a prefix of every chain; so adds are
- * kept chain by chain with running sums, and "all adds but those an op dominates" costs one binary
- * search per chain.
+ * Stores the increments of a counter or number. An op dominates a prefix of every chain, so the
+ * increments are stored per chain with prefix sums. The sum of all increments that an op does not
+ * dominate then costs one binary search per chain.
  */
 final class AddLog {
   private final Causality causality;
@@ -34,7 +34,7 @@ final class AddLog {
     lines.computeIfAbsent(chain, c -> new Line()).add(op, delta);
   }
 
-  /** Makes what the op dominates inert. */
+  /** Removes the increments that the op dominates. */
   void removePast(long op) {
     lines.values().forEach(line -> line.first = line.pastOf(op, causality));
     lines.values().removeIf(Line::isEmpty);
@@ -48,7 +48,7 @@ final class AddLog {
     return total;
   }
 
-  /** Sum of the adds that are not in the past of the op. */
+  /** Returns the sum of the increments that are not in the causal past of the op. */
   BigDecimal totalBeside(long op) {
     BigDecimal total = BigDecimal.ZERO;
     for (Line line : lines.values()) {
@@ -57,7 +57,7 @@ final class AddLog {
     return total;
   }
 
-  /** The add with the greatest order key; there is one. */
+  /** Returns the increment op with the greatest order key. The log must not be empty. */
   long greatest() {
     long greatest = -1;
     for (Line line : lines.values()) {
@@ -69,7 +69,10 @@ final class AddLog {
     return greatest;
   }
 
-  /** The adds of one chain, in causal order; those before {@code first} are inert. */
+  /**
+   * The increments of one chain, in causal order. The entries before {@code first} have been
+   * removed.
+   */
   private static final class Line {
     private long[] ops = new long[2];
     private BigDecimal[] sums = new BigDecimal[2];
@@ -105,7 +108,7 @@ final class AddLog {
       return index == 0 ? sums[end - 1] : sums[end - 1].subtract(sums[index - 1]);
     }
 
-    /** Index of the first add that the op does not dominate. */
+    /** Returns the index of the first increment that the op does not dominate. */
     int pastOf(long op, Causality causality) {
       int low = first;
       int high = end;

@@ -8,8 +8,8 @@ import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Ops of which none is in another's past, each with what it carries: what is left when an op takes
- * the place of everything it dominates. As wide as there are concurrent writers, usually 1.
+ * A set of mutually concurrent ops, each with an associated value. Adding an op removes all ops
+ * that the new op dominates. The size is the number of concurrent writers, which is usually 1.
  */
 class Antichain<T> {
   private final List<T> contents = new ArrayList<>(1);
@@ -19,14 +19,14 @@ class Antichain<T> {
     return copy(content -> content);
   }
 
-  /** Copies the contents too, by this function. */
+  /** Returns a copy whose values are copied with the given function. */
   Antichain<T> copy(UnaryOperator<T> copyOf) {
     Antichain<T> copy = new Antichain<>();
     fill(copy, copyOf);
     return copy;
   }
 
-  /** Puts a copy of all into an empty one. */
+  /** Copies all entries into an empty antichain. */
   final void fill(Antichain<T> copy, UnaryOperator<T> copyOf) {
     contents.forEach(content -> copy.contents.add(copyOf.apply(content)));
     copy.ops = ops.clone();
@@ -48,11 +48,14 @@ class Antichain<T> {
     return contents.get(index);
   }
 
-  /** Adds an op that no op in here dominates: it arrives after its past. */
+  /**
+   * Adds an op and removes the ops that it dominates. No existing op may dominate the new op, which
+   * is guaranteed because ops arrive in causal order.
+   */
   public void add(long op, T content, Causality causality) {
     int last = contents.size() - 1;
     if (last >= 0 && Causality.event(ops[last]) == Causality.event(op)) {
-      // The op before it in the same block has removed everything else it dominates.
+      // The previous op of the same block has already removed all other ops that this op dominates.
       ops[last] = op;
       contents.set(last, content);
       return;
@@ -66,7 +69,10 @@ class Antichain<T> {
     append(op, content);
   }
 
-  /** Adds an op that stands on an added one alone, with what the last one carries. */
+  /**
+   * Adds an op whose only direct predecessor is the already added op {@code before}, and reuses the
+   * value of the last entry.
+   */
   final void goOn(long before, long op, Causality causality) {
     int last = contents.size() - 1;
     if (ops[last] == before) {
@@ -76,7 +82,7 @@ class Antichain<T> {
     }
   }
 
-  /** Adds an op, whatever is here. */
+  /** Appends an op without removing any existing op. */
   final void append(long op, T content) {
     if (contents.size() == ops.length) {
       ops = Arrays.copyOf(ops, 2 * ops.length);
@@ -85,16 +91,17 @@ class Antichain<T> {
     contents.add(content);
   }
 
-  /** Removes what the op dominates; true if that was anything. */
+  /** Removes the ops that the given op dominates, and returns true if any op was removed. */
   final boolean removePast(long op, Causality causality) {
     return removePast(op, causality, other -> true);
   }
 
-  /** Removes those of these ops that the op dominates. */
+  /** Removes the ops that match the filter and that the given op dominates. */
   final boolean removePast(long op, Causality causality, LongPredicate ofThese) {
     int size = contents.size();
     int event = Causality.event(op);
-    // Where a crowd writes apart, nearly all have come after everything that the op stands on.
+    // With many concurrent writers, most entries are newer than all parents of the op and need no
+    // ancestry check.
     int newest = size > 2 ? causality.lastParent(event) : Integer.MAX_VALUE;
     int kept = 0;
     for (int i = 0; i < size; i++) {
@@ -114,13 +121,13 @@ class Antichain<T> {
     return kept < size;
   }
 
-  /** True if an op has both of these in its past. */
+  /** Returns true if some op in this set has both given ops in its causal past. */
   boolean anyAfter(long one, long other, Causality causality) {
     return Arrays.stream(ops, 0, size())
         .anyMatch(op -> causality.isPast(one, op) && causality.isPast(other, op));
   }
 
-  /** Index of the op with the greatest order key; -1 if there is none. */
+  /** Returns the index of the op with the greatest order key, or -1 if the set is empty. */
   int greatest(Causality causality) {
     int greatest = -1;
     for (int i = 0; i < contents.size(); i++) {
@@ -131,7 +138,7 @@ class Antichain<T> {
     return greatest;
   }
 
-  /** Indexes by order key, greatest first. */
+  /** Returns the indexes of the ops in descending order of their order keys. */
   List<Integer> ranked(Causality causality) {
     List<Integer> indexes = new ArrayList<>();
     for (int i = 0; i < contents.size(); i++) {

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Applies the ops of a block to a container and what is below it. */
+/** Applies the ops of a block to a container and its descendants. */
 public final class BlockOps {
   private final Container top;
   private final ContainerRef ref;
 
-  /** Those on other containers than this one and those below it do nothing. */
+  /**
+   * Creates an applier for the container {@code top}. Ops on containers outside its subtree are
+   * ignored.
+   */
   public BlockOps(Container top, ContainerRef ref) {
     this.top = top;
     this.ref = ref;
@@ -39,7 +42,7 @@ public final class BlockOps {
       }
       emptied.add(op);
       if (op.values().isEmpty() || op.kind() == OpKind.REMOVE) {
-        // It may delete, and what was deleted has left its place.
+        // The op may delete containers, which invalidates the cached lookups.
         found.clear();
       }
       number += op.opCount();

@@ -17,13 +17,13 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Reads the canonical state of a document again. Anything that this release does not know ends the
- * reading, and nothing is lost by that: the blocks can still be merged.
+ * Decodes the canonical state of a document into snapshot nodes. Decoding stops at any content that
+ * this release does not know. No data is lost in that case, because the blocks can still be merged.
  */
 public final class CanonicalReader {
   private CanonicalReader() {}
 
-  /** Thrown where something else stands than this release writes. */
+  /** Thrown if the input contains something that this release does not write. */
   private static final class UnknownException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -33,9 +33,10 @@ public final class CanonicalReader {
   }
 
   /**
-   * Reads a state.
+   * Decodes a state.
    *
-   * @param make makes the result of what is shown and whether anything is live
+   * @param make creates the result from the root node and a flag that is true if the document has
+   *     live content
    */
   public static <T> Optional<T> read(byte[] canonical, BiFunction<Node, Boolean, T> make) {
     if (!(DagCbor.decode(canonical, canonical.length) instanceof Decoded.Ok<Value> state)) {
@@ -77,7 +78,10 @@ public final class CanonicalReader {
     };
   }
 
-  /** Each node stands before what is in it, so from the last on all below a node is made first. */
+  /**
+   * Decodes a tree. Each node precedes its descendants, so iterating backward builds the children
+   * before their parent.
+   */
   private static Node tree(List<Value> nodes) {
     Map<Value, List<TreeItem>> children = new HashMap<>();
     for (int i = nodes.size() - 1; i >= 0; i--) {
@@ -107,7 +111,10 @@ public final class CanonicalReader {
     return slots;
   }
 
-  /** What a letter would be under that is typed behind another is for editors alone. */
+  /**
+   * Decodes a text with its marks. The marks that inserted characters would inherit are omitted,
+   * because only editors need them.
+   */
   private static Node.OfText marked(Value text, List<Value> spans) {
     return new Node.OfText(
         text(text), spans.stream().map(CanonicalReader::span).toList(), List.of());
@@ -131,7 +138,10 @@ public final class CanonicalReader {
     return new Node.OfRegister(values, -1, edited);
   }
 
-  /** Which ops have made the elements is not said: nobody edits by what was read here. */
+  /**
+   * Decodes a list. The ops that inserted the elements are unknown, which is acceptable because a
+   * decoded state is never the base of an edit.
+   */
   private static Node list(Value content, List<Value> lost) {
     List<Node.Slot> slots = slots(content);
     List<List<Node.Slot>> others = new ArrayList<>();

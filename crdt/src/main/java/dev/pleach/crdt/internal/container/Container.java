@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one container: what its ops add up to so far.
+ * The merged, mutable state of one container, which is the result of the ops applied so far.
  *
- * <p>Ops arrive after their past and never before it. So an op on its way in is dominated by
- * nothing that is here, and whatever a delete dominates is here already: a delete acts once and
- * leaves no trace.
+ * <p>Ops arrive in causal order. An incoming op is therefore never dominated by an applied op, and
+ * everything that a delete dominates has already been applied. A delete acts once and needs no
+ * tombstone.
  */
 public abstract class Container {
   private static final long UNKNOWN = -2;
@@ -24,10 +24,16 @@ public abstract class Container {
   private @Nullable Container parent;
   private @Nullable Node node;
 
-  /** What {@link #greatest} found, if nothing has changed here or below since. */
+  /**
+   * The cached result of {@link #greatest}, which is reset when this container or a descendant
+   * changes.
+   */
   private long greatest = UNKNOWN;
 
-  /** The event that cleared this, if nothing has changed here or below since; else -1. */
+  /**
+   * The event that cleared this container, or -1 if this container or a descendant has changed
+   * since.
+   */
   private int clearedBy = -1;
 
   Container(ContainerType type, Causality causality) {
@@ -36,7 +42,7 @@ public abstract class Container {
     makes = new Antichain<>();
   }
 
-  /** Copies all but the parent. */
+  /** Copies all state except the parent. */
   Container(Container original, Causality causality) {
     type = original.type;
     this.causality = causality;
@@ -63,14 +69,12 @@ public abstract class Container {
     return container;
   }
 
-  /** Puts this below a container that made it by itself. */
+  /** Sets the parent of a container that the parent constructed directly. */
   final void standIn(Container above) {
     parent = above;
   }
 
-  /**
-   * A copy of this and all below it, which asks another causality and stands below another parent.
-   */
+  /** Returns a deep copy that uses the given causality and has the given parent. */
   public final Container copy(Causality ofCopy, @Nullable Container parentOfCopy) {
     Container copy = copy(ofCopy);
     copy.parent = parentOfCopy;
@@ -102,10 +106,11 @@ public abstract class Container {
     }
   }
 
-  /** Makes all that the op dominates inert, here and below. */
+  /** Removes everything that the op dominates from this container and its descendants. */
   final void clear(long op) {
-    // The past of a block is fixed: what its first clear left, a second one leaves too. Without
-    // this a block of many deletes would walk a large container many times.
+    // The causal past of a block is fixed, so a second clear in the same block removes nothing
+    // more. Without this check, a block with many deletes would traverse a large container many
+    // times.
     int event = Causality.event(op);
     if (clearedBy != event) {
       if (causality.clears(op)) {
@@ -120,28 +125,33 @@ public abstract class Container {
   }
 
   /**
-   * Notes a clear that takes nothing, but did for those who built on it: they counted from empty.
+   * Records a clear that has no effect on the merged state. The authors of later ops may still have
+   * seen the clear, so their indexes refer to an empty container.
    */
   void passClear(long op) {}
 
-  /** True if something live is in here. */
+  /** Returns true if the container has live content. */
   public final boolean isVisible() {
     return !makes.isEmpty() || hasContent();
   }
 
-  /** True if nothing is left that could matter to a later op. */
+  /** Returns true if the container has no state that could affect a later op. */
   boolean isGone() {
     return !isVisible();
   }
 
-  /** True of what was added to something that is gone, which is worth less than any value. */
+  /**
+   * Returns true for a number that has only increments, because its base value was removed. Such a
+   * number loses against any other value.
+   */
   boolean isMereSum() {
     return false;
   }
 
-  /** The live op with the greatest order key; -1 if nothing is live. */
+  /** Returns the live op with the greatest order key, or -1 if no op is live. */
   final long greatest() {
-    // Each level asks twice, to rank and to compare: unremembered, that doubles with each level.
+    // Each level calls this method twice, to rank and to compare. Without the cache, the cost would
+    // double with each level.
     if (greatest == UNKNOWN) {
       int make = makes.greatest(causality);
       greatest = later(make < 0 ? -1 : makes.op(make), hasContent() ? greatestOwn() : -1);
@@ -165,7 +175,7 @@ public abstract class Container {
     return current;
   }
 
-  /** Forgets what was found out of this and those above, up to the root. */
+  /** Invalidates the cached results of this container and all its ancestors. */
   final void changed() {
     for (Container at = this; at != null; at = at.parent) {
       at.node = null;
@@ -176,10 +186,12 @@ public abstract class Container {
 
   public abstract Container copy(Causality ofCopy);
 
-  /** Applies an op other than make and clear; what it does not know it ignores. */
+  /** Applies an op other than make and clear. Unknown kinds are ignored. */
   abstract void applyOwn(long first, Op run);
 
-  /** Notes an op that does not count, for those who built on it: indexes count what it did. */
+  /**
+   * Records a skipped op, because the indexes of later ops that depend on it include its changes.
+   */
   void skip(long first, Op run) {}
 
   abstract void clearOwn(long op);
@@ -190,12 +202,15 @@ public abstract class Container {
 
   abstract Node build();
 
-  /** The container that is shown at a step of a path below this; nothing where none is. */
+  /** Returns the visible child container at a path step, or an empty optional if there is none. */
   public Optional<Container> shown(String step) {
     return Optional.empty();
   }
 
-  /** The child that a ref names, made on first use; nothing where there can be none. */
+  /**
+   * Returns the child that the reference identifies, and creates the child on first use. Returns an
+   * empty optional if such a child cannot exist.
+   */
   Optional<Container> child(ContainerRef ref, long op) {
     return Optional.empty();
   }

@@ -7,7 +7,7 @@ import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.dag.Value;
 import java.math.BigDecimal;
 
-/** A counter: the sum of the deltas of distinct ops. */
+/** Merges a counter, whose value is the sum of the deltas of all distinct ops. */
 final class CounterContainer extends Container {
   private final AddLog adds;
 

@@ -8,12 +8,12 @@ import dev.pleach.dag.Value;
 import java.util.Optional;
 
 /**
- * A string that was written as a value and is edited as a text. It is named by the op that wrote
- * it, and begins as what that op wrote: so nothing has to be copied into it, and two who begin to
- * edit it apart edit the same letters.
+ * Merges the text edits of a string that was written as a register value. The text is identified by
+ * the op that wrote the string, and starts with that string as its content. No op has to copy the
+ * string, and authors who start to edit the string concurrently edit the same characters.
  *
- * <p>Every edit of it is a write of its register. It knows no clear from above: what clears the
- * register takes writes, not letters.
+ * <p>Every edit counts as a write to the register. Clearing the register removes these writes, but
+ * does not delete any characters.
  */
 public final class EditedString extends Container implements RegisterContainer.Written {
   /** The op that wrote the string. */
@@ -48,7 +48,7 @@ public final class EditedString extends Container implements RegisterContainer.W
 
   @Override
   public Container copy(Causality ofCopy) {
-    throw new IllegalStateException("copied by its register");
+    throw new IllegalStateException("an edited string must be copied by its register");
   }
 
   @Override
@@ -94,7 +94,10 @@ public final class EditedString extends Container implements RegisterContainer.W
     return text.node().value();
   }
 
-  /** Returns the string that an op wrote, if it wrote one, wherever that was. */
+  /**
+   * Returns the string that an op wrote to any container, or an empty optional if the op did not
+   * write a string.
+   */
   public static Optional<String> writtenBy(long op, Causality causality) {
     return causality
         .find(op)

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the ops of one block have emptied so far. A list that a block makes where it has emptied
- * before is written <em>whole</em>: what it then inserts is one value, not so many elements.
+ * Tracks the containers that the ops of one block have cleared so far. If a block creates a list at
+ * a location that it has cleared, the list is written <em>atomically</em>: the elements that the
+ * block then inserts form one value instead of independent elements.
  */
 public final class Emptied {
   /** Containers that were cleared, and keys that were removed from a map. */
@@ -26,7 +27,7 @@ public final class Emptied {
     }
   }
 
-  /** True if the container was emptied, or one that it is in. */
+  /** Returns true if the container or one of its ancestors was cleared. */
   public boolean contains(ContainerRef container) {
     Optional<ContainerRef> at = emptied.isEmpty() ? Optional.empty() : Optional.of(container);
     while (at.isPresent() && !isEmptied(at.get())) {

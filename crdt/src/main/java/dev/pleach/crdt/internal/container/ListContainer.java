@@ -22,32 +22,36 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list. Its elements have identity (they are written, moved and hold containers), so the walker
- * with its ids is kept for good. An element's register is its child of type register, which
- * inserting and setting write. Deleting an element is final: a concurrent write to it or move of it
- * does not bring it back (delete wins).
+ * Merges a list. List elements have an identity, because they can be written, moved and contain
+ * containers, so the walker and its ids are retained permanently. The register of an element is its
+ * child of type register, which insert and set ops write. Deleting an element is final: a
+ * concurrent write or move does not restore the element (delete wins).
  *
- * <p>An id is a place. Moving an element gives it another one; it stands at that of the move with
- * the greatest order key. Places whose element stands elsewhere, and elements that lost against
- * others, are not shown, but indexes count them: so an index needs no more than the order.
+ * <p>A walker id identifies a position. Moving an element gives the element a new id, and the move
+ * with the greatest order key determines its position. Former positions of moved elements, and
+ * elements that lost a conflict, are hidden but still occupy an index. Resolving an index therefore
+ * needs only the order of the positions.
  */
 final class ListContainer extends SequenceContainer {
   private final SequenceWalker walker;
 
-  /** By id of the walker; what was deleted is gone. */
+  /** The elements by walker id. The entry of a deleted element is null. */
   private final List<@Nullable Element> elements = new ArrayList<>();
 
   private int count;
 
-  /** The last op that began to write the list whole; -1 if there is none. */
+  /** The most recent op that started an atomic write of the list, or -1 if there is none. */
   private long whole = -1;
 
-  /** The last ops below the elements. */
+  /** The latest ops on containers inside the elements. */
   private final Antichain<Boolean> visits;
 
   private boolean hasOnce;
 
-  /** What was inserted before this id is in the past of all that came later: none is apart. */
+  /**
+   * The lowest id that may be concurrent with another insertion. Elements with lower ids are in the
+   * causal past of all later insertions.
+   */
   private int apartFrom = Integer.MAX_VALUE;
 
   ListContainer(Causality causality) {
@@ -59,7 +63,7 @@ final class ListContainer extends SequenceContainer {
   private ListContainer(ListContainer original, Causality causality) {
     super(original, causality);
     walker = new SequenceWalker(original.walker, log, causality);
-    Map<Element, Element> copies = new IdentityHashMap<>(); // one that was moved is there twice
+    Map<Element, Element> copies = new IdentityHashMap<>(); // a moved element occurs more than once
     for (Element element : original.elements) {
       elements.add(
           element == null ? null : copies.computeIfAbsent(element, one -> new Element(one, this)));
@@ -99,7 +103,7 @@ final class ListContainer extends SequenceContainer {
     return id < 0 ? null : elements.get(id);
   }
 
-  /** Makes what the op's block inserts from here on one value. */
+  /** Treats all further insertions by the block of the op as one atomic array. */
   void beginWhole(long make) {
     whole = make;
   }
@@ -188,8 +192,9 @@ final class ListContainer extends SequenceContainer {
   }
 
   /**
-   * Of the arrays that were written whole, apart from each other, the one with the greatest order
-   * key shows its elements; what was inserted by itself shows unless it is there once already.
+   * Builds the snapshot node. Among concurrently written atomic arrays, only the elements of the
+   * array with the greatest order key are visible. Individually inserted elements are visible,
+   * except for insert-once elements that are duplicates.
    */
   @Override
   Node build() {
@@ -234,7 +239,7 @@ final class ListContainer extends SequenceContainer {
     return stands ? element : null;
   }
 
-  /** The arrays that are conflicts. */
+  /** Returns the ops that started the atomic arrays that lost a conflict. */
   private Set<Long> lostWholes(Ints ids) {
     if (whole < 0) {
       return Set.of();
@@ -257,9 +262,10 @@ final class ListContainer extends SequenceContainer {
   }
 
   /**
-   * True if somebody went on with two arrays that were written apart. Editors delete what they do
-   * not show first, so that one showed both, and what was made of them stays. Where a delete of the
-   * document was overruled, one of them may not have been there for that editor.
+   * Returns true if a later edit depends on both of two concurrently written arrays. An editor
+   * first deletes the elements that lost, so the editor of that edit saw both arrays, and the
+   * combined result is preserved. This reasoning fails if a delete of the document was overridden,
+   * because one of the arrays may then have been absent for that editor.
    */
   private boolean areJoined(long one, long other) {
     boolean isApart = !causality.isPast(one, other) && !causality.isPast(other, one);
@@ -268,7 +274,10 @@ final class ListContainer extends SequenceContainer {
         && (touches.anyAfter(one, other, causality) || visits.anyAfter(one, other, causality));
   }
 
-  /** What may be a twin: nothing as long as nobody has inserted apart from others. */
+  /**
+   * Collects the elements that may be duplicates. There are none unless elements were inserted
+   * concurrently.
+   */
   private Twins twins(Set<Long> lostWholes) {
     Twins twins = new Twins(causality, this::mayHaveMissed);
     for (int id = 0; hasOnce && id < elements.size(); id++) {
@@ -287,7 +296,10 @@ final class ListContainer extends SequenceContainer {
         || log.skipped().size() > 0;
   }
 
-  /** True if elements that are there may have been deleted for the author of the op. */
+  /**
+   * Returns true if elements that exist in the merged state may have been deleted in the version
+   * that the author of the op saw.
+   */
   private boolean mayHaveMissed(long op) {
     return causality.deletes().wereContested()
         || log.skipped()
@@ -312,7 +324,7 @@ final class ListContainer extends SequenceContainer {
     if (causality.counts(op)) {
       visits.add(op, true, causality);
     }
-    changed(); // a visit tells which arrays are joined, whether or not it finds what it looks for
+    changed(); // even a failed lookup may change which arrays are combined
     return ref.element()
         .flatMap(element -> causality.referred(element, op))
         .flatMap(this::element)
@@ -332,7 +344,7 @@ final class ListContainer extends SequenceContainer {
         : Optional.empty();
   }
 
-  /** One element: its register and the containers in it. */
+  /** One list element, with its register and its nested containers. */
   private static final class Element {
     private static final Node.Slot EMPTY =
         new Node.Slot(List.of(Node.empty(ContainerType.REGISTER)));
@@ -341,17 +353,20 @@ final class ListContainer extends SequenceContainer {
     private Slot slot;
     private final int id;
 
-    /** The op that inserted it, which is its name. */
+    /** The op that inserted the element, which is also the identity of the element. */
     private final long op;
 
     private long fingerprint;
 
-    /** The op that began the array it was written with; -1 if it was inserted by itself. */
+    /**
+     * The op that started the atomic array of the element, or -1 if the element was inserted
+     * individually.
+     */
     private final long whole;
 
     private final boolean isOnce;
 
-    /** The op that put it where it stands. */
+    /** The op that determines the current position of the element. */
     private long place;
 
     private boolean isDeleted;
@@ -384,14 +399,15 @@ final class ListContainer extends SequenceContainer {
       }
     }
 
-    /** Frees what is in it; former places still know it. */
+    /** Frees the content of the element. Its former positions still refer to the element. */
     void delete() {
       isDeleted = true;
       slot = new Slot();
     }
 
     /**
-     * Somebody may have cleared the register itself: then the element is there and holds nothing.
+     * Returns the snapshot of the element. If an op has cleared the register itself, the element
+     * exists but is empty.
      */
     Node.Slot node() {
       return slot.node(list.causality).orElse(EMPTY);

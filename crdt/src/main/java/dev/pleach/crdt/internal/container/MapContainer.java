@@ -18,28 +18,31 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A map. Deleting a key makes inert what the delete dominates below it and no more; what was
- * written concurrently stays and keeps the key (update-wins).
+ * Merges a map. Deleting a key removes only the content that the delete dominates. Concurrent
+ * writes are preserved and keep the key in the map (update-wins).
  */
 final class MapContainer extends Container {
-  /** After more changes than this all that is shown is put together anew. */
+  /** The number of changed keys above which the snapshot is rebuilt completely. */
   private static final int CHANGES_MAX = 64;
 
-  /** Never changed. */
+  /** The shared empty set, which is never modified. */
   private static final Antichain<Boolean> NO_WHOLES = new Antichain<>();
 
   private final SortedMap<String, Slot> slots = new TreeMap<>(Value.KEY_ORDER);
 
-  /** What was shown when somebody last asked, and the keys that may show something else now. */
+  /**
+   * The visible entries at the time of the last snapshot. The next field contains the keys that may
+   * have changed since.
+   */
   private SlotMap built = SlotMap.empty();
 
   private final Set<String> changed = new HashSet<>(4);
   private int changes;
 
-  /** What began to write the map whole and still stands; none for most maps. */
+  /** The live ops that started an atomic write of the map. The set is empty for most maps. */
   private Antichain<Boolean> wholes = NO_WHOLES;
 
-  /** What those that are conflicts have written. */
+  /** The cached content of the atomic writes that lost a conflict. */
   private Map<Long, Node.OfMap> written = Map.of();
 
   MapContainer(Causality causality) {
@@ -61,8 +64,9 @@ final class MapContainer extends Container {
   }
 
   /**
-   * Makes one value of all that the op's block writes here. Blocks without a time are of releases
-   * that joined such objects by their fields, and people have gone on with what came of it.
+   * Treats everything that the block of the op writes to this map as one atomic value. Blocks
+   * without a time are exempt. They come from releases that merged such objects field by field, and
+   * users have continued to edit the merged results.
    */
   void beginWhole(long make) {
     if (causality.counts(make) && causality.times().at(Causality.event(make)) > 0) {
@@ -167,8 +171,9 @@ final class MapContainer extends Container {
   }
 
   /**
-   * Of the objects that were written whole, apart from each other, the one with the greatest order
-   * key shows its fields; what was written by its path shows beside it.
+   * Builds the snapshot node of a map with conflicting atomic writes. Among concurrently written
+   * atomic objects, only the fields of the object with the greatest order key are visible. Fields
+   * that were written individually by path are visible as well.
    */
   private Node withoutLost() {
     List<Integer> ranked = wholes.ranked(causality);
@@ -196,7 +201,7 @@ final class MapContainer extends Container {
         hidden);
   }
 
-  /** An object as its block wrote it. */
+  /** Returns an object exactly as its block wrote it. */
   private Node.OfMap written(long make) {
     int event = Causality.event(make);
     Payload payload = (Payload) causality.events().op(event);
@@ -206,10 +211,10 @@ final class MapContainer extends Container {
     return (Node.OfMap) alone.node();
   }
 
-  /** Whatever is written below a key has found its way through here. */
+  /** Marks a key as changed. Every write below a key passes through this method. */
   private void changes(String key) {
     if (built.isEmpty()) {
-      changes = CHANGES_MAX + 1; // all of a new map is built at once
+      changes = CHANGES_MAX + 1; // a new map is built in one pass
     } else if (changes <= CHANGES_MAX && changed.add(key)) {
       changes++;
     }

@@ -18,35 +18,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a container shows, immutable. Nodes of parts that did not change are shared between
- * snapshots.
+ * An immutable snapshot of the visible state of a container. Snapshots of a document share the
+ * nodes of unchanged parts.
  */
 public sealed interface Node {
-  /** The type of the container. */
+  /** Returns the type of the container. */
   ContainerType type();
 
-  /** What is shown. */
+  /** Returns the visible value. */
   Value value();
 
-  /** What is marked in the text that is shown; none where it is none, or has no marks. */
+  /**
+   * Returns the marks of the visible text, or an empty list if the value is not a text or has no
+   * marks.
+   */
   default List<Span> spans() {
     return List.of();
   }
 
-  /** All that is live, with types: equal exactly where two containers mean the same. */
+  /**
+   * Returns all live content, including types. Two containers have equal results if and only if
+   * they are equivalent.
+   */
   Value canonical();
 
-  /** What is shown, and behind it what lost against it. */
+  /** Returns the visible value, followed by the values that lost against it. */
   default List<Value> conflicts() {
     return List.of(value());
   }
 
-  /** What was written concurrently and lost against what is shown, the strongest first. */
+  /**
+   * Returns the concurrent writes that lost against the visible value, with the highest-ranked
+   * write first.
+   */
   default List<? extends Node> losers() {
     return List.of();
   }
 
-  /** The canonical form: the number of the type, what is shown, and what is there besides. */
+  /**
+   * Builds the canonical form, which consists of the type number, the visible content and any
+   * additional content.
+   */
   private static Value tagged(ContainerType type, Value... parts) {
     List<Value> tagged = new ArrayList<>(1 + parts.length);
     tagged.add(Value.of((long) type.number()));
@@ -54,7 +66,7 @@ public sealed interface Node {
     return Value.of(tagged);
   }
 
-  /** The node of a container without content. */
+  /** Returns the node of an empty container. */
   static Node empty(ContainerType type) {
     return switch (type) {
       case MAP -> new OfMap(new TreeMap<>(Value.KEY_ORDER));
@@ -71,8 +83,8 @@ public sealed interface Node {
   }
 
   /**
-   * What a key or element shows: the visible containers at that place, of different types, greatest
-   * order key first.
+   * The visible containers under one map key or list element. The containers have different types
+   * and are sorted by descending order key.
    */
   record Slot(List<Node> candidates) {
     public Slot {
@@ -94,13 +106,13 @@ public sealed interface Node {
     }
   }
 
-  /** A map. */
+  /** The snapshot of a map. */
   final class OfMap implements Node {
     private final SortedMap<String, Slot> slots;
     private final List<OfMap> lost;
     private final Set<String> hidden;
 
-    /** Made when it is first asked for; two threads that make it at once make equal ones. */
+    /** The lazily computed value. Threads that race to compute the value produce equal results. */
     private @Nullable Value value;
 
     OfMap(SortedMap<String, Slot> slots) {
@@ -108,10 +120,11 @@ public sealed interface Node {
     }
 
     /**
-     * Makes the node of a map that several have written whole.
+     * Creates the node of a map that several authors have written atomically.
      *
-     * @param lost each object that is a conflict, greatest order key first
-     * @param hidden keys that nothing but those holds; who writes one of them takes it out first
+     * @param lost the objects that lost the conflict, by descending order key
+     * @param hidden the keys that only the losing objects contain; an editor removes such a key
+     *     before writing it
      */
     OfMap(SortedMap<String, Slot> slots, List<OfMap> lost, Set<String> hidden) {
       this.slots = slots;
@@ -154,7 +167,9 @@ public sealed interface Node {
       return lost;
     }
 
-    /** Each object once, as for arrays. */
+    /**
+     * Returns the distinct conflicting objects. As with arrays, equal objects are not a conflict.
+     */
     @Override
     public List<Value> conflicts() {
       return lost.isEmpty()
@@ -174,15 +189,18 @@ public sealed interface Node {
     }
   }
 
-  /** Why an element of a list is not shown; the indexes of ops count it all the same. */
+  /** The reason why a list element is hidden. A hidden element still occupies an index in ops. */
   enum Hidden {
-    /** It lost against another array or a twin: the next edit of the list deletes it. */
+    /**
+     * The element lost against another array or is a duplicate. The next edit of the list deletes
+     * the element.
+     */
     LOST,
-    /** It stands elsewhere, or was deleted while it was moved. */
+    /** The element has moved to another position, or was deleted concurrently with a move. */
     GONE
   }
 
-  /** A list. */
+  /** The snapshot of a list. */
   final class OfList implements Node {
     private static final Pattern INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
 
@@ -193,14 +211,14 @@ public sealed interface Node {
     private final SortedMap<Integer, Hidden> hidden;
     private final List<List<Slot>> lost;
 
-    /** As in a map. */
+    /** The lazily computed value. Threads that race to compute the value produce equal results. */
     private @Nullable Value value;
 
     /**
-     * Makes the node of a list.
+     * Creates the node of a list.
      *
-     * @param hidden elements that are not shown, by their index among all
-     * @param lost the elements of each array that lost, greatest order key first
+     * @param hidden the hidden elements, by their index among all elements
+     * @param lost the elements of each array that lost a conflict, by descending order key
      */
     OfList(
         List<Slot> slots,
@@ -217,7 +235,7 @@ public sealed interface Node {
       this.lost = lost;
     }
 
-    /** Reads a step of a path as an index; nothing if it is none. */
+    /** Parses a path step as an index. Returns an empty optional if the step is not an index. */
     public static OptionalInt index(String step) {
       return INDEX.matcher(step).matches()
           ? OptionalInt.of(Integer.parseInt(step))
@@ -232,17 +250,23 @@ public sealed interface Node {
       return slots;
     }
 
-    /** The op that inserted the element. */
+    /** Returns the op that inserted the element. */
     public long id(int index) {
       return ids[index];
     }
 
-    /** That op as all states of the document know it; 0 if it is not known. */
+    /**
+     * Returns a hash that identifies the inserting op in every state of the document, or 0 if the
+     * op is unknown.
+     */
     public long fingerprint(int index) {
       return fingerprints[index];
     }
 
-    /** True if it is known that the element was inserted by itself, not with a whole array. */
+    /**
+     * Returns true if the element is known to have been inserted individually, and not as part of
+     * an atomic array.
+     */
     public boolean standsAlone(int index) {
       return alone[index];
     }
@@ -281,7 +305,7 @@ public sealed interface Node {
           .toList();
     }
 
-    /** Each array once: who writes the same as somebody else does not contradict them. */
+    /** Returns the distinct conflicting arrays. Authors who write equal arrays do not conflict. */
     @Override
     public List<Value> conflicts() {
       return Stream.concat(Stream.of(value()), lost.stream().map(OfList::shown))
@@ -303,10 +327,11 @@ public sealed interface Node {
   }
 
   /**
-   * A text.
+   * The snapshot of a text.
    *
-   * @param spans what is marked in it; none where nothing is
-   * @param behind what would be marked of a letter that was typed right behind each letter
+   * @param spans the marks of the text, or an empty list if the text has no marks
+   * @param behind for each character, the marks that would cover a character inserted directly
+   *     after it
    */
   record OfText(String text, List<Span> spans, List<Span> behind) implements Node {
     @Override
@@ -328,17 +353,19 @@ public sealed interface Node {
   }
 
   /**
-   * A register.
+   * The snapshot of a register.
    *
-   * @param values by order key, greatest first
-   * @param writtenBy the op that set the first; -1 if there is none
-   * @param edited those that are strings that were edited since, by their index
+   * @param values the values, by descending order key
+   * @param writtenBy the op that set the first value, or -1 if there is none
+   * @param edited the strings that have been edited as texts, by their index in {@code values}
    */
   record OfRegister(List<Value> values, long writtenBy, Map<Integer, OfText> edited)
       implements Node {
     private static final OfText UNMARKED = new OfText("", List.of(), List.of());
 
-    /** The string that is shown, if it was edited. */
+    /**
+     * Returns the visible string as a text, or an empty optional if the string has not been edited.
+     */
     public Optional<OfText> text() {
       return Optional.ofNullable(edited.get(0));
     }
@@ -385,10 +412,12 @@ public sealed interface Node {
   }
 
   /**
-   * A number.
+   * The snapshot of a number.
    *
-   * @param values what it is, and what it would be had another concurrent write won
-   * @param write the fingerprint of the op that set the first; 0 if none did or it is not known
+   * @param values the visible value, followed by the values that would result if another concurrent
+   *     write had won
+   * @param write the fingerprint of the op that set the first value, or 0 if there is no such op or
+   *     it is unknown
    */
   record OfNumber(List<BigDecimal> values, long write) implements Node {
     @Override
@@ -417,9 +446,9 @@ public sealed interface Node {
     }
   }
 
-  /** A tree; what is in no other node. */
+  /** The snapshot of a tree, which consists of its top-level nodes. */
   record OfTree(List<TreeItem> top) implements Node {
-    /** Finds what a node shows by its id. */
+    /** Finds the snapshot of a tree node by its id. */
     public Optional<TreeItem> find(String id) {
       List<TreeItem> found = new ArrayList<>(1);
       TreeItem.forEach(
@@ -458,7 +487,7 @@ public sealed interface Node {
     }
   }
 
-  /** A counter. */
+  /** The snapshot of a counter. */
   record OfCounter(BigDecimal total) implements Node {
     @Override
     public ContainerType type() {
@@ -476,7 +505,7 @@ public sealed interface Node {
     }
   }
 
-  /** A set; its members in the order of their canonical bytes. */
+  /** The snapshot of a set, whose members are sorted by their canonical bytes. */
   record OfSet(List<Value> members) implements Node {
     @Override
     public ContainerType type() {

@@ -10,9 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A number: the value of the undominated write with the greatest order key (0 if there is none)
- * plus all adds that are not in the past of that write. Adds in the past of one write may stand
- * beside another, so they are kept until a delete dominates them.
+ * Merges a number. The value is the undominated write with the greatest order key (0 if there is
+ * none), plus all increments that are not in the causal past of that write. An increment in the
+ * past of one write may be concurrent with another write, so increments are retained until a delete
+ * dominates them.
  */
 final class NumberContainer extends Container {
   private final Writes<BigDecimal> writes;

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Exact arithmetic on values. Floating-point sums depend on the order of adding; exact ones do not,
- * so sums are kept exact and rounded once, when they are shown.
+ * Converts between values and exact decimal numbers. A floating-point sum depends on the order of
+ * the additions, so sums are computed exactly and are rounded only once, when they are read.
  */
 public final class Numbers {
   private static final double INT64_BOUND = 0x1p63;
@@ -18,7 +18,7 @@ public final class Numbers {
 
   private Numbers() {}
 
-  /** Returns the number a value says, or nothing if it is none. */
+  /** Returns the exact number of a value, or an empty optional if the value is not a number. */
   public static Optional<BigDecimal> exact(Value value) {
     if (value instanceof Value.Int integer) {
       return Optional.of(new BigDecimal(integer.big()));
@@ -30,7 +30,8 @@ public final class Numbers {
   }
 
   /**
-   * Returns what is shown: an integer where the number is whole and fits, else the nearest float.
+   * Returns the value that readers see: an integer if the number has no fractional part and fits
+   * into 64 bits, and the nearest float otherwise.
    */
   public static Value shown(BigDecimal exact) {
     Optional<BigInteger> whole = whole(exact);
@@ -44,7 +45,7 @@ public final class Numbers {
     return normal(Value.of(nearest));
   }
 
-  /** Returns bytes-stable form: an integer, or the exact decimal as text. */
+  /** Returns a form with a stable encoding: an integer, or the exact decimal as a string. */
   static Value canonical(BigDecimal exact) {
     Optional<BigInteger> whole = whole(exact);
     return whole.isPresent() && whole.get().bitLength() < 64
@@ -58,8 +59,8 @@ public final class Numbers {
   }
 
   /**
-   * Returns a whole float (and -0.0) as an integer: some runtimes cannot tell the two apart and
-   * would change the bytes on rewriting.
+   * Converts a float without a fractional part, including -0.0, to an integer. Some runtimes cannot
+   * distinguish the two and would change the bytes when they rewrite the value.
    */
   public static Value normal(Value value) {
     if (value instanceof Value.Float64 real
@@ -70,7 +71,10 @@ public final class Numbers {
     return value;
   }
 
-  /** Normalises the numbers in lists and maps as well; nesting was checked before. */
+  /**
+   * Normalizes numbers recursively in lists and maps. The caller must have checked the nesting
+   * depth.
+   */
   public static Value normalDeep(Value value) {
     if (value instanceof Value.ListValue list) {
       return Value.of(list.values().stream().map(Numbers::normalDeep).toList());

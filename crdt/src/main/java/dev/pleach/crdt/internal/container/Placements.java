@@ -8,18 +8,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the nodes of a tree were ever put, by order key. Each node stands where it was put last,
- * but for what would have closed a cycle: that does not count. So all replicas have the same tree.
+ * Stores all placements of the nodes of a tree, sorted by order key, and derives the parent of each
+ * node. The last placement of a node wins, except that a placement that would create a cycle has no
+ * effect. All replicas therefore derive the same tree.
  *
- * <p>What comes late is merged in once for all that has come: what follows it is undone, and done
- * again. This is the algorithm of Kleppmann, Mulligan, Gomes and Beresford: A highly-available move
- * operation for replicated trees (TPDS 2022).
+ * <p>Placements that arrive out of order are merged in one batch: the later placements are undone
+ * and then applied again. This is the algorithm of Kleppmann, Mulligan, Gomes and Beresford: A
+ * highly-available move operation for replicated trees (TPDS 2022).
  */
 final class Placements {
-  /** Nodes above one that may still be given another; a search for cycles is no longer. */
+  /** The depth limit for a node that receives a child, which also bounds the search for cycles. */
   static final int DEPTH_MAX = 256;
 
-  /** One time that a node was put somewhere. */
+  /** One op that placed a node under a parent. */
   static final class Placement {
     final long op;
     final TreeNode node;
@@ -49,7 +50,10 @@ final class Placements {
       }
     }
 
-    /** True if the node is the other or below it, or too deep to tell. */
+    /**
+     * Returns true if {@code node} is {@code other} or one of its descendants, or is too deep to
+     * check.
+     */
     private static boolean isBelow(TreeNode node, TreeNode other) {
       TreeNode at = node;
       for (int depth = 0; depth < DEPTH_MAX; depth++) {
@@ -74,7 +78,7 @@ final class Placements {
   }
 
   /**
-   * Copies all for other nodes.
+   * Copies the log for a copied set of tree nodes.
    *
    * @param copies receives the copy of each placement
    */
@@ -100,7 +104,7 @@ final class Placements {
             Objects.requireNonNull(nodes.get(one.node)),
             Objects.requireNonNull(nodes.get(one.parent)),
             one.key);
-    copy.before = copies.get(one.before); // it stands before this one in the log
+    copy.before = copies.get(one.before); // already copied, because it is earlier in the log
     copy.counts = one.counts;
     copies.put(one, copy);
     return copy;
@@ -110,7 +114,10 @@ final class Placements {
     late.add(placement);
   }
 
-  /** Takes in what was added, and returns all nodes that may stand elsewhere now. */
+  /**
+   * Merges the pending placements into the log, and returns all nodes whose position may have
+   * changed.
+   */
   List<TreeNode> settle() {
     if (late.isEmpty()) {
       return List.of();

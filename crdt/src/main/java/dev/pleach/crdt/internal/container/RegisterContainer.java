@@ -14,16 +14,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A register: the writes that no other write dominates. A string in it can be edited as a text;
- * each edit writes the register, and those of one string leave one value.
+ * Merges a register, which contains the writes that no other write dominates. A string in the
+ * register can be edited as a text. Each such edit counts as a write to the register, and all edits
+ * of one string produce a single value.
  */
 public final class RegisterContainer extends Container {
-  /** What a write leaves: a value that was set, or a string that was edited. */
+  /** The content of a write, which is either a value that was set or a string that was edited. */
   interface Written {
     Value value();
   }
 
-  /** Compares by identity: equal values that were set apart are two writes. */
+  /**
+   * A value that was set. Instances are compared by identity, because equal values that were set
+   * concurrently are separate writes.
+   */
   private static final class Plain implements Written {
     private final Value value;
 
@@ -39,7 +43,10 @@ public final class RegisterContainer extends Container {
 
   private final Writes<Written> writes;
 
-  /** By the op that wrote the string. Edits of old versions may still come in, so they stay. */
+  /**
+   * The edited strings, by the op that wrote each string. They are retained because edits of old
+   * versions may still arrive.
+   */
   private Map<Long, EditedString> strings = Map.of();
 
   RegisterContainer(Causality causality) {
@@ -82,7 +89,8 @@ public final class RegisterContainer extends Container {
   }
 
   /**
-   * The value of [time, value]. The time is for a view of the application's; no state rests on it.
+   * Extracts the value from the list [time, value]. The time is only for the application to display
+   * and does not affect the state.
    */
   static Optional<Value> timed(Value value) {
     boolean isPair =
@@ -114,7 +122,7 @@ public final class RegisterContainer extends Container {
 
   @Override
   Node build() {
-    if (writes.size() == 1 && writes.content(0) instanceof Plain only) { // nearly all
+    if (writes.size() == 1 && writes.content(0) instanceof Plain only) { // the common case
       return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
     }
     List<Integer> ranked =
@@ -143,7 +151,7 @@ public final class RegisterContainer extends Container {
         : Optional.empty();
   }
 
-  /** The string that is shown, as a text. */
+  /** Returns the visible string as a text. */
   public Optional<EditedString> text() {
     return node() instanceof Node.OfRegister shown && shown.value() instanceof Value.Text
         ? string(shown.writtenBy())

@@ -6,7 +6,10 @@ import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
 
-/** What lists and texts share: which runs there are, and which ops keep the container shown. */
+/**
+ * The base class for lists and texts, which stores the log of runs and the ops that keep the
+ * container visible.
+ */
 abstract class SequenceContainer extends Container {
   final SequenceLog log;
   final Antichain<Boolean> touches;
@@ -43,7 +46,10 @@ abstract class SequenceContainer extends Container {
     return deletes || applyContent(first, run);
   }
 
-  /** Backward the ops delete at position, position - 1, ...; those beyond either end do nothing. */
+  /**
+   * Applies a delete run. A backward run deletes at position, position - 1, and so on. Ops beyond
+   * either end of the sequence have no effect.
+   */
   final void delete(long first, int kind, int position, int length) {
     if (kind == OpKind.DELETE) {
       enter(SequenceLog.Kind.DELETE, first, position, length, "");
@@ -66,7 +72,10 @@ abstract class SequenceContainer extends Container {
     }
   }
 
-  /** An index of an old version may still come in as long as there is a history. */
+  /**
+   * Returns true only if the log is empty, because an op with an index into an old version may
+   * still arrive.
+   */
   @Override
   final boolean isGone() {
     return !isVisible() && log.size() == 0;
@@ -79,14 +88,20 @@ abstract class SequenceContainer extends Container {
   }
 
   /**
-   * Applies an insertion or whatever else the type knows; false if it does not know the kind. What
-   * does not count is applied for indexes alone.
+   * Applies an insertion or another type-specific op, and returns false if the kind is unknown. A
+   * skipped op is applied only so that later indexes can be resolved.
    */
   abstract boolean applyContent(long first, Op run);
 
-  /** Enters a run into the log and applies it; the text is that of an insertion into a text. */
+  /**
+   * Appends a run to the log and applies it. {@code text} is the inserted string if the run inserts
+   * into a text.
+   */
   abstract void enter(SequenceLog.Kind kind, long first, int position, int length, String text);
 
-  /** The live op below the elements with the greatest order key; -1 if there is none. */
+  /**
+   * Returns the live op inside the elements that has the greatest order key, or -1 if there is
+   * none.
+   */
   abstract long greatestBelow();
 }

@@ -11,11 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An add-wins set: a value is a member if some add of it is not dominated by a remove of it. The
- * graph is the causal context, so no tombstone is kept.
+ * Merges an add-wins set. A value is a member if at least one add of the value is not dominated by
+ * a remove of the value. The graph provides the causal context, so no tombstones are stored.
  */
 final class SetContainer extends Container {
-  /** By canonical bytes: strangers choose the members, and these cannot be made to collide. */
+  /**
+   * The members, by their canonical bytes. A sorted map is used because untrusted peers choose the
+   * members and could force hash collisions.
+   */
   private final SortedMap<byte[], Member> members = new TreeMap<>(Arrays::compareUnsigned);
 
   private record Member(Value value, Antichain<Boolean> adds) {}

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The containers under one key or in one element: at most one of each type, usually one in all. */
+/**
+ * The containers under one map key or in one list element. A slot has at most one container of each
+ * type, and usually only one container in total.
+ */
 public final class Slot {
   private final List<Container> containers = new ArrayList<>(1);
   private Node.@Nullable Slot shown;
@@ -30,7 +33,9 @@ public final class Slot {
     return made;
   }
 
-  /** Makes what the op dominates inert; what has nothing left goes. */
+  /**
+   * Removes everything that the op dominates, and discards the containers that have no state left.
+   */
   void clear(long op) {
     for (Container container : containers) {
       container.clear(op);
@@ -43,8 +48,8 @@ public final class Slot {
   }
 
   /**
-   * What is shown: the same object as long as nothing in here changed; nothing if nothing is
-   * visible.
+   * Returns the snapshot of the slot, or an empty optional if nothing is visible. The same object
+   * is returned until the slot changes.
    */
   Optional<Node.Slot> node(Causality causality) {
     List<Container> ranked = ranked(causality);
@@ -60,7 +65,7 @@ public final class Slot {
     return shown();
   }
 
-  /** What was shown when somebody last asked for the present. */
+  /** Returns the most recently built snapshot of the slot. */
   public Optional<Node.Slot> shown() {
     return Optional.ofNullable(shown);
   }
@@ -87,12 +92,12 @@ public final class Slot {
     return false;
   }
 
-  /** The container that is shown. */
+  /** Returns the container that wins among the visible containers. */
   Optional<Container> first(Causality causality) {
     return ranked(causality).stream().findFirst();
   }
 
-  /** The visible containers, greatest order key first. */
+  /** Returns the visible containers, by descending order key. */
   List<Container> ranked(Causality causality) {
     if (containers.size() == 1) {
       return containers.get(0).isVisible() ? containers : List.of();
@@ -104,9 +109,11 @@ public final class Slot {
   }
 
   /**
-   * Puts the greatest order key first, and a mere sum last: 100 pieces, of which somebody sells one
-   * while others write "sold out", are not -1. A list or text may have content and none: where a
-   * delete of the document was overruled, whoever deleted it again did not see what is left.
+   * Sorts containers by descending order key, but puts a number that has only increments last. For
+   * example, if one author decrements a stock of 100 while another author writes "sold out", the
+   * result must not be -1. A list or text may have content but no order key. That happens if a
+   * delete of the document was overridden and the author of a second delete did not see the
+   * remaining content.
    */
   private static int compare(Container left, Container right, Causality causality) {
     if (left.isMereSum() != right.isMereSum()) {

@@ -15,13 +15,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the keys of a map show, immutable. A map with one key changed shares all but some hundred
- * entries with the one before, so each edit of a document with many fields costs about the same.
+ * An immutable sorted map from the keys of a map container to their snapshots. A copy with one
+ * changed key shares all but a few hundred entries with the original, so the cost of an edit hardly
+ * depends on the number of fields.
  *
- * <p>The entries lie in order, in pieces of a bounded length.
+ * <p>The entries are stored in key order, in pages of bounded length.
  */
 final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<String, Node.Slot> {
-  /** Longest piece. */
+  /** The maximum number of entries in a page. */
   private static final int PIECE_MAX = 512;
 
   private final String[][] keys;
@@ -38,7 +39,7 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     return new SlotMap(new String[0][], new Node.Slot[0][], 0);
   }
 
-  /** Copies a map of the same order. */
+  /** Creates a map from keys that are already sorted and their values. */
   static SlotMap of(List<String> ascending, List<Node.Slot> shown) {
     int count = ascending.size();
     int pieces = (count + PIECE_MAX / 2 - 1) / (PIECE_MAX / 2);
@@ -56,7 +57,7 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     return new SlotMap(keys, slots, count);
   }
 
-  /** The piece that a key is in, or would be. */
+  /** Returns the page that contains the key, or would contain it. */
   private int piece(String key) {
     int low = 0;
     int high = keys.length - 1;
@@ -86,7 +87,7 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     return get(key) != null;
   }
 
-  /** Returns the map in which a key shows this. */
+  /** Returns a copy in which the key has the given value. */
   SlotMap with(String key, Node.Slot slot) {
     if (size == 0) {
       return new SlotMap(new String[][] {{key}}, new Node.Slot[][] {{slot}}, 1);
@@ -122,7 +123,7 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     return more;
   }
 
-  /** Returns the map without a key. */
+  /** Returns a copy without the key. */
   SlotMap without(String key) {
     if (!containsKey(key)) {
       return this;

@@ -15,53 +15,68 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text: the text itself and the log of its runs. Ids exist only while histories are being merged.
+ * Merges a text, and stores its characters and the log of its runs. Character ids exist only while
+ * concurrent histories are being merged.
  *
- * <p>A run that has everything so far in its past is applied as it is, and the version before it is
- * remembered as critical. Any other run needs a walker. It starts at the latest version that is
- * still critical, that is, one before which the new run knows everything. It is kept for a while:
- * where people type at the same time there may be no critical version for long.
+ * <p>A run that has all earlier runs in its causal past is applied directly, and the version before
+ * the run is recorded as a critical version (see {@link SequenceWalker}). Any other run needs a
+ * walker. The walker starts at the latest version that is still critical, which means that the
+ * version is entirely in the past of the new run. The walker is retained for a while, because there
+ * may be no new critical version for a long time while authors type concurrently.
  *
- * <p>The last streak of the log is applied when it has ended, or when somebody needs the text.
+ * <p>The last group of consecutive entries in the log is applied lazily, when the group ends or
+ * when the text is read.
  */
 public final class TextContainer extends SequenceContainer {
-  /** A walker may start so many entries too early: fewer versions are remembered. */
+  /**
+   * The minimum number of log entries between two recorded critical versions. Fewer versions are
+   * stored, but a walker may start up to this many entries too early.
+   */
   private static final int APART = 8;
 
   private static final int ALL = Integer.MAX_VALUE;
 
-  /** Characters; room for more, as a pasted file needs it, is given back. */
+  /**
+   * The buffer capacity, in chars, that is retained. A larger buffer, as needed for a pasted file,
+   * is released.
+   */
   private static final int ROOM_KEPT = 1_024;
 
   private final Rope rope;
 
   /**
-   * Entries with a critical version before them, ascending, and the length of the text there. None
-   * is behind one that is skipped: from there on indexes count what the text does not show.
+   * The entries that follow a critical version, in ascending order. The next field contains the
+   * length of the text at each of these versions. No version after a skipped entry is recorded,
+   * because from there on indexes include characters that are not visible.
    */
   private final Ints starts;
 
   private final Ints lengths;
   private @Nullable SequenceWalker walker;
 
-  /** Made when a mark or cursor first needs them. */
+  /** The character ids, which are created when a mark or cursor first needs them. */
   private @Nullable TextIds ids;
 
   private @Nullable Marks marks;
 
-  /** The op of the last entry; -1 at the start. */
+  /** The op of the last entry, or -1 if there is no entry. */
   private long last = -1;
 
-  /** The first entry that the last one does not know; {@link #ALL} if it knows all before it. */
+  /**
+   * The first entry that is concurrent with the last entry, or {@link #ALL} if all earlier entries
+   * are in its causal past.
+   */
   private int beside = ALL;
 
-  /** The first entry that is not applied; it and those behind it are of one streak. */
+  /**
+   * The first entry that has not been applied yet. This entry and all later entries form one group.
+   */
   private int settled;
 
-  /** How many entries there are before the first one that they do not know. */
+  /** The number of entries before the first entry that is concurrent with the pending entries. */
   private int knownToOpen;
 
-  /** What they insert. */
+  /** The characters that the pending entries insert. */
   private final StringBuilder gathered = new StringBuilder(0);
 
   TextContainer(Causality causality) {
@@ -69,9 +84,9 @@ public final class TextContainer extends SequenceContainer {
   }
 
   /**
-   * Makes a text that began as a string, for all who ever edit it.
+   * Creates a text with an initial string, which is the same for all authors who edit the text.
    *
-   * @param writtenBy the event that wrote the string; -1 if it is empty
+   * @param writtenBy the event that wrote the string, or -1 if the text starts empty
    */
   TextContainer(Causality causality, String string, int writtenBy) {
     super(ContainerType.TEXT, causality);
@@ -110,7 +125,7 @@ public final class TextContainer extends SequenceContainer {
     return new TextContainer(this, ofCopy);
   }
 
-  /** True for the kinds that edit a text. */
+  /** Returns true for the op kinds that edit a text. */
   static boolean knows(int kind) {
     return kind == OpKind.INSERT_TEXT
         || kind == OpKind.DELETE
@@ -146,7 +161,7 @@ public final class TextContainer extends SequenceContainer {
     return known;
   }
 
-  /** Applies a run that was read from a short form, as {@link #apply(long, Op)} does. */
+  /** Applies a run that was decoded from a short form, as {@link #apply(long, Op)} does. */
   public void apply(long first, ShortRun run) {
     long before = last;
     if (run.kind() == OpKind.INSERT_TEXT) {
@@ -179,11 +194,11 @@ public final class TextContainer extends SequenceContainer {
     } else if (kind == SequenceLog.Kind.INSERT) {
       gathered.append(text);
     } else if (kind == SequenceLog.Kind.CLEAR) {
-      settle(); // whether it counts may change
+      settle(); // whether a clear takes effect may change later
     }
   }
 
-  /** Brings all that was entered into the text. */
+  /** Applies all pending entries to the text. */
   public void settle() {
     int entry = settled;
     int end = log.size();
@@ -210,7 +225,9 @@ public final class TextContainer extends SequenceContainer {
     }
   }
 
-  /** How many entries there are before the first one that the op does not know. */
+  /**
+   * Returns the number of entries before the first entry that is not in the causal past of the op.
+   */
   private int known(long op) {
     if (causality.deletes().areContested() || causality.skips().areSaid()) {
       return 0;
@@ -231,8 +248,9 @@ public final class TextContainer extends SequenceContainer {
   }
 
   /**
-   * A walker that stands before the entry and started where all before {@code known} was critical:
-   * the one there is or a new one, whichever has less to catch up with.
+   * Returns a walker that is positioned before the entry and that started at a critical version at
+   * or before the entry {@code known}. Reuses the existing walker or creates a new one, whichever
+   * has fewer entries to replay.
    */
   private SequenceWalker walkerFrom(int known, int entry) {
     SequenceWalker current = walker;
@@ -274,7 +292,7 @@ public final class TextContainer extends SequenceContainer {
         : new Node.OfText(rope.toString(), marks.spans(rope.length()), marks.behind(rope.length()));
   }
 
-  /** Brings what an op does into the text. */
+  /** Applies the effects of ops to the rope. */
   private record Merge(Rope rope, StringBuilder text) implements SequenceWalker.Effect {
     @Override
     public void inserted(int index, int id, int length) {

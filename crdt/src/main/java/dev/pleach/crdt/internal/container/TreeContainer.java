@@ -17,10 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A tree of nodes, each a map of fields under an id. Where a node stands is a matter of {@link
- * Placements}. It is there as long as something was done to it that no removal of it has seen, and
- * shown as long as it or a node in it is there: so a removal takes only what nobody went on with,
- * and whatever else is kept, is kept whole.
+ * Merges a tree whose nodes are maps of fields with ids. {@link Placements} determines the position
+ * of each node. A node is live while some op on the node is not dominated by a removal of the node.
+ * A node is visible while the node or one of its descendants is live. A removal therefore removes
+ * only the nodes that no other author edited concurrently, and every remaining node keeps all its
+ * fields.
  */
 final class TreeContainer extends Container {
   private final Map<String, TreeNode> nodes = new HashMap<>();
@@ -97,7 +98,7 @@ final class TreeContainer extends Container {
     }
   }
 
-  /** Reads [node, parent or null, key]. */
+  /** Applies a place op whose value is the list [node id, parent id or null, sibling key]. */
   private void place(long op, Value value) {
     boolean isPlace =
         value instanceof Value.ListValue list
@@ -116,7 +117,10 @@ final class TreeContainer extends Container {
     }
   }
 
-  /** What is in the nodes stays for those who go on with them; whoever adds one anew clears it. */
+  /**
+   * Removes the nodes but retains their fields for authors who edit the nodes concurrently. An
+   * editor that adds a node again clears its fields.
+   */
   @Override
   void clearOwn(long op) {
     nodes.values().forEach(node -> remove(node, op));
@@ -152,7 +156,7 @@ final class TreeContainer extends Container {
       if (causality.counts(op)) {
         touch(node, op);
       }
-      changed(); // the node is there, whether or not the op finds what it looks for
+      changed(); // the node is live even if the op's lookup fails
       return Optional.of(node.fields);
     }
     return Optional.empty();
@@ -174,7 +178,7 @@ final class TreeContainer extends Container {
     return new Node.OfTree(Objects.requireNonNull(top.item).children);
   }
 
-  /** Makes what has changed anew, each node after what is in it. */
+  /** Rebuilds the snapshots of the changed nodes, children before parents. */
   private void show() {
     Deque<TreeNode> stack = new ArrayDeque<>(List.of(top));
     while (!stack.isEmpty()) {

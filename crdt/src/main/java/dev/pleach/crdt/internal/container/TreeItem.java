@@ -11,36 +11,43 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a node of a tree shows, with all that is in it. Immutable; shared while it stays equal. */
+/**
+ * An immutable snapshot of a tree node and its subtree. Snapshots of a document share an item while
+ * it is unchanged.
+ */
 public final class TreeItem {
-  /** The names under which a node shows its id and what is in it; they are no fields. */
+  /**
+   * The keys under which the JSON view of a node has its id and its children. These keys cannot be
+   * used as field names.
+   */
   public static final String ID = "_id";
 
   public static final String CHILDREN = "children";
 
   /**
-   * Levels that are shown. What is deeper, as merges may make it, is shown in the node of the last.
+   * The maximum number of levels in the JSON view. Merges may create deeper nodes, which are
+   * flattened into their ancestor on the last level.
    */
   public static final int LEVELS_MAX = 24;
 
-  /** Of a node that is not shown. */
+  /** The sentinel for a node that is not visible. */
   static final TreeItem NONE =
       new TreeItem("", new byte[0], true, (Node.OfMap) Node.empty(ContainerType.MAP), List.of());
 
   public final String id;
   public final byte[] key;
 
-  /** True if it was deleted, and is shown for the sake of what is in it. */
+  /** True if the node was deleted and is visible only because it has live descendants. */
   public final boolean isKept;
 
   public final Node.OfMap fields;
   final List<TreeItem> children;
   private final int height;
 
-  /** Made when it is first asked for; two threads that make it at once make equal ones. */
+  /** The lazily computed JSON view. Threads that race to compute the view produce equal results. */
   private @Nullable Value value;
 
-  /** The same without what is in it. */
+  /** The lazily computed JSON view without the children. */
   private @Nullable Value alone;
 
   TreeItem(String id, byte[] key, boolean isKept, Node.OfMap fields, List<TreeItem> children) {
@@ -52,7 +59,7 @@ public final class TreeItem {
     this.height = 1 + children.stream().mapToInt(child -> child.height).max().orElse(0);
   }
 
-  /** What a node shows that stands on a level, from 1. */
+  /** Returns the JSON view of the node at the given level, where the top level is 1. */
   Value value(int level) {
     if (level + height - 1 <= LEVELS_MAX) {
       Value known = value;
@@ -87,8 +94,9 @@ public final class TreeItem {
   }
 
   /**
-   * Goes through items and all below, each before what is in it; the second argument is the item
-   * that it is in, or null. A tree may be deeper than a stack.
+   * Visits the items and all their descendants in pre-order. The second argument of the visitor is
+   * the parent item, or null at the top level. The traversal is iterative, because a tree may be
+   * too deep for the call stack.
    */
   public static void forEach(List<TreeItem> top, BiConsumer<TreeItem, @Nullable TreeItem> visitor) {
     Deque<TreeItem> items = new ArrayDeque<>();

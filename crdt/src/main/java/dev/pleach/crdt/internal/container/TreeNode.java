@@ -10,11 +10,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a tree as it is merged. */
+/** The mutable merge state of one tree node. */
 final class TreeNode {
   private static final byte[] NO_KEY = {};
 
-  /** By key, and by id where two keys are equal. */
+  /** Orders siblings by key, and by id if the keys are equal. */
   private static final Comparator<TreeNode> ORDER =
       (left, right) -> {
         int order = Arrays.compareUnsigned(left.key, right.key);
@@ -26,16 +26,25 @@ final class TreeNode {
   final String id;
   final MapContainer fields;
 
-  /** The last ops on the node and its fields that no removal of it has seen: it is there. */
+  /**
+   * The latest ops on the node and its fields that no removal of the node dominates. The node is
+   * live while this set is not empty.
+   */
   final Antichain<Boolean> touches;
 
-  /** Where it stands by {@link Placements}; nothing for the top and what was never put anywhere. */
+  /**
+   * The current placement according to {@link Placements}, or null for the root and for a node that
+   * was never placed.
+   */
   Placements.@Nullable Placement placement;
 
-  /** What it shows; nothing if that is to be found out, and then so it is for all above. */
+  /**
+   * The cached snapshot, or null if it must be rebuilt, in which case the snapshots of all
+   * ancestors are null too.
+   */
   @Nullable TreeItem item;
 
-  /** The placement by which it is filed among the children of its parent. */
+  /** The placement under which the node is currently attached to its parent. */
   private Placements.@Nullable Placement filed;
 
   private @Nullable TreeNode parent;
@@ -48,14 +57,14 @@ final class TreeNode {
     this.touches = touches;
   }
 
-  /** Copies all but what leads to other nodes. */
+  /** Copies all state except the references to other nodes. */
   TreeNode(TreeNode original, MapContainer fields) {
     this(original.id, fields, original.touches.copy());
     item = original.item;
     key = original.key;
   }
 
-  /** Copies what leads to other nodes. */
+  /** Copies the references to other nodes. */
   void link(
       TreeNode original,
       Map<TreeNode, TreeNode> nodes,
@@ -72,7 +81,7 @@ final class TreeNode {
     return children;
   }
 
-  /** Notes that the node shows something else; so do all above. */
+  /** Invalidates the snapshots of this node and its ancestors. */
   void changed() {
     for (TreeNode at = this; at != null && at.item != null; at = at.parent) {
       at.item = null;
@@ -86,7 +95,9 @@ final class TreeNode {
     }
   }
 
-  /** Files the node where it stands, without a word to those above. */
+  /**
+   * Attaches the node to the parent of its current placement, without invalidating the ancestors.
+   */
   void file(TreeNode top) {
     filed = placement;
     parent = placement == null ? top : placement.parent;
@@ -100,7 +111,7 @@ final class TreeNode {
     }
   }
 
-  /** True if it is filed where it stands. */
+  /** Returns true if the node is attached according to its current placement. */
   boolean isFiled() {
     return filed == placement;
   }

@@ -12,22 +12,29 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Equal elements of a list that were inserted apart, some of them to be there once. Such a one has
- * a <em>twin</em>, and is not shown, if an equal element was inserted apart from it that may be
- * there several times or has a lesser order key. The same goes for one inserted before, where a
- * delete of the document was overruled or one of elements is skipped: the author of the later one
- * may not have seen it.
+ * Finds the insert-once elements of a list that duplicate a concurrently inserted element. An
+ * insert-once element is a duplicate, and is hidden, if an equal element was inserted concurrently
+ * that either is an ordinary element or has a smaller order key. An equal element that was inserted
+ * earlier has the same effect if a delete of the document was overridden or a delete of elements is
+ * skipped, because the later author may not have seen that element.
  *
- * <p>Of the elements that one chain inserted, those apart from an op stand in a row, and if any is
- * a twin the first is: so one look-up for each chain is enough, whatever strangers insert.
+ * <p>The elements of one chain that are concurrent with an op are contiguous, and if any of them
+ * makes the op a duplicate, the first one does. One lookup per chain is therefore enough, whatever
+ * untrusted peers insert.
  */
 final class Twins {
   private final Causality causality;
 
-  /** Whether an earlier element may have been deleted for the author of an op, and is there. */
+  /**
+   * Tests whether an earlier element that exists in the merged state may have been deleted in the
+   * version that the author of an op saw.
+   */
   private final LongPredicate mayHaveMissed;
 
-  /** By canonical bytes, which cannot be made to collide; then by chain and whether once. */
+  /**
+   * The inserting ops, by the canonical bytes of the value and then by chain and insert-once flag.
+   * The sorted map prevents forced hash collisions.
+   */
   private final Map<byte[], Map<Long, List<Long>>> elements =
       new TreeMap<>(Arrays::compareUnsigned);
 
@@ -40,7 +47,10 @@ final class Twins {
     return CborWriter.write(64, writer -> writer.valueOfAnyDepth(value));
   }
 
-  /** Adds an element by the op that inserted it; those of a chain in their order. */
+  /**
+   * Adds an element with the op that inserted it. The elements of one chain must be added in causal
+   * order.
+   */
   void add(Value value, long op, boolean isOnce) {
     long chain = causality.events().chain(Causality.event(op));
     elements
@@ -49,7 +59,7 @@ final class Twins {
         .add(op);
   }
 
-  /** True if an element that is to be there once, and was added, has a twin. */
+  /** Returns true if a previously added insert-once element is a duplicate. */
   boolean hasTwin(Value value, long op) {
     Map<Long, List<Long>> equal = elements.getOrDefault(bytes(value), Map.of());
     boolean hasMissed = mayHaveMissed.test(op);
@@ -63,7 +73,7 @@ final class Twins {
             });
   }
 
-  /** The first of a chain's ops that neither is in the past of this one nor has it there; or -1. */
+  /** Returns the first op of a chain that is concurrent with the given op, or -1. */
   private long firstBeside(long op, List<Long> line) {
     int low = 0;
     int high = line.size();

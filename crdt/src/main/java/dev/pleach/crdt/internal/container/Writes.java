@@ -10,16 +10,19 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * The writes of one value that no other write has taken the place of. Some are <em>bounds</em>: the
- * value is to be at least, or at most, what they say.
+ * The writes of one value that no other write has replaced. A write may be a lower or upper
+ * <em>bound</em>, which requires the value to be at least, or at most, the written value.
  */
 final class Writes<T> extends Antichain<T> {
   private static final Map<Long, Integer> NONE = Map.of();
 
-  /** The kind of each bound, by its op; few values have any. */
+  /** The kind of each bound, by its op. Few values have bounds. */
   private Map<Long, Integer> bounds = NONE;
 
-  /** What the next write is, if it comes with the same event. */
+  /**
+   * The kind of bound that was declared for the next write, which applies only if that write is in
+   * the same event.
+   */
   private int announced;
 
   private int announcedBy = -1;
@@ -33,14 +36,14 @@ final class Writes<T> extends Antichain<T> {
   Writes<T> copy(UnaryOperator<T> copyOf) {
     Writes<T> copy = new Writes<>();
     fill(copy, copyOf);
-    copy.bounds = bounds; // what it holds never changes
+    copy.bounds = bounds; // the map is never modified
     copy.announced = announced;
     copy.announcedBy = announcedBy;
     return copy;
   }
 
   /**
-   * The next write of the op's block is a bound.
+   * Declares the next write in the block of the op as a bound.
    *
    * @param kind {@link OpKind#AT_LEAST} or {@link OpKind#AT_MOST}
    */
@@ -50,8 +53,9 @@ final class Writes<T> extends Antichain<T> {
   }
 
   /**
-   * A bound takes the place of those of its kind alone, since it says nothing of what is within: of
-   * two who write apart one may have raised the value before bounding it.
+   * Adds a write. A bound replaces only earlier bounds of the same kind, because it does not
+   * constrain the values within the bound. For example, one of two concurrent authors may have
+   * raised the value before bounding it.
    */
   @Override
   public void add(long op, T content, Causality causality) {
@@ -80,11 +84,11 @@ final class Writes<T> extends Antichain<T> {
   }
 
   /**
-   * What the writes come to if they are made one after the other by order key; and behind it what
-   * they came to before each write that is no bound, the latest first. Each is the index of the
-   * write that has it.
+   * Applies the writes in ascending order of their order keys, and returns the final result,
+   * followed by the intermediate result before each plain write, latest first. Each result is the
+   * index of the write that supplies its value.
    *
-   * @param order of the writes' values, by their indexes
+   * @param order compares the values of two writes, given their indexes
    */
   List<Integer> outcomes(Comparator<Integer> order, Causality causality) {
     List<Integer> ranked = ranked(causality);

@@ -1,5 +1,5 @@
 /**
- * What ops add up to: a {@code Container} for each type, such as {@code MapContainer}, and the
- * {@code Node} that it shows.
+ * Merges ops into state. Each container type has a mutable {@code Container}, such as {@code
+ * MapContainer}, which produces an immutable {@code Node} as its snapshot.
  */
 package dev.pleach.crdt.internal.container;
