@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The heads that the two sides of an exchange have announced to each other, or have left unsaid
- * because their numbers of blocks tell: a document only grows, so at one side a number goes with
- * one set of heads.
+ * Tracks the heads that the two sides of an exchange have announced to each other. A side may omit
+ * its heads if its block count identifies them: a document only grows, so on one side each block
+ * count corresponds to one set of heads.
  */
 public final class AnnouncedHeads {
   private static final int ANNOUNCED_MAX = 4;
 
-  /** Heads by their number and one hash over them. */
+  /** A set of heads, identified by its size and its hash. */
   private record Name(long count, Digest hash) {
     static Name of(Heads heads) {
       return new Name(heads.count(), heads.state());
@@ -33,62 +33,62 @@ public final class AnnouncedHeads {
   /** The heads that the peer announced last. */
   private Optional<Name> theirs = Optional.empty();
 
-  /** The same, one by one, if they are heads that this side has not announced itself. */
+  /** The peer's last heads as a list, unless they are heads that this side announced. */
   private Optional<Heads> theirsListed = Optional.empty();
 
-  /** The heads that the peer announced when it opened or answered. */
+  /** The heads that the peer announced in DOC_OPEN or DOC_DELTA, whose blocks it must supply. */
   private Optional<Heads> promised = Optional.empty();
 
-  /** The heads that the peer announced first, or that it was last found to have moved to. */
+  /** The heads that the peer announced first, or that it was last found to have changed to. */
   private Optional<Name> theirsBefore = Optional.empty();
 
-  /** Number of blocks that were here when this side began, and of those received since. */
+  /** The number of local blocks at the start of the exchange, and the number received since. */
   private long begun;
 
   private long received;
 
-  /** True once blocks have come that were not in the packs of the exchange. */
+  /** True once blocks have been added that were not in the packs of the exchange. */
   private boolean isMixed;
 
   private boolean hasSentVouchers;
 
-  /** Number of blocks with which the peer said it has what both had, and no more; else -1. */
+  /** The block count at which the peer reported having exactly the union of both sides, or -1. */
   private long theirUnion = -1;
 
   /**
-   * The heads that this side announced, by the number of its blocks at that time, which tells
-   * announcements apart that cross the peer's answer on the way.
+   * The heads that this side announced, keyed by the block count at the time. The count
+   * distinguishes announcements that cross the peer's answer in transit.
    */
   private final Map<Long, Name> announced = new LatestMap<>(ANNOUNCED_MAX);
 
-  /** Returns the heads that the peer announced last, if they were listed: what it has. */
+  /** Returns the heads that the peer announced last, or an empty list if they were not listed. */
   List<Cid> theirListed() {
     return theirsListed.map(Heads::listed).orElse(List.of());
   }
 
-  /** Returns the heads that the peer has promised, if they were listed. */
+  /** Returns the heads that the peer must supply, or an empty list if they were not listed. */
   List<Cid> promised() {
     return promised.map(Heads::listed).orElse(List.of());
   }
 
-  /** Returns the heads that the peer has promised, listed or not. */
+  /** Returns the heads that the peer must supply, whether or not they were listed. */
   Optional<Heads> promise() {
     return promised;
   }
 
-  /** Notes that this side announces its heads, and returns them. */
+  /** Records that this side announces its heads, and returns them. */
   Heads announce(DocumentView view) {
     return announce(view.heads(), view.blockCount());
   }
 
-  /** As {@link #announce(DocumentView)}, of a document that may not be here. */
+  /** Records and returns the announced heads of a document that may be absent locally. */
   Heads announce(Frontier frontier, long blocks) {
     Heads mine = Heads.of(frontier);
     announced.put(blocks, Name.of(mine));
     return mine;
   }
 
-  /** The peer announced heads, and with them that it sends what stands below them. */
+  /** Records heads for which the peer has offered to send all ancestors. */
   void heardPromised(Heads heads) {
     promised = Optional.of(heads);
     heard(heads);
@@ -108,43 +108,46 @@ public final class AnnouncedHeads {
   }
 
   private void heardOurs(Name name) {
-    theirsListed = Optional.empty(); // they are here
+    theirsListed = Optional.empty(); // these heads are present locally
     heard(name);
   }
 
-  /** This side shows, or makes use of, what it has now. */
+  /** Records the local block count at the moment when this side sends or compares its state. */
   void beginsWith(DocumentView view) {
     begun = view.blockCount();
     received = 0;
     isMixed = false;
   }
 
-  /** Blocks came that were not in the packs of the exchange. */
+  /** Records that blocks were added that were not in the packs of the exchange. */
   void receivedElsewhere() {
     isMixed = true;
   }
 
-  /** Blocks were sent that are no part of the document here, and may become one there. */
+  /**
+   * Records that signed descendants were sent that are outside the local document but may become
+   * part of the peer's document.
+   */
   void sentVouchers() {
     hasSentVouchers = true;
   }
 
-  /** Blocks came in the packs of the exchange. */
+  /** Records that blocks arrived in the packs of the exchange. */
   void received(int blocks) {
     received += blocks;
   }
 
   /**
-   * True if what is here is what both sides had in the beginning, and no more: all that came came
-   * in packs, and the number shows that it was all taken in.
+   * Returns true if the local document is exactly the union of both initial states. This is the
+   * case if all new blocks arrived in packs and the block count shows that all were added.
    */
   boolean isUnion(DocumentView view) {
     return !isMixed && !hasSentVouchers && view.blockCount() == begun + received;
   }
 
   /**
-   * The peer's last word: its heads, or that they are some that this side announced, or those of
-   * what both had in the beginning.
+   * Records the peer's DONE. The message contains the peer's heads, or refers to heads that this
+   * side announced, or refers to the union of both initial states.
    */
   public void heardIn(Message.Done done) {
     Optional<Name> ours = Optional.ofNullable(announced.get(done.blocks()));
@@ -157,7 +160,7 @@ public final class AnnouncedHeads {
     }
   }
 
-  /** Compares the peer's claim to have what both had with what is here now. */
+  /** Adopts the local heads as the peer's heads if both sides have exactly the union. */
   public void settleUnion(Frontier mine, DocumentView view) {
     if (theirUnion == view.blockCount() && isUnion(view)) {
       heardOurs(Name.of(mine));
@@ -165,8 +168,8 @@ public final class AnnouncedHeads {
   }
 
   /**
-   * The peer was found to hold what is here. Returns the state that it had before, as far as it
-   * said: empty if it has not said another one.
+   * Records that the peer now has the local heads. Returns the hash of the peer's previous state,
+   * or empty if the peer has not announced a different state.
    */
   public Optional<Digest> movedTo(Frontier mine) {
     Name now = Name.of(mine);
@@ -179,14 +182,17 @@ public final class AnnouncedHeads {
     return before;
   }
 
-  /** The peer's heads are some that this side announced; which, is certain only if it was once. */
+  /**
+   * Records that the peer has heads that this side announced. Does nothing if there were several
+   * announcements, because the heads are then ambiguous.
+   */
   void heardOurs() {
     if (announced.size() == 1) {
       announced.values().forEach(this::heardOurs);
     }
   }
 
-  /** True if the peer has announced just these. */
+  /** Returns true if the peer has announced exactly these heads. */
   boolean areTheirs(Heads heads) {
     return theirs.equals(Optional.of(Name.of(heads)));
   }
@@ -195,7 +201,7 @@ public final class AnnouncedHeads {
     return !frontier.isEmpty() && theirs.equals(Optional.of(Name.of(frontier)));
   }
 
-  /** Forgets the lists of heads; their names remain, for a late last word. */
+  /** Discards the lists of heads. Their hashes are retained for a late DONE. */
   public void forgetLists() {
     theirsListed = Optional.empty();
     promised = Optional.empty();

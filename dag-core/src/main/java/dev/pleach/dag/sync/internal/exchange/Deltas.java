@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Both ends of a DOC_DELTA: making it from a difference of tips, and serving what it wants. */
+/**
+ * Builds DOC_DELTA messages from a tip difference, and collects and serves the requests in received
+ * DOC_DELTA messages.
+ */
 final class Deltas {
   private static final int WANTS_PER_MESSAGE = 10_000;
   private static final int FORKS_PER_MESSAGE = 2_000;
@@ -27,7 +30,7 @@ final class Deltas {
   private final Set<Long> forks = new LinkedHashSet<>();
   private boolean isComplete;
 
-  /** The message, or several if there are many wants. */
+  /** Builds one DOC_DELTA, or several if there are many requests. */
   static List<Message> messages(
       long xid, Heads mine, long blocks, TipDifference difference, boolean arePacksComing) {
     List<TipItem> wants = difference.wants();
@@ -56,7 +59,7 @@ final class Deltas {
     return messages;
   }
 
-  /** Takes a message in; returns true once it was the last. */
+  /** Adds the contents of a received message. Returns true if the message was the last one. */
   boolean add(Message.DocDelta delta) {
     for (int i = 0; i < delta.wants().size(); i++) {
       wants.add(delta.wants().tip(i));
@@ -80,12 +83,15 @@ final class Deltas {
     return !wants.isEmpty();
   }
 
-  /** Authors that fork by the peer's word or, after {@link #serve}, by what it wants. */
+  /**
+   * Returns the authors that the peer reported as forked, and those that {@link #serve} found to be
+   * forked.
+   */
   Set<Long> forks() {
     return forks;
   }
 
-  /** Returns what is to be sent; a want that names no block here means a fork. */
+  /** Returns the blocks to send. A request that matches no local block indicates a fork. */
   List<ChainSegment> serve(DocumentView view) {
     TipTable tips = new TipTable(view.tips());
     NamedBlocks blocks = new NamedBlocks(view, tips);
@@ -96,7 +102,10 @@ final class Deltas {
     return segments;
   }
 
-  /** An author wanted above several blocks has forked there; its chains are walked once. */
+  /**
+   * Returns one request for each author. An author with several different requests has forked at
+   * the peer, and is added to the forks so that its chains are walked only once.
+   */
   private Collection<TipItem> oneOfEach() {
     Map<Long, TipItem> byAuthor = new LinkedHashMap<>();
     for (TipItem want : wants) {

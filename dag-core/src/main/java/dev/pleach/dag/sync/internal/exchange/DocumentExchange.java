@@ -20,24 +20,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The exchange of one document with one peer: level 1.
+ * The state machine that syncs one document with one peer. This is level 1 of the protocol; level 2
+ * compares scopes.
  *
- * <p>A document's block set is determined by its tips, so tips are compared, not blocks. The opener
- * shows heads and tips; the answering side sees at once that both are equal, that the opener is
- * merely behind, or what each lacks; then blocks flow in topological packs, each side's in one
- * stream. Forked authors take one more round, in which both sides show all their blocks of the
- * author.
+ * <p>The tips of a document determine its set of blocks, so the sides compare tips instead of
+ * blocks. The initiator sends its heads and tips. The responder determines immediately that both
+ * sides are equal, that the initiator is only behind, or which blocks each side lacks. Each side
+ * then sends its blocks as one stream of topologically ordered packs. Forked authors need one more
+ * round, in which both sides advertise all their blocks of the author.
  *
- * <p>A machine: each step takes one event and gives effects. Packs and further list parts are not
- * effects but pulled ({@link #hasBulk}, {@link #nextBulk}), when credit and fairness let them go,
- * so no body is read before its turn. Nothing here is durable; whoever loses it opens anew, with
- * the heads of that moment.
+ * <p>Each step takes one event and returns effects. Packs and further list parts are not effects.
+ * The session pulls them ({@link #hasBulk}, {@link #nextBulk}) when credit and fair scheduling
+ * allow, so no block is read before it can be sent. The state is not durable: a side that loses it
+ * reopens the exchange with its current heads.
  */
 public final class DocumentExchange implements Exchange, BulkSource {
-  /** Memory of an exchange besides what it is to send. */
+  /** The memory use of an exchange in bytes, excluding the data to send. */
   private static final long EXCHANGE_BYTES = 2_048;
 
-  /** Most bytes held to make packs of before further requests wait. */
+  /** The memory use of the send plan, in bytes, above which further requests are deferred. */
   private static final long PLANNED_BYTES_MAX = 1 << 20;
 
   private final ExchangeRecord record;
@@ -53,13 +54,13 @@ public final class DocumentExchange implements Exchange, BulkSource {
     tips = new TipComparison(record, ending, repair);
   }
 
-  // ---- what the session asks ----
+  // ---- queries of the session ----
 
   public DocumentId document() {
     return record.here.id();
   }
 
-  /** True while the own opening waits for its answer. */
+  /** Returns true while the local DOC_OPEN waits for its answer. */
   public boolean isOpening() {
     return record.state == State.OPENED;
   }
@@ -82,30 +83,30 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return record.in.added();
   }
 
-  /** Returns what the two sides have told each other, once the exchange is over. */
+  /** Returns the heads that both sides have announced. Called after the exchange has ended. */
   public AnnouncedHeads endedHeads() {
     record.heads.forgetLists();
     return record.heads;
   }
 
-  /** Returns about what is held for the peer as long as the exchange is open. */
+  /** Returns the approximate memory use of the open exchange in bytes. */
   public long bytes() {
     return EXCHANGE_BYTES + tips.bytes() + record.out.bytes();
   }
 
-  /** True if so much is to be sent that what is asked for further must wait for it. */
+  /** Returns true if the send backlog is so large that further requests must be deferred. */
   public boolean isFull() {
     return record.out.bytes() > PLANNED_BYTES_MAX && !record.out.isHeld();
   }
 
-  /** Blocks that the peer claims to have beyond what is here. */
+  /** Returns the number of blocks that the peer claims to have beyond the local block count. */
   public long blocksExpected() {
     return Math.max(0, record.theirBlocks - record.here.blockCount());
   }
 
   /**
-   * True while live pushes of this document must wait: what the peer lacks is still being found
-   * out, or blocks that a push may stand on are not sent yet.
+   * Returns true while live pushes of this document must wait. They wait while the peer's missing
+   * blocks are still being determined, or while blocks that a push may depend on are unsent.
    */
   public boolean holdsPushes() {
     return record.state == State.OPENED
@@ -113,14 +114,14 @@ public final class DocumentExchange implements Exchange, BulkSource {
         || (record.isOpen() && record.out.isOwing());
   }
 
-  /** Blocks became durable that were not in the packs of the exchange. */
+  /** Records that blocks became durable that were not in the packs of the exchange. */
   public void grewBeside(int blocks) {
     if (blocks > 0) {
       record.heads.receivedElsewhere();
     }
   }
 
-  /** True if the block is part of what this exchange sends. */
+  /** Returns true if this exchange sends the block. */
   public boolean covers(BlockHeader block) {
     return record.out.covers(block);
   }
@@ -134,7 +135,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   // ---- events ----
 
-  /** The wish to sync: opens an exchange with the heads of now. */
+  /** Opens the exchange with the current heads. */
   public List<ExchangeEffect> open(long now) {
     reset(record.setup.xids().getAsLong(), true, Optional.empty());
     if (record.here.isAbsent()) {
@@ -158,7 +159,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return record.drain();
   }
 
-  /** The peer pushes a document that is not known here, under a number of its own. */
+  /** Starts receiving a locally unknown document that the peer pushes under its own exchange id. */
   public void receiveAll(long theirXid, long now) {
     reset(theirXid, false, Optional.empty());
     record.state = State.TRANSFER;
@@ -168,11 +169,11 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   @Override
   public void granted(long now) {
-    record.setup.timers().progress(now); // credit comes back for what has become durable
+    record.setup.timers().progress(now); // credit is returned for blocks that are durable
     record.setup.timers().heard(now, isOnlySending());
   }
 
-  /** A message of this exchange, or a DOC_OPEN over its document. */
+  /** Handles a message of this exchange, or a DOC_OPEN for its document. */
   public List<ExchangeEffect> message(Message message, long now) {
     if (record.isGone()) {
       record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
@@ -188,31 +189,32 @@ public final class DocumentExchange implements Exchange, BulkSource {
       case 22 -> repair.need((Message.Need) message);
       case 23 -> ending.ack((Message.Ack) message, now);
       case 24 -> ending.done((Message.Done) message);
-      default -> record.fail(ErrorCode.UNSUPPORTED, false, "message " + message.type());
+      default ->
+          record.fail(ErrorCode.UNSUPPORTED, false, "unsupported message type " + message.type());
     }
     record.setup.timers().heard(now, isOnlySending());
     return record.drain();
   }
 
-  /** The peer ended the exchange. */
+  /** Handles a RESET from the peer. */
   public List<ExchangeEffect> wasReset(long code) {
     ErrorCode known = ErrorCode.of(code).orElse(ErrorCode.UNSUPPORTED);
     if (known == ErrorCode.SUPERSEDED || known == ErrorCode.NO_DOC) {
       return record.close();
     }
     if (known == ErrorCode.UNSUPPORTED && repair.isForkSketched()) {
-      record.setup.sketches().forksAreNotRead(); // an earlier release: a sample is listed next time
+      record.setup.sketches().forksAreNotRead(); // an earlier release; list a sample next time
     }
     record.endWith(new ExchangeEffect.Failed(known, false, "reset by the peer: " + known));
     return record.drain();
   }
 
-  /** This side has no more to do with the document. */
+  /** Closes the exchange because this side no longer syncs the document. */
   public List<ExchangeEffect> drop() {
     return record.close();
   }
 
-  /** The document cannot be read here: to the peer it is as if it were not here. */
+  /** Closes the exchange of an unreadable document, which is reported to the peer as absent. */
   public List<ExchangeEffect> unreadable() {
     record.effects.clear();
     isUnreadable = false;
@@ -220,17 +222,22 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return record.close();
   }
 
-  /** True if that was found out while a pack was made. */
+  /** Returns true if the document turned out to be unreadable while a pack was built. */
   public boolean isUnreadable() {
     return isUnreadable && record.isOpen();
   }
 
-  /** Blocks that came beside the packs of this exchange are being stored; it waits for them too. */
+  /**
+   * Makes the exchange also wait for blocks that arrived outside its packs and are being stored.
+   */
   public void awaitsStray() {
     record.in.strayArrived();
   }
 
-  /** Blocks of a pack of this exchange were stored, or strays ({@code pack} is -1). */
+  /**
+   * Handles the result of storing a pack, or of storing blocks that arrived outside the exchange
+   * ({@code pack} is -1).
+   */
   public List<ExchangeEffect> stored(long ofXid, long pack, DeliveryResult result, long now) {
     if (!record.isOpen()) {
       return record.drain();
@@ -248,7 +255,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     }
     record.in.missing(result.missing());
     if (result.isRefused()) {
-      record.fail(ErrorCode.BUSY, false, "the blocks could not be stored here");
+      record.fail(ErrorCode.BUSY, false, "the blocks could not be stored locally");
     } else if (result.rejections().stream().anyMatch(one -> one.isSendersFault())) {
       record.fail(ErrorCode.GARBAGE, true, result.rejections().get(0).reason());
     } else {
@@ -259,7 +266,9 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return record.drain();
   }
 
-  /** Time passed. {@code isBusy} if the connection itself is what holds things up. */
+  /**
+   * Handles the passage of time. {@code isBusy} is true if the connection itself causes the delay.
+   */
   public List<ExchangeEffect> tick(long now, boolean isBusy) {
     ExchangeTimers timers = record.setup.timers();
     if (!record.isOpen() || now < timers.deadline()) {
@@ -281,7 +290,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return isMoving && record.in.isSatisfied() && !record.out.isHeld() && !record.out.isDone();
   }
 
-  // ---- bulk, pulled ----
+  // ---- bulk messages, pulled by the session ----
 
   @Override
   public boolean hasBulk() {
@@ -289,7 +298,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     return isOwing
         && !isUnreadable
         && record.credit.isOpen()
-        && !record.isGone(); // the last costs a look-up
+        && !record.isGone(); // the last check costs a lookup
   }
 
   @Override
@@ -323,7 +332,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
   private void docOpen(Message.DocOpen open, long now) {
     boolean isSwap = record.isOpen() && open.xid() == record.xid;
     if (isSwap && (!record.isOpener || record.state != State.OPENED)) {
-      return; // a double
+      return; // a duplicate
     }
     if (!isSwap && record.state == State.OPENED && record.setup.isSelfSmaller()) {
       record.send(new Message.Reset(open.xid(), ErrorCode.SUPERSEDED.number()));
@@ -364,7 +373,10 @@ public final class DocumentExchange implements Exchange, BulkSource {
     take(pack, records.get(), now);
   }
 
-  /** Packs at once in answer to an opening show that the peer has all that is here, and more. */
+  /**
+   * Discards the blocks of a pack because this side accepts none. A pack that directly answers a
+   * DOC_OPEN proves that the peer has all local blocks, and more.
+   */
   private void passOver(Message.Pack pack, long now) {
     if (pack.xid() == record.xid && record.state == State.OPENED) {
       record.promiseIsKnown();
@@ -376,7 +388,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   private Optional<List<PackRecord>> recordsOf(Message.Pack pack) {
     if (!PackBody.of(pack).isSpoken()) {
-      record.fail(ErrorCode.UNSUPPORTED, false, "a pack of encoding " + pack.enc());
+      record.fail(ErrorCode.UNSUPPORTED, false, "unsupported pack encoding " + pack.enc());
       return Optional.empty();
     }
     Decoded<List<PackRecord>> records = PackBody.of(pack).read(document());
@@ -390,13 +402,14 @@ public final class DocumentExchange implements Exchange, BulkSource {
         ending.ack();
       }
     } else if (record.in.isTooFarAhead(pack.index())) {
-      record.fail(ErrorCode.LIMIT, true, "pack " + pack.index() + " runs far ahead");
+      record.fail(
+          ErrorCode.LIMIT, true, "pack " + pack.index() + " is too far ahead of the stored packs");
     } else {
-      // A pack that comes before this side has asked answers an earlier opening.
+      // A pack that arrives before this side has requested any answers an earlier DOC_OPEN.
       record.in.arrived(pack.index(), pack.last() && record.state != State.COLLECTING);
       record.heads.received(records.size());
       if (record.in.haveLastsCome()) {
-        record.out.release(); // the other side had nothing to ask that the held blocks stand on
+        record.out.release(); // the peer requested no block that the paused blocks depend on
       }
       if (records.isEmpty()) {
         record.in.durable(pack.index(), 0);

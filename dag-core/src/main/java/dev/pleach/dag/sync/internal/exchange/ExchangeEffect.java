@@ -9,37 +9,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** An act that a step of a {@link DocumentExchange} wants done. */
+/** An action that a step of a {@link DocumentExchange} requests from the session. */
 public sealed interface ExchangeEffect {
 
-  /** Send a small message. */
+  /** Requests that a small message be sent. */
   record Send(Message message) implements ExchangeEffect {}
 
   /**
-   * Send small messages that are made when their turn comes, of so many bytes, until there is none.
+   * Requests that small messages be created lazily and sent until the supplier returns empty. The
+   * supplier retains the given number of bytes.
    */
   record SendLater(Supplier<Optional<Message>> maker, long bytes) implements ExchangeEffect {}
 
   /**
-   * Store blocks and report back.
+   * Requests that blocks be stored and the result be reported to the exchange.
    *
-   * @param xid the exchange that the pack was sent in
-   * @param pack the index of the pack; -1 if its exchange has been abandoned since
+   * @param xid the id of the exchange in which the pack was sent
+   * @param pack the index of the pack; -1 if its exchange has since been abandoned
    */
   record Deliver(long xid, long pack, List<PackRecord> records) implements ExchangeEffect {}
 
   /**
-   * Both sides hold the same.
+   * Reports that both sides have the same blocks.
    *
-   * @param heads of both
-   * @param before SHA-256 over other heads that the peer had when it was last heard of; empty if it
-   *     said none
+   * @param heads the heads of both sides
+   * @param before the SHA-256 hash of the different heads that the peer last reported; empty if it
+   *     reported none
    */
   record InSync(Frontier heads, Optional<Digest> before) implements ExchangeEffect {}
 
-  /** The exchange is over; another one is due at once if {@code again}. */
+  /**
+   * Reports that the exchange has ended. If {@code again} is true, another exchange is due
+   * immediately.
+   */
   record Closed(boolean again) implements ExchangeEffect {}
 
-  /** The exchange is over without success; the document backs off. */
+  /** Reports that the exchange has failed. The document is retried after a backoff. */
   record Failed(ErrorCode code, boolean isPeersFault, String reason) implements ExchangeEffect {}
 }

@@ -9,44 +9,47 @@ import dev.pleach.dag.sync.internal.exchange.ExchangeRecord.State;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out that an exchange has everything, and tells the other side so. */
+/**
+ * Detects that an exchange is complete, requests blocks that are still missing, and handles ACK and
+ * DONE.
+ */
 final class ExchangeEnding {
   private static final int NEEDS_IN_VAIN_MAX = 2;
   private static final int DIGESTS_PER_NEED = 8_000;
 
-  /** Packs that are acknowledged together while more are to come; their credit comes sooner. */
+  /** The number of packs that one ACK covers while more are expected. Credit is returned sooner. */
   private static final int PACKS_PER_ACK = 64;
 
   private final ExchangeRecord record;
 
-  /** True once the other side knows that packs come: then DONE may overtake them. */
+  /** True once the peer knows that packs will follow. DONE may then overtake the packs. */
   private boolean isAwaited;
 
-  /** True once this side has said that it has everything it asked for, and once the peer has. */
+  /** True once this side has sent DONE, and once the peer has, respectively. */
   private boolean isDoneSent;
 
   private boolean isDoneReceived;
 
-  /** Single blocks asked for in a row without any becoming durable. */
+  /** The number of consecutive NEED messages that made no block durable. */
   private int needsInVain;
 
   ExchangeEnding(ExchangeRecord record) {
     this.record = record;
   }
 
-  /** A new number begins. */
+  /** Resets the state for a new exchange id. */
   void reset() {
     isAwaited = false;
     isDoneSent = false;
     isDoneReceived = false;
   }
 
-  /** The other side is told that packs come. */
+  /** Records that the peer is notified that packs will follow. */
   void packsAnnounced() {
     isAwaited = true;
   }
 
-  /** Blocks became durable, so what was asked for was not asked in vain. */
+  /** Records that blocks became durable, so the last request was successful. */
   void blocksCame() {
     needsInVain = 0;
   }
@@ -55,12 +58,12 @@ final class ExchangeEnding {
     return isDoneReceived;
   }
 
-  /** The other side asks for more. */
+  /** Records that the peer requests more blocks, which revokes its DONE. */
   void peerNeedsMore() {
     isDoneReceived = false;
   }
 
-  /** This side asks for more. */
+  /** Records that this side requests more blocks, which revokes its DONE. */
   void needsMore() {
     isDoneSent = false;
   }
@@ -91,15 +94,14 @@ final class ExchangeEnding {
     advance();
   }
 
-  /**
-   * Ends the exchange, asks for what is missing, or does nothing because something is under way.
-   */
+  /** Ends the exchange, requests missing blocks, or does nothing if work is still in progress. */
   void advance() {
     boolean isMoving = record.state == State.TRANSFER || record.state == State.REPAIR;
     if (!isMoving && !(record.state == State.OPENED && isDoneReceived)) {
       return;
     }
-    // A side that takes nothing never says DONE, which would mean that it has the peer's blocks.
+    // A side that accepts no blocks never sends DONE, which would mean that it has the peer's
+    // blocks.
     if (!record.here.takes()) {
       if (isDoneReceived) {
         record.withdraw();
@@ -116,7 +118,7 @@ final class ExchangeEnding {
       return;
     }
     if (record.here.isUnreadable()) {
-      // It came again, and some of what is damaged here the peer does not have either.
+      // The document was received again, but the peer also lacks some of the corrupt blocks.
       record.withdraw();
       return;
     }
@@ -141,7 +143,7 @@ final class ExchangeEnding {
     }
   }
 
-  /** True if the peer has got blocks meanwhile that this exchange was not about. */
+  /** Returns true if the peer has meanwhile gained blocks that this exchange did not cover. */
   private boolean hasMoved() {
     List<Cid> announced = record.heads.theirListed();
     return isDoneReceived && !record.here.missing(List.of(), announced, 1).isEmpty();
@@ -155,13 +157,14 @@ final class ExchangeEnding {
 
   private void askFor(List<Cid> missing) {
     if (isDoneReceived && record.in.added() > 0) {
-      record.endWith(
-          new ExchangeEffect.Closed(true)); // a fresh look finds more than asking level by level
+      // A new exchange finds more blocks than requesting them level by level.
+      record.endWith(new ExchangeEffect.Closed(true));
       return;
     }
-    boolean isAlone = isDoneReceived && !record.in.hasArrived(); // who sent nothing has closed
+    // A peer that sent DONE but no packs has closed the exchange.
+    boolean isAlone = isDoneReceived && !record.in.hasArrived();
     if (isAlone || needsInVain == NEEDS_IN_VAIN_MAX) {
-      record.fail(ErrorCode.LIMIT, true, "announced blocks that it does not send");
+      record.fail(ErrorCode.LIMIT, true, "announced blocks but did not send them");
       return;
     }
     needsInVain++;
@@ -180,8 +183,8 @@ final class ExchangeEnding {
   // ---- heads ----
 
   /**
-   * All that was asked for is durable and all announced heads are known; own packs may still be on
-   * their way. Heads that the other side can find out by itself are not said.
+   * Sends DONE, which means that all requested blocks are durable and all announced heads are
+   * known. Local packs may still be in transit. Heads that the peer can derive are omitted.
    */
   void sendDone() {
     long blocks = record.here.blockCount();
@@ -199,7 +202,7 @@ final class ExchangeEnding {
     }
   }
 
-  /** Says how much is durable; heads are left to DONE. */
+  /** Sends an ACK for the durable packs. The heads are left to DONE. */
   void ack() {
     if (record.isOpen() && record.here.takes() && !isDoneSent && record.in.durableBelow() > 0) {
       PackedItems unsaid = PackedItems.none(PackedItems.DIGEST_BYTES);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** State that the parts of one exchange share: where it stands, what comes and what goes. */
+/**
+ * The mutable state that the components of one document exchange share: its phase, its inbound and
+ * outbound packs, and its pending effects.
+ */
 final class ExchangeRecord {
   enum State {
     IDLE,
@@ -27,36 +30,36 @@ final class ExchangeRecord {
   final LocalDocument here;
   final List<ExchangeEffect> effects = new ArrayList<>();
 
-  /** The step that the exchange has reached. */
+  /** The current phase of the exchange. */
   State state = State.IDLE;
 
-  /** Number of the current exchange, and whether this side gave it. */
+  /** The current exchange id, and whether this side is the initiator. */
   long xid;
 
   boolean isOpener;
 
-  /** Heads that the two sides have told each other. */
+  /** The heads that the two sides have announced to each other. */
   AnnouncedHeads heads = new AnnouncedHeads();
 
-  /** Number of blocks that the peer claims to have. */
+  /** The number of blocks that the peer claims to have. */
   long theirBlocks;
 
-  /** Number of blocks below the heads that this side promised last, one by one; else 0. */
+  /** The block count at the heads that this side offered last, or 0 if they were not listed. */
   private long promisedBlocks;
 
-  /** Reads the peer's tips from what it shows of them. */
+  /** Reads the peer's tips from its list or sketch. */
   final TipReading reading;
 
-  /** The packs that come, and what is still expected. */
+  /** The received packs and the answers that are still expected. */
   Inbound in = new Inbound();
 
-  /** The packs that go, and what of them is durable at the other side. */
+  /** The packs to send and the peer's acknowledgements. */
   Outbound out = new Outbound(Optional.empty(), Optional.empty());
 
-  /** Credit of the current number, both ways. */
+  /** The credit of the current exchange id, in both directions. */
   ExchangeCredit credit;
 
-  /** The frontier that was last reported as shared. */
+  /** The frontier that was last reported as being in sync. */
   private Optional<Frontier> reported = Optional.empty();
 
   ExchangeRecord(ExchangeSetup setup) {
@@ -80,21 +83,23 @@ final class ExchangeRecord {
     }
   }
 
-  /** Announces the heads of now in an opening or a delta: the peer is not done without them. */
+  /**
+   * Announces the current heads in a DOC_OPEN or DOC_DELTA. The peer is not done until it has them.
+   */
   Heads promise(DocumentView view) {
     Heads mine = heads.announce(view);
     promisedBlocks = mine.isListed() ? view.blockCount() : 0;
     return mine;
   }
 
-  /** The peer has shown that it knows the heads that were promised. */
+  /** Records that the peer has the heads that this side offered. */
   void promiseIsKnown() {
     if (promisedBlocks > 0) {
       here.coverage().peerHolds(here.id(), promisedBlocks);
     }
   }
 
-  /** Ends an exchange in which the rest is not to flow; the peer does not try again. */
+  /** Ends an exchange whose remaining blocks must not be transferred. The peer does not retry. */
   void withdraw() {
     send(new Message.Reset(xid, ErrorCode.NO_DOC.number()));
     endWith(new ExchangeEffect.Closed(false));
@@ -118,7 +123,7 @@ final class ExchangeRecord {
     return drain();
   }
 
-  /** A new number begins, of this side or the other. */
+  /** Resets the state for a new exchange id, which either side may have assigned. */
   void reset(long newXid, boolean isOwn, Optional<Message.Intro> intro) {
     xid = newXid;
     isOpener = isOwn;
@@ -133,7 +138,7 @@ final class ExchangeRecord {
     credit = ExchangeCredit.ofExchange(setup.options());
   }
 
-  /** True if this side has dropped a document that it was about to send. */
+  /** Returns true if a document that this side was about to send was removed locally. */
   boolean isGone() {
     boolean needsView = isOpener || state == State.COLLECTING || out.isOwing();
     return isOpen() && needsView && here.isAbsent();

@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Serves blocks that are asked for by name, and compares the blocks of forked authors. */
+/**
+ * Handles NEED messages: serves the individually requested blocks and compares the blocks of forked
+ * authors.
+ */
 public final class ExchangeRepair {
-  /** Most comparisons of one author's blocks in one exchange. */
+  /** The maximum number of comparisons of one author's blocks in one exchange. */
   public static final int COMPARED_MAX = 8;
 
   private final ExchangeRecord record;
   private final ExchangeEnding ending;
 
-  /** Comparisons of each forked author's blocks so far, by its first 8 bytes. */
+  /** The number of comparisons so far for each forked author, keyed by author8. */
   private final Map<Long, Integer> compared = new HashMap<>();
 
-  /** True if a forked author was shown by a sketch. */
+  /** True if the blocks of a forked author were sent as a sketch. */
   private boolean isForkSketched;
 
   ExchangeRepair(ExchangeRecord record, ExchangeEnding ending) {
@@ -32,7 +35,7 @@ public final class ExchangeRepair {
     this.ending = ending;
   }
 
-  /** A new number begins. */
+  /** Resets the state for a new exchange id. */
   void reset() {
     compared.clear();
     isForkSketched = false;
@@ -47,14 +50,16 @@ public final class ExchangeRepair {
       return;
     }
     if (need.forked().stream().anyMatch(forked -> forked.form() > Message.FORM_SKETCH)) {
-      record.fail(ErrorCode.UNSUPPORTED, false, "a forked author shown in a later form");
+      record.fail(
+          ErrorCode.UNSUPPORTED, false, "unsupported form for the blocks of a forked author");
       return;
     }
     if (record.here.isAbsent()) {
       return;
     }
     if (!record.here.sends() && !need.digests().isEmpty()) {
-      return; // empty answers would end the exchange, as our fault, before all has come here
+      return; // empty answers would fail the exchange, as this side's fault, before all blocks
+      // arrive
     }
     record.state = State.REPAIR;
     ending.peerNeedsMore();
@@ -68,7 +73,10 @@ public final class ExchangeRepair {
     record.out.release();
   }
 
-  /** To compare an author costs a look at all its blocks, so it is not done without end. */
+  /**
+   * Removes the authors that have reached the comparison limit from the request. The limit exists
+   * because each comparison reads all blocks of the author.
+   */
   private Message.Need asOftenAsMayBe(Message.Need need) {
     TipTable tips = new TipTable(record.here.view().tips());
     Set<Long> named = new HashSet<>();
@@ -83,7 +91,7 @@ public final class ExchangeRepair {
     return new Message.Need(need.xid(), need.digests(), need.tips(), some, need.proofs());
   }
 
-  /** Shows own blocks of forked authors; each message of it is answered by a pack. */
+  /** Advertises the local blocks of forked authors. The peer answers each message with a pack. */
   void show(List<ForkedShow.Author> authors) {
     List<ForkedShow.Author> spoken =
         record.setup.sketches().areForksRead()

@@ -7,17 +7,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Everything that an exchange is made with.
+ * The dependencies and settings of a document exchange.
  *
- * @param here the blocks that are here
- * @param isSelfSmaller true if the own peer key is the smaller one: then the own opening wins
- * @param options sizes
- * @param xids gives own exchange numbers
- * @param timers the clockwork
- * @param packs what packs are to be like
- * @param room for tips of a listing that is not complete
- * @param random uniform numbers, unpredictable to the peer
- * @param sketches what sketches have shown before
+ * @param here the local document
+ * @param isSelfSmaller true if the local peer key is the smaller one; the local DOC_OPEN then wins
+ *     if both sides open at once
+ * @param options the size limits
+ * @param xids supplies local exchange ids
+ * @param timers the retry timers
+ * @param packs supplies the size and encoding of packs
+ * @param room the quota for the tips of incomplete lists
+ * @param random uniform numbers that the peer cannot predict
+ * @param sketches the results of earlier sketches
  */
 public record ExchangeSetup(
     LocalDocument here,

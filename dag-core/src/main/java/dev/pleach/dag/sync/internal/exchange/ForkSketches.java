@@ -21,25 +21,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a side has of a forked author, where it is more than a list holds: a sketch over tip items,
- * one for each block. Whoever cannot read it answers with a larger one of its own.
+ * Encodes and decodes a sketch of the blocks of a forked author, for authors with too many blocks
+ * for a list. The sketch has one tip item for each block. A receiver that cannot decode the sketch
+ * answers with a larger sketch of its own.
  */
 final class ForkSketches {
-  /** Symbols of the first sketch of an author: enough for an estimate that is near. */
+  /**
+   * The number of symbols in the first sketch of an author, which is enough for a close estimate.
+   */
   static final int SYMBOLS_FIRST = 256;
 
-  /** Most symbols in a message, about 245 kB. */
+  /** The maximum number of symbols in a message, about 245 kB. */
   static final int SYMBOLS_MAX = 8_192;
 
-  /** What a sketch says beside what is here. */
+  /** The result of decoding a sketch against the local blocks. */
   sealed interface Outcome {
-    /** Blocks that only the other side, and only this side, has. */
+    /** The blocks that only the peer has, and the blocks that only this side has. */
     record Read(List<TipItem> theirs, List<TipItem> ours) implements Outcome {}
 
-    /** So many symbols are likely to do. */
+    /** Decoding failed, but the given number of symbols is likely to be enough. */
     record More(int symbols) implements Outcome {}
 
-    /** A list is better. */
+    /** Decoding failed, and a list should be used instead. */
     record Unreadable() implements Outcome {}
   }
 
@@ -59,7 +62,7 @@ final class ForkSketches {
     return new SymbolStream(SketchKind.TIPS, SketchKey.of(key.bytes()), items).next(count);
   }
 
-  /** Reads a stranger's sketch against all that is here of the author. */
+  /** Decodes a sketch from an untrusted peer against all local blocks of the author. */
   static Outcome read(long author8, OpenBody.Sketched told, List<TipItem> own) {
     Optional<Symbols> symbols =
         Symbols.parse(SketchKind.TIPS, 0, told.count(), told.symbols())

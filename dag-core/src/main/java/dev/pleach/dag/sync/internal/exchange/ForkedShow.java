@@ -18,23 +18,26 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Shows own blocks of forked authors in NEED messages, each read when its turn to be sent comes. Up
- * to 4,096 blocks of an author are listed; more are sketched, or, where sketches do not serve,
- * shown by a sample: the newest half and others evenly spaced.
+ * Advertises the local blocks of forked authors in NEED messages, each of which is built only when
+ * it can be sent. Up to 4,096 blocks of an author are listed. More blocks are sent as a sketch or,
+ * if a sketch cannot be used, as a sample, half of which is the newest blocks and half evenly
+ * spaced older blocks.
  */
 final class ForkedShow {
-  /** Most entries, or symbols, over all authors in one message. */
+  /**
+   * The maximum number of entries in one message, over all authors. Symbols also count as entries.
+   */
   private static final int ENTRIES_PER_MESSAGE = 16_000;
 
-  /** Cost of an author besides its entries, in entries: a list of its own, 8 bytes of name. */
+  /**
+   * The overhead of an author, measured in entries: a separate list and 8 bytes of author prefix.
+   */
   private static final int AUTHOR_ENTRIES = 2;
 
-  /** Bytes of a symbol of a sketch, in entries. */
+  /** The size of a sketch symbol, measured in entries. */
   private static final int SYMBOL_ENTRIES = 3;
 
-  /**
-   * An author, and how many symbols its sketch has, if it has one; 0 if it must not be sketched.
-   */
+  /** An author and the number of symbols to use for its sketch; 0 if no sketch may be used. */
   record Author(long author8, int symbols) {}
 
   private final long xid;
@@ -42,14 +45,14 @@ final class ForkedShow {
   private final Deque<Author> left;
   private Optional<Message.Forked> next = Optional.empty();
 
-  /** Shows these authors in an exchange; sketches are made under fresh keys. */
+  /** Creates an advertiser for the given authors in an exchange. Sketches use fresh keys. */
   ForkedShow(long xid, Collection<Author> authors, Supplier<Sum128> keys) {
     this.xid = xid;
     this.left = new ArrayDeque<>(authors);
     this.keys = keys;
   }
 
-  /** Returns about how many bytes it holds while it waits. */
+  /** Returns the approximate memory use in bytes while the advertiser is queued. */
   long bytes() {
     return 32L * left.size();
   }
@@ -58,7 +61,7 @@ final class ForkedShow {
     return next.isPresent() || !left.isEmpty();
   }
 
-  /** Returns the next message, or nothing if that was all. */
+  /** Returns the next message, or empty if all authors have been advertised. */
   Optional<Message.Need> next(DocumentView view) {
     TipTable tips = new TipTable(view.tips());
     List<Message.Forked> batch = new ArrayList<>();

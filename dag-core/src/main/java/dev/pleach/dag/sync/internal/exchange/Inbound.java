@@ -6,19 +6,21 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The packs that one exchange receives: which are durable, and whether more must come. */
+/**
+ * Tracks which packs of an exchange have been received and stored, and whether more are expected.
+ */
 final class Inbound {
-  /** Packs that may be out of order: how far an index may run ahead. */
+  /** The maximum distance of a pack index from the first pack that is not durable yet. */
   static final int AHEAD_MAX = 1_024;
 
-  /** Missing blocks that are remembered to be asked for. */
+  /** The maximum number of missing blocks that are recorded for a later request. */
   private static final int MISSING_MAX = 4_096;
 
   private long durableBelow;
   private final TreeSet<Long> durableAhead = new TreeSet<>();
   private final Set<Long> inFlight = new HashSet<>();
 
-  /** Packs marked as the last of an answer, and how many answers are due. */
+  /** The indexes of packs that end an answer, and the number of expected answers. */
   private final TreeSet<Long> lasts = new TreeSet<>();
 
   private int expectedLasts;
@@ -28,12 +30,12 @@ final class Inbound {
   private int strays;
   private long added;
 
-  /** Something was asked for: one more pack must come that is marked as the last of an answer. */
+  /** Records a request, for which one more pack with the {@code last} flag must arrive. */
   void expect() {
     expectedLasts++;
   }
 
-  /** Nothing more will come. */
+  /** Stops expecting further packs. */
   void giveUp() {
     expectedLasts = 0;
   }
@@ -70,7 +72,7 @@ final class Inbound {
     }
   }
 
-  /** Blocks are being stored that came beside the packs. */
+  /** Records that blocks that arrived outside the packs of the exchange are being stored. */
   void strayArrived() {
     strays++;
   }
@@ -88,7 +90,7 @@ final class Inbound {
     }
   }
 
-  /** Forgets missing blocks once they are asked for: the peer need not have them. */
+  /** Clears the missing blocks after they were requested, because the peer may not have them. */
   void missingAskedFor() {
     missing.clear();
   }
@@ -101,27 +103,27 @@ final class Inbound {
     return !inFlight.isEmpty() || strays > 0;
   }
 
-  /** True if all that was asked for has come and is durable. */
+  /** Returns true if all requested packs have arrived and are durable. */
   boolean isSatisfied() {
     return !isWaitingForStore() && lastsDurable >= expectedLasts;
   }
 
-  /** True if the ends of all answers have come. */
+  /** Returns true if the last pack of every answer has arrived. */
   boolean haveLastsCome() {
     return lastsDurable + lasts.size() >= expectedLasts;
   }
 
-  /** Returns how many packs are durable that were not acknowledged. */
+  /** Returns the number of durable packs that have not been acknowledged. */
   long unacked() {
     return durableBelow - acked;
   }
 
-  /** True if packs of the exchange have come. */
+  /** Returns true if any pack of the exchange has arrived. */
   boolean hasArrived() {
     return durableBelow > 0 || !durableAhead.isEmpty() || !inFlight.isEmpty();
   }
 
-  /** Returns what is acknowledged now. */
+  /** Marks all durable packs as acknowledged and returns their number. */
   long acking() {
     acked = durableBelow;
     return acked;

@@ -15,25 +15,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A document as it is here: perhaps not yet, or not any more.
+ * A handle to the local copy of a document, which may not exist yet or may have been removed.
  *
- * @param id the document
- * @param find asks anew each time
- * @param unreadable whether it is absent whatever comes: it cannot be read here, or is erased
- * @param coverage of its scope
+ * @param id the id of the document
+ * @param find looks the document up again on each call
+ * @param unreadable returns true if the document stays absent whatever is received, because it is
+ *     unreadable or erased
+ * @param coverage the one-way sync state of the document's scope
  */
 public record LocalDocument(
     DocumentId id,
     Supplier<Optional<DocumentView>> find,
     BooleanSupplier unreadable,
     Coverage coverage) {
-  /** A document whose blocks go both ways. */
+  /** Creates a handle to a document that syncs in both directions. */
   public LocalDocument(
       DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
     this(id, find, unreadable, Coverage.twoWay());
   }
 
-  /** Returns a document of a scope. */
+  /** Returns the handle to a document of a scope. */
   public static LocalDocument of(SharedScope scope, DocumentId document) {
     Supplier<Optional<DocumentView>> find =
         () -> scope.view().flatMap(view -> view.document(document));
@@ -60,7 +61,7 @@ public record LocalDocument(
     return find.get();
   }
 
-  /** True if the document is absent because what is here of it cannot be read, or it is erased. */
+  /** Returns true if the document is absent because it is unreadable or erased. */
   boolean isUnreadable() {
     return unreadable.getAsBoolean();
   }
@@ -70,7 +71,7 @@ public record LocalDocument(
   }
 
   DocumentView view() {
-    return find.get().orElseThrow(() -> new IllegalStateException(id + " is not here"));
+    return find.get().orElseThrow(() -> new IllegalStateException(id + " does not exist locally"));
   }
 
   long blockCount() {
@@ -81,7 +82,7 @@ public record LocalDocument(
     return find.get().map(DocumentView::heads).orElse(Frontier.EMPTY);
   }
 
-  /** Returns those of the blocks that are not here, at most so many. */
+  /** Returns the blocks of both collections that are missing locally, up to the given limit. */
   List<Cid> missing(Collection<Cid> blocks, Collection<Cid> more, int most) {
     Optional<DocumentView> here = find.get();
     Set<Cid> missing = new LinkedHashSet<>(blocks);

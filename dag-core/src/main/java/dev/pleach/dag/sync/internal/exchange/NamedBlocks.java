@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Own blocks, found by the truncated names that a peer gives them. What stands at one number of an
- * author is asked for once, however many forks and names there are.
+ * Finds local blocks by the id prefixes that a peer sends. Each combination of author and sequence
+ * number is queried only once, regardless of the number of forks and prefixes.
  */
 final class NamedBlocks {
   private final DocumentView view;
@@ -30,7 +30,7 @@ final class NamedBlocks {
     this.tips = tips;
   }
 
-  /** Returns the blocks that a name fits: none, one, or more if truncated names clash. */
+  /** Returns the blocks that match a tip item. There can be several if prefixes collide. */
   List<Cid> of(TipItem item) {
     return found
         .computeIfAbsent(new Place(item.author8(), item.seq()), this::at)

@@ -11,7 +11,7 @@ import dev.pleach.dag.sync.internal.pack.PackTarget;
 import dev.pleach.dag.sync.internal.pack.SendPlan;
 import java.util.Optional;
 
-/** The packs that one exchange sends. */
+/** Builds the packs that one exchange sends, and tracks the peer's acknowledgements. */
 final class Outbound {
   private Optional<SendPlan> plan = Optional.empty();
   private final Optional<DocumentId> document;
@@ -22,18 +22,18 @@ final class Outbound {
   private long ackedBelow;
   private boolean isClosed;
 
-  /** True if packs are empty whatever is asked for. */
+  /** True if every request is answered with an empty pack. */
   private boolean isWithholding;
 
-  /** Packs without a document belong to an exchange that the other side knows. */
+  /** Creates the outbound state. The document is omitted if the peer already knows the exchange. */
   Outbound(Optional<DocumentId> document, Optional<Message.Intro> intro) {
     this.document = document;
     this.intro = intro;
   }
 
   /**
-   * Adds to what is sent. For each call a pack that is marked as the last follows, be it empty: so
-   * the other side can count the answers to what it asked.
+   * Adds blocks to send. Each call results in one pack with the {@code last} flag, which may be
+   * empty, so that the peer can count the answers to its requests.
    */
   void send(DocumentView view, Iterable<ChainSegment> segments) {
     SendPlan extended = plan.orElseGet(() -> new SendPlan(view));
@@ -44,17 +44,23 @@ final class Outbound {
     owedLasts++;
   }
 
-  /** Sends no blocks: answers are empty packs, which the other side may be waiting for. */
+  /**
+   * Disables sending blocks. Requests are still answered with empty packs, which the peer may be
+   * waiting for.
+   */
   void withhold() {
     isWithholding = true;
   }
 
-  /** True if the other side lacks blocks, or may, and does not get them. */
+  /** Returns true if the peer lacks or may lack blocks that are not sent to it. */
   boolean hasWithheld() {
     return isWithholding && plan.isPresent();
   }
 
-  /** Keeps packs back until {@link #release}: blocks they stand on are still being found out. */
+  /**
+   * Pauses sending until {@link #release}, because the dependencies of the blocks are still being
+   * determined.
+   */
   void hold() {
     isHeld = true;
   }
@@ -67,21 +73,24 @@ final class Outbound {
     isHeld = false;
   }
 
-  /** The other side has all it asked for so far, whatever of it was sent. */
+  /** Records that the peer has everything it has requested so far, whether or not it was sent. */
   void dismissed() {
     isHeld = false;
     owedLasts = 0;
     ackedBelow = nextIndex;
   }
 
-  /** The other side takes no more. */
+  /** Stops sending because the peer accepts no more packs. */
   void close() {
     isClosed = true;
     isHeld = false;
     owedLasts = 0;
   }
 
-  /** True if a block is or was among what is sent that is no part of the document here. */
+  /**
+   * Returns true if the plan includes or included a signed descendant from outside the local
+   * document.
+   */
   boolean hasVouchers() {
     return plan.filter(SendPlan::hasVouchers).isPresent();
   }
@@ -90,7 +99,7 @@ final class Outbound {
     return owedLasts > 0 && !isHeld && !isClosed;
   }
 
-  /** True if packs are still to be made. */
+  /** Returns true if packs remain to be built. */
   boolean isOwing() {
     return owedLasts > 0;
   }
@@ -99,7 +108,7 @@ final class Outbound {
     return plan.isPresent() && plan.get().covers(block);
   }
 
-  /** Returns about what is held to make packs of. */
+  /** Returns the approximate memory use of the send plan in bytes. */
   long bytes() {
     return plan.map(SendPlan::bytes).orElse(0L);
   }
@@ -122,14 +131,14 @@ final class Outbound {
         body.signatures());
   }
 
-  /** Returns true if that was news. */
+  /** Records an acknowledgement. Returns true if it covers additional packs. */
   boolean acked(long below) {
     boolean isNews = below > ackedBelow && below <= nextIndex;
     ackedBelow = isNews ? below : ackedBelow;
     return isNews;
   }
 
-  /** True if nothing is to be sent and all that was sent is durable at the other side. */
+  /** Returns true if nothing remains to be sent and all sent packs are durable at the peer. */
   boolean isDone() {
     return owedLasts == 0 && ackedBelow >= nextIndex;
   }

@@ -20,13 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Repair of authors whose chains fork: both sides show which blocks they have.
+ * Computes the response to a NEED message, including the comparison of forked author chains, for
+ * which both sides advertise their blocks.
  *
- * <p>Who receives such a list sends those of its blocks of the author that are on no back-chain of
- * an entry it holds, and asks for the entries it lacks. If the list names all blocks, these are
- * exactly the ones that the other side lacks; and so they are if a sketch shows the difference. Of
- * an author that is shown by a sample some blocks are sent twice, and none is missed, because the
- * receiver answers a full list by showing what it has itself.
+ * <p>The receiver of a block list sends its blocks of the author that are not on the {@code back}
+ * chain of any listed entry that it has, and requests the entries that it lacks. If the list is
+ * complete, or if a sketch reveals the difference, the receiver sends exactly the blocks that the
+ * peer lacks. If the list is a sample, some blocks are sent twice. No block is missed, because the
+ * receiver answers a list of maximum length by advertising its own blocks.
  */
 public final class Repair {
   private final DocumentView view;
@@ -43,7 +44,7 @@ public final class Repair {
     this.blocks = new NamedBlocks(view, tips);
   }
 
-  /** Finds out what a NEED asks for. */
+  /** Computes the response to a NEED message. */
   static Repair of(DocumentView view, Message.Need need) {
     Repair repair = new Repair(view);
     for (int i = 0; i < need.digests().size(); i++) {
@@ -59,7 +60,7 @@ public final class Repair {
     return repair;
   }
 
-  /** An author that is named again costs no second walk over its chains. */
+  /** Groups the entries by author, so that a repeated author does not cause a second walk. */
   private static Map<Long, List<Message.Forked>> byAuthor(List<Message.Forked> forked) {
     Map<Long, List<Message.Forked>> lists = new LinkedHashMap<>();
     for (Message.Forked one : forked) {
@@ -68,7 +69,7 @@ public final class Repair {
     return lists;
   }
 
-  /** What the other side asks for or lacks. */
+  /** Returns the blocks that the peer requests or lacks. */
   List<ChainSegment> segments() {
     List<ChainSegment> segments = new ArrayList<>(Chains.stretches(view, sends));
     if (!named.isEmpty()) {
@@ -77,7 +78,7 @@ public final class Repair {
     return segments;
   }
 
-  /** Returns the NEED that asks for blocks that are lacked here; none if there are none. */
+  /** Returns a NEED for the blocks that are missing locally, or empty if there are none. */
   Optional<Message.Need> asksBack(long xid) {
     if (lacked.isEmpty()) {
       return Optional.empty();
@@ -87,7 +88,7 @@ public final class Repair {
     return Optional.of(need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), items, List.of()));
   }
 
-  /** Returns the authors whose own blocks are to be shown. */
+  /** Returns the authors whose local blocks must be advertised. */
   List<ForkedShow.Author> toShow() {
     return toShow;
   }

@@ -19,20 +19,20 @@ import java.util.Optional;
 import java.util.RandomAccess;
 
 /**
- * The own tips as they were when an exchange was opened, and how the other side is shown them: all
- * of them, or a sketch of them that grows as far as it asks.
+ * Sends a snapshot of the local tips, taken when the exchange was opened, to the peer. The tips are
+ * sent as a list, or as a sketch that is extended on request.
  */
 public final class ShownTips {
-  /** Up to so many tips a list is shorter than a sketch is likely to be. */
+  /** The number of tips up to which a list is likely to be shorter than a sketch. */
   static final int LISTED_AT_ONCE = 100;
 
-  /** How often the other side may ask for more symbols. */
+  /** The maximum number of times that the peer may request more symbols. */
   static final int ROUNDS_MAX = 12;
 
-  /** Symbols in one message: about 123 kB. */
+  /** The number of symbols in one message, about 123 kB. */
   private static final int SYMBOLS_PER_MESSAGE = 4_096;
 
-  /** What a stream of symbols remembers of each tip. */
+  /** The number of bytes that a symbol stream retains for each tip. */
   private static final int SYMBOL_STREAM_BYTES = 12;
 
   private final PackedItems tips;
@@ -58,7 +58,7 @@ public final class ShownTips {
     return tips.size();
   }
 
-  /** Returns about what is held to show them. */
+  /** Returns the approximate memory use in bytes. */
   long bytes() {
     int each = PackedItems.TIP_BYTES + (stream.isPresent() ? SYMBOL_STREAM_BYTES : 0);
     return (long) each * tips.size();
@@ -66,7 +66,10 @@ public final class ShownTips {
 
   // ---- opening ----
 
-  /** All tips, or as many as fit a message beside so many bytes of other names; lists follow. */
+  /**
+   * Returns as many tips as fit into a message next to the given number of other bytes. The
+   * remaining tips follow in DOC_LIST messages.
+   */
   OpenBody list(int besideBytes) {
     listed = 0;
     PackedItems first = take(room(besideBytes));
@@ -78,7 +81,7 @@ public final class ShownTips {
     return Math.min(fitting, Message.TIPS_MAX);
   }
 
-  /** The first symbols of a sketch under a fresh key. */
+  /** Returns the first symbols of a sketch under a fresh key. */
   OpenBody sketch(Sum128 key, int count) {
     SymbolStream symbols =
         new SymbolStream(SketchKind.TIPS, SketchKey.of(key.bytes()), new ItemsOf(tips));
@@ -87,7 +90,7 @@ public final class ShownTips {
     return new OpenBody.Sketched(key, tips.size(), symbols.next(count).bytes(tips.size()));
   }
 
-  /** The items of packed tips, made as they are asked for. */
+  /** A list that lazily converts packed tips to sketch items. */
   static final class ItemsOf extends AbstractList<SketchItem> implements RandomAccess {
     private final PackedItems tips;
 
@@ -106,7 +109,7 @@ public final class ShownTips {
     }
   }
 
-  /** Returns a tip as the sketch of a document's tips holds it: the same 20 bytes. */
+  /** Converts a tip to the sketch item with the same 20 bytes. */
   private static SketchItem toSketch(TipItem tip) {
     return new SketchItem(tip.author8(), tip.seq() << 32 | tip.id8() >>> 32, (int) tip.id8());
   }
@@ -116,7 +119,7 @@ public final class ShownTips {
     return new TipItem(item.first(), item.second() >>> 32, id8);
   }
 
-  /** Returns true if this is one of the tips, which are ascending. */
+  /** Returns true if the tips, which must be in ascending order, contain the given tip. */
   static boolean contains(PackedItems tips, TipItem wanted) {
     int low = 0;
     int high = tips.size();
@@ -138,16 +141,19 @@ public final class ShownTips {
     return items;
   }
 
-  // ---- what is asked for further ----
+  // ---- follow-up requests ----
 
-  /** The other side asks for the whole list. */
+  /** Handles the peer's request for the complete list. */
   void restart() {
     stream = Optional.empty();
     listed = 0;
     rounds++;
   }
 
-  /** The other side asks for more symbols. Returns false if it may not, or not for these. */
+  /**
+   * Handles the peer's request for more symbols. Returns false if the request or its range is not
+   * allowed.
+   */
   boolean askedFor(long from, long count) {
     boolean isFitting =
         stream.isPresent()
@@ -165,7 +171,9 @@ public final class ShownTips {
     return listed < tips.size() || (stream.isPresent() && stream.get().end() < symbolsAsked);
   }
 
-  /** The next part of what was asked for; of an empty list its end. */
+  /**
+   * Returns the next part of the requested data. For an empty list, returns the final, empty part.
+   */
   Message next(long xid) {
     if (stream.isEmpty()) {
       PackedItems items = take(Message.TIPS_MAX);

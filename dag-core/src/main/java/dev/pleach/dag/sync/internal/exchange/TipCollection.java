@@ -6,19 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The tips of a peer's listing that is not complete yet, 20 bytes each. */
+/** Buffers the parts of a peer's tip list until the list is complete. Each tip takes 20 bytes. */
 public final class TipCollection {
-  /** Most tips in one listing. */
+  /** The maximum number of tips in one list. */
   static final int TIPS_MAX = 524_288;
 
-  /** Room that all listings and sketches of a session share. */
+  /** The memory quota that all tip lists and tip sketches of a session share. */
   public static final class Room {
-    /** Most tips and symbols of all listings and sketches that are not complete. */
+    /** The maximum total number of tips and symbols in all incomplete lists and sketches. */
     static final int TIPS_MAX = 1_048_576;
 
     private int used;
 
-    /** Returns false if there is no room for so many. */
+    /** Reserves the given number of tips. Returns false if that would exceed the quota. */
     boolean take(int tips) {
       if (used + tips > TIPS_MAX) {
         return false;
@@ -48,7 +48,7 @@ public final class TipCollection {
     return size;
   }
 
-  /** Returns false if there is no room for these. */
+  /** Adds a part. Returns false if the part would exceed a limit. */
   boolean add(PackedItems tips) {
     if (size + tips.size() > TIPS_MAX || !room.take(tips.size())) {
       return false;
@@ -58,7 +58,7 @@ public final class TipCollection {
     return true;
   }
 
-  /** Returns what has come, sorted and without doubles, and is empty again. */
+  /** Returns the received tips, sorted and without duplicates, and clears the buffer. */
   List<TipItem> takeAll() {
     TreeSet<TipItem> all = new TreeSet<>();
     for (PackedItems part : parts) {

@@ -13,24 +13,24 @@ import dev.pleach.dag.sync.internal.pack.Chains;
 import java.util.List;
 
 /**
- * The comparison of tips: shows own tips, reads the peer's, and decides what this side sends and
- * what it asks for.
+ * Sends the local tips, reads the peer's tips, and decides which blocks this side sends and
+ * requests.
  */
 final class TipComparison {
-  /** Answers to earlier openings that an opening looks at: there are no more than tries. */
+  /** The maximum number of answers to earlier DOC_OPENs that are handled, one for each attempt. */
   private static final int EARLIER_MAX = 3;
 
   private final ExchangeRecord record;
   private final ExchangeEnding ending;
   private final ExchangeRepair repair;
 
-  /** Blocks that the answering side wants of this one. */
+  /** The blocks that the responder requests from this side. */
   private Deltas deltas = new Deltas();
 
-  /** The own tips, in the form in which the peer is shown them. */
+  /** The local tips, in the form in which they are sent to the peer. */
   private ShownTips shown = ShownTips.none();
 
-  /** True once the sides have changed roles under this number. */
+  /** True once the sides have swapped roles under the current exchange id. */
   private boolean isSwapped;
 
   private int earlier;
@@ -41,7 +41,7 @@ final class TipComparison {
     this.repair = repair;
   }
 
-  /** A new number begins, or the sides change roles under the same. */
+  /** Resets the state for a new exchange id, or for a role swap under the same id. */
   void reset(boolean isSwap) {
     deltas = new Deltas();
     shown = ShownTips.none();
@@ -52,7 +52,7 @@ final class TipComparison {
     return shown.bytes() + record.reading.bytes();
   }
 
-  /** True if tips are still to be shown. */
+  /** Returns true if tips remain to be sent. */
   boolean hasMore() {
     return shown.hasMore();
   }
@@ -61,7 +61,7 @@ final class TipComparison {
     return shown.next(record.xid);
   }
 
-  /** Shows heads and tips in the form that is likely to be the shortest. */
+  /** Sends the heads and tips in the form that is likely to be the shortest. */
   void open(DocumentView view) {
     earlier = 0;
     record.heads.beginsWith(view);
@@ -84,7 +84,7 @@ final class TipComparison {
             record.xid, record.here.id(), mine, view.blockCount(), convicted, body));
   }
 
-  /** Answers an opening. */
+  /** Answers a DOC_OPEN. */
   void answer(Message.DocOpen open) {
     if (record.here.isAbsent()) {
       record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
@@ -115,7 +115,9 @@ final class TipComparison {
     if (more.count() != 0) {
       if (!shown.askedFor(more.from(), more.count())) {
         record.fail(
-            ErrorCode.LIMIT, false, "asks for symbols " + more.from() + " + " + more.count());
+            ErrorCode.LIMIT,
+            false,
+            "invalid request for symbols " + more.from() + " + " + more.count());
       }
       return;
     }
@@ -156,8 +158,9 @@ final class TipComparison {
   }
 
   /**
-   * The side with fewer tips lists them; if that is this one, the sides change roles. So they do if
-   * the opener has not said how many it has: this side then opens as it would have by itself.
+   * Falls back to a list, which the side with fewer tips sends. If that is this side, the sides
+   * swap roles. They also swap roles if the initiator has not reported its number of tips; this
+   * side then opens in the form that it would normally choose.
    */
   private void haveListed(DocumentView view, long claimed) {
     boolean isUnsaid = claimed == 0;
@@ -193,7 +196,7 @@ final class TipComparison {
       record.out.send(view, difference.sends());
     }
     if (!forked.isEmpty()) {
-      // Packs may stand on blocks of the forked authors, so everything goes in one stream then.
+      // Packs may depend on blocks of the forked authors, so all blocks are sent in one stream.
       record.out.hold();
     }
     ending.advance();
@@ -209,7 +212,7 @@ final class TipComparison {
       return;
     }
     if (deltas.size() + delta.wants().size() + delta.forks().size() > TipCollection.TIPS_MAX) {
-      record.fail(ErrorCode.LIMIT, true, "too many wants");
+      record.fail(ErrorCode.LIMIT, true, "too many requested tips");
       return;
     }
     record.heads.heardPromised(delta.heads());
@@ -220,9 +223,10 @@ final class TipComparison {
   }
 
   /**
-   * The answer to an earlier opening, while a later one is on its way: what it wants is served at
-   * once, or a peer that is slower than this side's patience would never get it. The rest is left
-   * to the next answer; packs of the earlier number are taken as they come.
+   * Handles the answer to an earlier DOC_OPEN while a later one is in transit. The requests are
+   * served immediately, or a peer that is slower than the local timeout would never get the blocks.
+   * Everything else is left to the next answer. Packs with the earlier id are accepted as they
+   * arrive.
    */
   private void earlierDelta(Message.DocDelta delta) {
     boolean isPlain = !delta.more() && delta.forks().isEmpty();

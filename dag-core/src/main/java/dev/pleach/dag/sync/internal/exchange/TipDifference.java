@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The difference that the answering side finds by merging the other side's tips with its own: what
- * to send, what to want, and which authors' chains fork.
+ * Compares the peer's tips with the local tips to determine the blocks to send, the blocks to
+ * request, and the authors whose chains fork. The responder performs this comparison.
  *
- * <p>The tips lemma carries it: a causally closed set is the union of the back-chains of its tips,
- * so equal tips mean equal sets, and for an author with one chain on each side the longer one says
- * it all. Names are truncated to 8 bytes; a clash at worst hides a difference that the heads then
- * show.
+ * <p>A causally closed set of blocks is the union of the {@code back} chains of its tips. Equal
+ * tips therefore imply equal sets, and if an author has one chain on each side, the longer chain
+ * determines the difference. Ids are truncated to 8 bytes. At worst, a collision hides a difference
+ * that the heads reveal later.
  */
 final class TipDifference {
   private final DocumentView view;
@@ -33,14 +33,16 @@ final class TipDifference {
     this.own = own;
   }
 
-  /** Compares; {@code remote} is sorted and without doubles. */
+  /** Computes the difference. {@code remote} must be sorted and free of duplicates. */
   static TipDifference of(DocumentView view, List<TipItem> remote) {
     TipDifference difference = new TipDifference(view, new TipTable(view.tips()));
     difference.merge(remote);
     return difference;
   }
 
-  /** Own tips of authors of whom more is wanted, by author; "send what lies above this". */
+  /**
+   * Returns the requests, ordered by author. Each is a local tip whose later blocks are requested.
+   */
   List<TipItem> wants() {
     return wants;
   }
@@ -49,12 +51,12 @@ final class TipDifference {
     wants.clear();
   }
 
-  /** Authors to be repaired by showing each other all of their blocks. */
+  /** Returns the forked authors, for which both sides must advertise all their blocks. */
   List<Long> forks() {
     return forks;
   }
 
-  /** Returns the blocks that the other side lacks, the forks aside. */
+  /** Returns the blocks that the peer lacks, excluding those of forked authors. */
   List<ChainSegment> sends() {
     return sends;
   }
@@ -96,7 +98,10 @@ final class TipDifference {
     return tips;
   }
 
-  /** One author: R = {@code theirs} alone, L = {@code mine} alone, C = common. */
+  /**
+   * Compares the tips of one author. In the specification, R denotes the tips only in {@code
+   * theirs}, L the tips only in {@code mine}, and C the common tips.
+   */
   private void compare(long author8, List<TipItem> theirs, List<Tip> mine) {
     Set<TipItem> onlyTheirs = new HashSet<>(theirs);
     mine.forEach(tip -> onlyTheirs.remove(TipItem.of(tip)));

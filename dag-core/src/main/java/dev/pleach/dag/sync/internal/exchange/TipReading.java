@@ -20,42 +20,42 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * How the answering side finds out the opener's tips, in whichever form they are shown. It holds no
- * more than the shared room allows.
+ * Reads the initiator's tips on the responder's side, from either a list or a sketch. The session's
+ * shared quota bounds the memory use.
  */
 public final class TipReading {
-  /** Most symbols of which an estimate is too rough to be held against anybody. */
+  /** The number of symbols up to which the estimate is too imprecise to reject a sketch. */
   private static final int SYMBOLS_TRUSTED = 1_024;
 
-  /** A sketch that needs more than so many times its estimate is held to be made on purpose. */
+  /** A sketch that needs more than this multiple of its estimate is considered malicious. */
   private static final int ESTIMATES_MAX = 3;
 
   private final TipCollection collected;
   private Optional<Decoding> decoding = Optional.empty();
 
-  /** What reading has come to. */
+  /** The result of a reading step. */
   sealed interface Outcome {
-    /** These are the opener's tips, sorted and without doubles. */
+    /** The initiator's tips, sorted and without duplicates. */
     record Read(List<TipItem> tips) implements Outcome {}
 
-    /** So many more symbols are needed. */
+    /** The given range of additional symbols is needed. */
     record More(int from, int count) implements Outcome {}
 
     /**
-     * It does not work like this: the tips must be listed, by the side that has fewer.
+     * The tips cannot be decoded, so the side with fewer tips must list them.
      *
-     * @param claimed how many the opener has, by its word; 0 if it did not say
+     * @param claimed the number of tips that the initiator reports; 0 if it reported none
      */
     record Unreadable(long claimed) implements Outcome {}
 
-    /** More is to come. */
+    /** More data is expected. */
     record Waiting() implements Outcome {}
 
-    /** There is no room. */
+    /** The tips exceed the quota. */
     record TooMany() implements Outcome {}
   }
 
-  /** True if a sketch should have been read long before it had so many symbols. */
+  /** Returns true if a valid sketch would have been decoded with far fewer symbols. */
   public static boolean isOvergrown(int symbols, double estimate) {
     return symbols > Math.max(SYMBOLS_TRUSTED, ESTIMATES_MAX * estimate);
   }
@@ -70,18 +70,20 @@ public final class TipReading {
     collected.clear();
   }
 
-  /** Returns about what is held to read them. */
+  /** Returns the approximate memory use in bytes. */
   long bytes() {
     return (long) PackedItems.TIP_BYTES * collected.size()
         + decoding.map(open -> (long) Decoding.ITEM_BYTES * open.room).orElse(0L);
   }
 
-  /** Returns the size of the difference that a sketch showed, if it was read from one. */
+  /**
+   * Returns the size of the difference if the tips were decoded from a sketch, and otherwise empty.
+   */
   Optional<Long> difference() {
     return decoding.map(done -> (long) done.decoder.differences().size());
   }
 
-  /** Reads how an exchange was opened. */
+  /** Reads the body of a DOC_OPEN. */
   Outcome open(DocumentView view, OpenBody body) {
     clear();
     if (body instanceof OpenBody.Listed listed) {
@@ -92,7 +94,7 @@ public final class TipReading {
     return new Outcome.Unreadable(0);
   }
 
-  /** A part of the list came. */
+  /** Reads a part of the tip list. */
   Outcome list(PackedItems tips, boolean isLast) {
     if (!collected.add(tips)) {
       return new Outcome.TooMany();
@@ -118,7 +120,7 @@ public final class TipReading {
     return begun.add(symbols.get());
   }
 
-  /** More symbols came. */
+  /** Reads additional symbols. */
   Outcome symbols(Message.DocSymbols message) {
     if (decoding.isEmpty()) {
       return new Outcome.Waiting();
@@ -126,9 +128,9 @@ public final class TipReading {
     return decoding.get().add(message);
   }
 
-  /** A sketch that is being read, against the own tips as they were when it came. */
+  /** Decodes one sketch against the local tips as they were when the sketch arrived. */
   private final class Decoding implements SketchSet {
-    /** What an own tip takes, and about what a symbol does. */
+    /** The memory use of a local tip in bytes, which is also about that of a symbol. */
     private static final int ITEM_BYTES = 32;
 
     private final SketchKey key;
@@ -178,7 +180,7 @@ public final class TipReading {
 
     Outcome add(Message.DocSymbols message) {
       if (message.from() != decoder.held()) {
-        return new Outcome.Waiting(); // a double, or one was lost; then the timers see to it
+        return new Outcome.Waiting(); // a duplicate or a gap; the timers recover from a loss
       }
       return Symbols.parse(SketchKind.TIPS, decoder.held(), claimed, message.symbols())
           .map(this::add)
@@ -198,7 +200,10 @@ public final class TipReading {
       };
     }
 
-    /** The own symbols are made once for all that was asked for, however many messages bring it. */
+    /**
+     * Returns the matching local symbols. They are computed once for the entire requested range,
+     * even if the range arrives in several messages.
+     */
     private Symbols own(Symbols theirs) {
       if (ready.end() < theirs.end()) {
         ready = stream.next(asked - theirs.from());

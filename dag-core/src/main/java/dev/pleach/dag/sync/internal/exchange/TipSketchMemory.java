@@ -7,18 +7,18 @@ import dev.pleach.dag.sync.internal.session.LatestMap;
 import java.util.Map;
 
 /**
- * Sizes of the differences that sketches have shown in documents shared with one peer: the measure
- * of the next first flight.
+ * Estimates the number of symbols for the first message of a tip sketch, from the sizes of past
+ * differences in the documents shared with one peer.
  */
 public final class TipSketchMemory {
-  /** Documents that are remembered. */
+  /** The maximum number of documents whose average is retained. */
   private static final int DOCUMENTS_MAX = 16_384;
 
   private boolean areForksRead = true;
 
   private final Map<DocumentId, Double> averages = new LatestMap<>(DOCUMENTS_MAX);
 
-  /** True unless the peer has refused a sketch of a forked author. */
+  /** Returns true unless the peer has rejected a sketch of a forked author. */
   boolean areForksRead() {
     return areForksRead;
   }
@@ -27,12 +27,12 @@ public final class TipSketchMemory {
     areForksRead = false;
   }
 
-  /** Returns how many symbols to send at once. */
+  /** Returns the number of symbols to send first. */
   int first(DocumentId document) {
     return SketchSizing.first(SketchKind.TIPS, averages.getOrDefault(document, 0.0));
   }
 
-  /** A difference of so many tips was found. */
+  /** Records a difference of the given number of tips. */
   void found(DocumentId document, long tips) {
     Double before = averages.get(document);
     double average =

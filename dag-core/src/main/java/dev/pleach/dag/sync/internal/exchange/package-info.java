@@ -1,2 +1,2 @@
-/** The exchange of one document, from the first word on its heads to the last block. */
+/** Syncs one document with a peer, from the first announcement of heads to the last block. */
 package dev.pleach.dag.sync.internal.exchange;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What numbers of blocks tell. */
+/** Tests how {@link AnnouncedHeads} infers the peer's heads from block counts. */
 class AnnouncedHeadsTest {
   private final AnnouncedHeads talk = new AnnouncedHeads();
 
@@ -39,7 +39,7 @@ class AnnouncedHeadsTest {
   void union_whereADoubleAndAnothersBlockMakeUpForEachOther_isNot() {
     talk.beginsWith(new Counted(10, 1));
     talk.received(2);
-    // One of the two was here, and somebody else has sent another one.
+    // One of the two blocks was already present, and another peer has sent a third block.
     talk.receivedElsewhere();
     talk.heardIn(unsaid(12));
     Counted now = new Counted(12, 2);
@@ -56,7 +56,7 @@ class AnnouncedHeadsTest {
     assertThat(talk.areTheirs(before.heads())).isTrue();
   }
 
-  /** A document of so many blocks, with one head that a number names. */
+  /** A stub document with the given block count and one head that is derived from a number. */
   private record Counted(long blockCount, int head) implements DocumentView {
     @Override
     public DocumentId id() {

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An opener serves at once what an answer to its earlier opening wants. */
+/**
+ * Tests that a responder accepts the pack that an initiator sends early, in reply to the answer to
+ * an earlier DOC_OPEN.
+ */
 class EarlyPackTest {
   private static final long XID = 1;
 

@@ -33,7 +33,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What one exchange sends fits its messages, and what a message asks for costs no more than it. */
+/**
+ * Tests that the data of an exchange fits into its messages, and that the work for a request is
+ * proportional to the size of the request.
+ */
 class ExchangeBoundsTest {
   private static final SigningKey FORKER = TestReplica.keyOf("forker");
 
@@ -55,7 +58,7 @@ class ExchangeBoundsTest {
     assertThat(encoded(answer)).singleElement().isInstanceOf(Message.DocOpen.class);
   }
 
-  /** Earlier releases say what changed since both agreed. */
+  /** Earlier releases send the tips that changed since both sides last agreed. */
   @Test
   void openSince_isAnsweredWithOnesOwnTips() {
     OpenBody since = new OpenBody.Since(5, PackedItems.none(PackedItems.TIP_BYTES));
@@ -164,7 +167,8 @@ class ExchangeBoundsTest {
   }
 
   /**
-   * Who answers what is not asked any more, again and again, costs a look at the tips each time.
+   * Each answer to an obsolete request costs a read of the tips, and a peer can repeat such
+   * answers.
    */
   @Test
   void deltasOfEarlierOpenings_areLookedAtAFewTimes() {
@@ -196,7 +200,7 @@ class ExchangeBoundsTest {
     }
   }
 
-  /** A document that counts the blocks that are asked for, each time. */
+  /** A document that counts every block lookup. */
   private static final class View implements DocumentView {
     private final TestDocument document;
     private Optional<List<Tip>> tips = Optional.empty();

@@ -27,7 +27,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How long a sketch of tips is read that does not come out. */
+/** Tests when {@link TipReading} gives up on a tip sketch that cannot be decoded. */
 class TipReadingTest {
   private static final Sum128 KEY = new Sum128(7, 9);
   private static final int CLAIMED = 9_000;
@@ -60,7 +60,7 @@ class TipReadingTest {
 
   @Test
   void symbols_farMoreThanTheDifference_endTheReading() {
-    // The first counts show a great difference, the others that there is none.
+    // The first counts indicate a large difference, and the later counts indicate none.
     TipReading.Outcome.More more = opened(64, i -> i < 4 ? 0 : 8);
     assertThat(more.from() + more.count()).isGreaterThan(1_024);
 
@@ -79,7 +79,10 @@ class TipReadingTest {
     return new Message.DocSymbols(2, from, bytes(from, count, off));
   }
 
-  /** Symbols that show no item, their counts so far off the own ones. */
+  /**
+   * Returns symbols that reveal no item, and whose counts differ from the local counts by the given
+   * offsets.
+   */
   private byte[] bytes(int from, int count, LongUnaryOperator off) {
     List<TipItem> items = tips.stream().map(TipItem::of).toList();
     SymbolStream own =
@@ -112,7 +115,7 @@ class TipReadingTest {
         .toList();
   }
 
-  /** Nothing but tips. */
+  /** A stub document that has only tips. */
   private record Tips(List<Tip> tips) implements DocumentView {
     @Override
     public DocumentId id() {
