@@ -4,11 +4,12 @@ import dev.pleach.crdt.Events;
 import java.util.Arrays;
 
 /**
- * The order in which events that arrive together are merged: causal, and branch by branch.
+ * Computes the order in which a batch of events is merged, which is a causal order that processes
+ * one branch at a time.
  *
- * <p>Peers send blocks by height, so branches that were written apart arrive in turns. Where an
- * index points is found out at the version of its author, and going from one branch to the other
- * takes as long as what both have written: so each is followed as far as it goes.
+ * <p>Peers send blocks by height, so concurrent branches arrive interleaved. An index is resolved
+ * at the version that its author saw, and switching between two branches takes time proportional to
+ * the ops in both. Each branch is therefore followed as far as possible.
  */
 public final class BranchOrder {
   private static final int[] NONE = {};
@@ -16,21 +17,28 @@ public final class BranchOrder {
   private final int from;
   private final int count;
 
-  /** By event, from 1: its last child as an edge. 0 is none. */
+  /** For each event, numbered from 1, the edge to its last child, or 0 if it has no child. */
   private final int[] lastEdge;
 
   /**
-   * By edge: the one before it of the same parent. Most events have one parent, and the edge to it
-   * has their own number; the edges of {@link #meetings} follow.
+   * For each edge, the previous edge of the same parent. Most events have one parent, and the edge
+   * to such an event has the number of the event. The edges of {@link #meetings} are numbered after
+   * them.
    */
   private int[] edgeBefore;
 
-  /** The events with several parents, each once for every parent; where its edges begin. */
+  /**
+   * The events with several parents, each listed once per parent. The next field contains the first
+   * edge of each such event.
+   */
   private final Ints meetings = new Ints();
 
   private final Ints firstEdges = new Ints();
 
-  /** At the first edge of such an event: how many of its parents are still to come. */
+  /**
+   * At the first edge of an event with several parents, the number of parents that have not been
+   * output yet.
+   */
   private final Ints missing = new Ints();
 
   private BranchOrder(int from, int count) {
@@ -40,7 +48,10 @@ public final class BranchOrder {
     edgeBefore = new int[count + 1 + count / 2];
   }
 
-  /** Returns the events from a number on; all before it are merged already. */
+  /**
+   * Returns the events from number {@code from} on, in merge order. All earlier events are already
+   * merged.
+   */
   public static int[] of(Events<?> events, int from) {
     if (from == events.size()) {
       return NONE;
@@ -52,7 +63,7 @@ public final class BranchOrder {
     return order.follow();
   }
 
-  /** What is merged already stands here as one event, number 0. */
+  /** Converts an event number to a local number. All events that are already merged map to 0. */
   private int local(int event) {
     return Math.max(0, event - from + 1);
   }
@@ -97,7 +108,7 @@ public final class BranchOrder {
     return order;
   }
 
-  /** Adds the children that have waited for nothing else. */
+  /** Adds the children whose parents have all been output to {@code ready}. */
   private void release(int last, Ints ready) {
     for (int edge = last; edge > 0; edge = edgeBefore[edge]) {
       if (edge <= count) {

@@ -16,7 +16,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Causal questions about ops. Inside this package an op is one {@code long}: event and op number.
+ * Answers queries about the causal order and the order key of ops. Internally, an op is a {@code
+ * long} that combines the event number and the op number.
  */
 public final class Causality {
   private static final int NUMBER_BITS = 16;
@@ -31,10 +32,16 @@ public final class Causality {
   private final Times times;
   private Events<?> events;
 
-  /** What each event knows of other chains than its own, if the events tell. */
+  /**
+   * Returns the version vector of an event for the chains other than its own. Null if the events do
+   * not provide vectors.
+   */
   private @Nullable IntFunction<VersionVector> vectors;
 
-  /** Of each run of an event; a block may name each op of another one. */
+  /**
+   * For each event, the first op number of each run. The numbers are cached because a block may
+   * refer to every op of another block.
+   */
   private final Map<Integer, int[]> firstNumbers = new HashMap<>();
 
   public Causality(Events<?> events) {
@@ -48,7 +55,7 @@ public final class Causality {
     this.times = times;
   }
 
-  /** A copy that reads the same events. */
+  /** Returns a copy that reads the same events. */
   public Causality copy() {
     Causality copy = new Causality(events, deletes.copy(), skips.copy(), times.copy());
     copy.vectors = vectors;
@@ -66,9 +73,9 @@ public final class Causality {
   }
 
   /**
-   * Adds to a list the chains of which two events may know more or less than each other.
+   * Adds to {@code chains} the chains for which the versions of two events may differ.
    *
-   * @return false if that may be any chain
+   * @return false if the versions may differ for any chain
    */
   public boolean differences(int event, int other, Ints chains) {
     IntFunction<VersionVector> known = vectors;
@@ -80,7 +87,10 @@ public final class Causality {
     return known != null;
   }
 
-  /** The greatest number of an event that this one stands on; -1 if there is none. */
+  /**
+   * Returns the greatest event number among the parents of the event, or -1 if the event has no
+   * parent.
+   */
   public int lastParent(int event) {
     int last = -1;
     for (int i = events.parentCount(event) - 1; i >= 0; i--) {
@@ -89,17 +99,17 @@ public final class Causality {
     return last;
   }
 
-  /** Which deletes of the document count. */
+  /** Returns the tracker that determines which deletes of the document take effect. */
   public Deletes deletes() {
     return deletes;
   }
 
-  /** What each author had skipped. */
+  /** Returns the tracker of the events that each author had skipped. */
   public Skips skips() {
     return skips;
   }
 
-  /** When events were written. */
+  /** Returns the times of the events. */
   public Times times() {
     return times;
   }
@@ -117,7 +127,8 @@ public final class Causality {
   }
 
   /**
-   * True if {@code op} is in the causal past of {@code later}; that is: {@code later} dominates it.
+   * Returns true if {@code op} is in the causal past of {@code later}, which means that {@code
+   * later} dominates {@code op}.
    */
   public boolean isPast(long op, long later) {
     int event = event(op);
@@ -125,14 +136,18 @@ public final class Causality {
     return event == laterEvent ? op < later : events.isAncestor(event, laterEvent);
   }
 
-  /** True if the event stands on that one alone, so that it knows this and its past and no more. */
+  /**
+   * Returns true if {@code before} is the only parent of the event, so that the past of the event
+   * consists of {@code before} and its past.
+   */
   public boolean isNext(int event, int before) {
     return events.parentCount(event) == 1 && events.parent(event, 0) == before;
   }
 
   /**
-   * True if the author of an event, which stands on the other alone, went without the same as the
-   * author of that one, and not without it.
+   * Returns true if the authors of the two events excluded the same events from their versions, and
+   * {@code before} itself was not excluded. {@code before} must be the only parent of {@code
+   * event}.
    */
   public boolean leavesTheSame(int event, int before) {
     Skips.Said skipped = skips.at(event);
@@ -142,14 +157,18 @@ public final class Causality {
         && (skipped == null || !skipped.contains(events, before));
   }
 
-  /** True if the op stands on that one and its past and on no more. */
+  /**
+   * Returns true if the op is in the same event as {@code before}, or in an event whose only parent
+   * is that event.
+   */
   public boolean goesOn(long op, long before) {
     return event(op) == event(before) || isNext(event(op), event(before));
   }
 
   /**
-   * Compares by the order key K: of two the greater shows. All ops of a block that has a time stand
-   * together in it, so that what one edit has written shows together, or none of it.
+   * Compares two ops by the order key K. Of two conflicting ops, the greater op wins. All ops of a
+   * block that has a time are adjacent in this order, so the writes of one edit either all win or
+   * all lose.
    */
   public int compare(long op, long other) {
     int event = event(op);
@@ -165,37 +184,47 @@ public final class Causality {
   }
 
   /**
-   * Compares by the number key: the order of what stands side by side in a list or text. Where an
-   * index points rests on it, so it is the same for releases that know of no times.
+   * Compares two ops by Lamport number, author and block, ignoring times. This order arranges
+   * concurrent insertions at one position of a list or text. The meaning of an index depends on it,
+   * so it must be the same as in releases without timestamps.
    */
   public int compareNumbers(long op, long other) {
     return events.compare(event(op), number(op), event(other), number(other));
   }
 
   /**
-   * A hash of an op that is the same in whatever order events were appended; never 0, and one more
-   * for the next op of the event.
+   * Returns a hash of an op that does not depend on the order in which events were appended. The
+   * hash is never 0, and is one greater for the next op of the same event.
    */
   public long fingerprint(long op) {
     return ((long) events.id(event(op)).hashCode() << Integer.SIZE) + number(op) + 1;
   }
 
-  /** False if the op is of an event that is skipped. */
+  /** Returns false if the op belongs to a skipped event. */
   public boolean counts(long op) {
     return events.counts(event(op));
   }
 
-  /** False if a clear by the op takes nothing: it is skipped, or of a delete that is overruled. */
+  /**
+   * Returns false if a clear by the op has no effect, because the op is skipped or belongs to an
+   * overridden delete.
+   */
   public boolean clears(long op) {
     return counts(op) && !deletes.isOverruled(events, event(op));
   }
 
-  /** True if the op is of a delete of the document that did not count for the later op's author. */
+  /**
+   * Returns true if the op belongs to a delete of the document that was overridden in the version
+   * that the author of {@code later} saw.
+   */
   public boolean isOverruledAt(long op, long later) {
     return deletes.isOverruledAt(events, event(op), event(later));
   }
 
-  /** The op that a payload's reference names, if it is in the past of {@code op}. */
+  /**
+   * Resolves a reference in a payload. Returns an empty optional unless the referenced op is in the
+   * causal past of {@code op}.
+   */
   public Optional<Long> referred(OpRef ref, long op) {
     int event = event(op);
     if (ref.block().isPresent()) {
@@ -209,10 +238,13 @@ public final class Causality {
     return isPast(named, op) ? Optional.of(named) : Optional.empty();
   }
 
-  /** A run of ops, and the index of one of them in it. */
+  /** A run of ops, and the index of one op in the run. */
   public record RunPlace(Op run, int index) {}
 
-  /** Finds an op in the payload of its block; nothing if that does not have it. */
+  /**
+   * Finds an op in the payload of its block. Returns an empty optional if the payload does not
+   * contain the op.
+   */
   public Optional<RunPlace> find(long op) {
     int number = number(op);
     if (!(events.op(event(op)) instanceof Payload payload)

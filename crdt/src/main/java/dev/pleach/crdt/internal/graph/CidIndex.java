@@ -3,21 +3,24 @@ package dev.pleach.crdt.internal.graph;
 import dev.pleach.dag.Cid;
 
 /**
- * The names of blocks by number, and the way back. Names are indexed when one is first looked up: a
- * history that is read from its beginning to its end never asks.
+ * Maps event numbers to the CIDs of their blocks and back. The reverse index is built on the first
+ * lookup, because a history that is read from start to end never needs it.
  */
 public final class CidIndex {
-  /** So many names are passed by in the time that it takes to index one. */
+  /** The number of CIDs that a linear scan checks in the time that it takes to index one CID. */
   private static final int STEPS = 32;
 
   private Pages<Cid> names = new Pages<>();
 
-  /** Open addressing; a number and 1, and above it the hash, which spares most comparisons. */
+  /**
+   * The open-addressing hash table. The lower half of a slot is the number plus 1. The upper half
+   * is the hash, which avoids most comparisons.
+   */
   private long[] slots = new long[8];
 
   private int indexed;
 
-  /** How many names {@link #findLink} has passed by. */
+  /** The total number of CIDs that {@link #findLink} has scanned. */
   private long passedBy;
 
   public CidIndex copy() {
@@ -35,8 +38,9 @@ public final class CidIndex {
   }
 
   /**
-   * Returns what {@link #find} does. Most links are the very object that is one of the last names,
-   * so they are searched from the end, as long as that has cost less than an index.
+   * Returns the same result as {@link #find}, but is optimized for links. Most links are the same
+   * object as one of the last CIDs, so the method scans backward by identity, as long as the total
+   * cost of the scans is below the cost of an index.
    */
   @SuppressWarnings("ReferenceEquality")
   public int findLink(Cid name) {
@@ -50,7 +54,7 @@ public final class CidIndex {
     return number >= least ? number : find(name);
   }
 
-  /** Returns the number of the name, or -1. */
+  /** Returns the number of the CID, or -1. */
   public int find(Cid name) {
     index();
     int hash = name.hashCode();

@@ -18,38 +18,52 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which deletes of a document count. A <em>delete</em> is an event whose last op clears the root.
+ * Determines which deletes of a document take effect. A <em>delete</em> is an event whose last op
+ * clears the root.
  *
- * <p><b>Rule.</b> Whoever writes has the document as it was before their write. So a delete counts
- * at a version if it counts for each of the version's heads that is a write: in the past of that
- * head it counts, or another one that has seen as much. Heads that are deletes have no say; where
- * all are, all deletes count. A delete that does not count is <em>overruled</em>: somebody wrote
- * apart from it, and the document stays whole, until a delete that saw both. Events that are
- * skipped have a say for those who had seen them, and for no one else.
+ * <p><b>Rule.</b> An author who writes to a document preserves the document as it was before the
+ * write. A delete therefore takes effect at a version only if it takes effect for every head of the
+ * version that is a write. That is the case if the past of the head contains an effective delete
+ * that is either this delete or another delete that has seen at least as much. Heads that are
+ * deletes are ignored, and if all heads are deletes, all deletes take effect. A delete that does
+ * not take effect is <em>overridden</em>: another author wrote concurrently, and the document stays
+ * intact until a delete that has seen both. A skipped event is considered only for the authors who
+ * had seen it.
  *
- * <p><b>How it is kept.</b> If a delete counts, so do those before it in its chain. So the
- * overruled ones of a chain are its last, and the first of them says it all. Documents that nobody
- * has deleted cost two bits an event.
+ * <p><b>Representation.</b> If a delete takes effect, so do the earlier deletes in its chain. The
+ * overridden deletes are therefore a suffix of the deletes of each chain, and only the first one is
+ * stored. A document that has never been deleted costs two bits per event.
  */
 public final class Deletes {
   private static final Map<Integer, Integer> NONE = Map.of();
 
-  /** Events that count and that no other such event stands on. */
+  /** The heads among the events that are not skipped. */
   private final BitSet heads = new BitSet();
 
-  /** Events that leave nothing: deletes, and blocks without ops that join nothing but those. */
+  /**
+   * The events that leave the document empty: deletes, and blocks without ops that merge only such
+   * events.
+   */
   private final BitSet empty = new BitSet();
 
   /** The deletes of each chain, in causal order. */
   private final Map<Integer, Ints> lines = new HashMap<>();
 
-  /** By event, for its parents' version: the first overruled delete of each chain. */
+  /**
+   * For each event, the first overridden delete of each chain at the version of the event's
+   * parents.
+   */
   private final Map<Integer, Map<Integer, Integer>> overruledAt = new HashMap<>();
 
-  /** The same for all events that count together. */
+  /**
+   * The first overridden delete of each chain at the version of all events that are not skipped.
+   */
   private Map<Integer, Integer> overruled = NONE;
 
-  /** True if one was overruled for the author of an event that counts. */
+  /**
+   * True if a delete was overridden in the version seen by the author of an event that is not
+   * skipped.
+   */
   private boolean hasCounted;
 
   Deletes copy() {
@@ -57,17 +71,17 @@ public final class Deletes {
     copy.heads.or(heads);
     copy.empty.or(empty);
     lines.forEach((chain, line) -> copy.lines.put(chain, line.copy()));
-    copy.overruledAt.putAll(overruledAt); // what it holds never changes
+    copy.overruledAt.putAll(overruledAt); // the inner maps are never modified
     copy.overruled = overruled;
     copy.hasCounted = hasCounted;
     return copy;
   }
 
   /**
-   * Takes in the events from a number on.
+   * Processes the events from number {@code from} on.
    *
-   * @return true if what was merged before them must be merged anew: a delete counts no longer, or
-   *     counts again, or one is overruled for the first time
+   * @return true if the earlier events must be merged again, because a delete no longer takes
+   *     effect, takes effect again, or is the first to be overridden
    */
   public boolean advance(
       Events<Payload> events, Skips skips, int from, Predicate<Payload> isDelete) {
@@ -110,7 +124,7 @@ public final class Deletes {
   }
 
   private void addHead(Events<?> events, int event) {
-    heads.set(event); // first: a set that is emptied looks at all its words
+    heads.set(event); // set first: emptying a BitSet scans all its words
     for (int i = 0; i < events.parentCount(event); i++) {
       int parent = events.parent(event, i);
       if (events.counts(parent)) {
@@ -125,7 +139,7 @@ public final class Deletes {
     }
   }
 
-  /** True for the ops of a block that deletes the document. */
+  /** Returns true if the ops are those of a block that deletes the document. */
   public static boolean isDelete(List<Op> ops) {
     if (ops.isEmpty()) {
       return false;
@@ -134,7 +148,10 @@ public final class Deletes {
     return last.kind() == OpKind.CLEAR && last.container().parent().isEmpty();
   }
 
-  /** The heads of the version that the event was written at, without what its author skipped. */
+  /**
+   * Returns the heads of the version at which the event was written, excluding the events that its
+   * author had skipped.
+   */
   private static List<Integer> newestParents(
       Events<?> events, Skips.@Nullable Said skipped, int event) {
     Set<Integer> parents = new LinkedHashSet<>();
@@ -194,7 +211,7 @@ public final class Deletes {
     return all.equals(first) ? first : all;
   }
 
-  /** Returns the newest delete of each chain that counts for a write. */
+  /** Returns the newest delete of each chain that takes effect for a write. */
   private List<Integer> countedAt(Events<?> events, int write) {
     List<Integer> counted = new ArrayList<>();
     lines.forEach(
@@ -210,7 +227,7 @@ public final class Deletes {
     return counted;
   }
 
-  /** True if all that one delete took away was taken away by the other, too. */
+  /** Returns true if {@code delete} removed everything that {@code other} removed. */
   private static boolean hasSeenAsMuch(Events<?> events, int delete, int other) {
     for (int i = 0; i < events.parentCount(other); i++) {
       if (!events.isAncestor(events.parent(other, i), delete)) {
@@ -220,7 +237,10 @@ public final class Deletes {
     return true;
   }
 
-  /** The place in a line of the first delete that is not before a position in its chain. */
+  /**
+   * Returns the index, among the deletes of a chain, of the first delete at or after the given
+   * chain position.
+   */
   private static int firstFrom(Events<?> events, Ints line, int position) {
     int low = 0;
     int high = line.size();
@@ -248,27 +268,36 @@ public final class Deletes {
         .orElse(Integer.MAX_VALUE);
   }
 
-  /** True if a delete was ever overruled: then indexes may mean what the merged state does not. */
+  /**
+   * Returns true if a delete was ever overridden, in which case indexes may refer to a state that
+   * differs from the merged state.
+   */
   public boolean areContested() {
     return !overruled.isEmpty() || !overruledAt.isEmpty();
   }
 
-  /** The same of what counts alone: it may tell what is shown. */
+  /**
+   * Returns true if a delete was ever overridden, considering only the events that are not skipped.
+   * Unlike {@link #areContested}, this result may be used to decide what is visible.
+   */
   public boolean wereContested() {
     return !overruled.isEmpty() || hasCounted;
   }
 
-  /** True if any delete was overruled for the author of the event. */
+  /** Returns true if any delete was overridden in the version that the author of the event saw. */
   public boolean areContestedAt(int event) {
     return !overruledAt.isEmpty() && overruledAt.containsKey(event);
   }
 
-  /** True if the event is a delete, in the past of {@code at}, that did not count there. */
+  /**
+   * Returns true if the event is a delete in the causal past of {@code at} that was overridden at
+   * that version.
+   */
   boolean isOverruledAt(Events<?> events, int event, int at) {
     return isFrom(overruledAt.getOrDefault(at, NONE), events.chain(event), event);
   }
 
-  /** True if the event is a delete that does not count now. */
+  /** Returns true if the event is a delete that is currently overridden. */
   boolean isOverruled(Events<?> events, int event) {
     return isFrom(overruled, events.chain(event), event);
   }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
-/** A growing list of numbers. */
+/** A growable list of {@code int} values. */
 public final class Ints {
   private int[] values = new int[4];
   private int size;
@@ -48,7 +48,7 @@ public final class Ints {
     return false;
   }
 
-  /** Returns those of the values that pass, as a list that is not to be changed. */
+  /** Returns the values that match the predicate. The caller must not modify the result. */
   public Ints filter(IntPredicate test) {
     if (size == 0) {
       return this;
@@ -76,7 +76,10 @@ public final class Ints {
     return values[--size];
   }
 
-  /** Returns how many values are less than the bound; the values ascend. */
+  /**
+   * Returns the number of values that are less than the bound. The values must be in ascending
+   * order.
+   */
   public int below(int bound) {
     int at = Arrays.binarySearch(values, 0, size, bound);
     return at >= 0 ? at : -at - 1;

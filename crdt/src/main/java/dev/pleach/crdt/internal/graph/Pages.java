@@ -3,8 +3,9 @@ package dev.pleach.crdt.internal.graph;
 import java.util.Arrays;
 
 /**
- * A growing list of objects, in short arrays. One long array would be copied as it grows, and soon
- * be old to the garbage collector, which then takes note of everything that is put into it.
+ * A growable list of objects that is stored in short arrays. One long array would have to be copied
+ * as it grows, and would soon move to the old generation, where the garbage collector must track
+ * every reference that is stored in it.
  */
 public final class Pages<T> {
   private static final int BITS = 10;
@@ -14,7 +15,7 @@ public final class Pages<T> {
   private Object[] last = pages[0];
   private int size;
 
-  /** Returns a list that grows by itself; it shares the pages that are full. */
+  /** Returns an independent copy, which shares the full pages with this list. */
   public Pages<T> copy() {
     Pages<T> copy = new Pages<>();
     copy.pages = pages.clone();

@@ -18,33 +18,41 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each author had skipped when they wrote: their indexes do not count it.
+ * Tracks which events each author had skipped when writing a block, because the indexes in the
+ * block exclude the changes of these events.
  *
- * <p>As long as nothing is skipped, no block says a word of it. A block that is written where
- * something is skipped says so at its head ({@link OpKind#SKIP}), and the blocks after it have
- * skipped the same, unless they say otherwise. What is said are <em>switches</em>: blocks from
- * which on those of an author that stand on each other are skipped or, at the next switch, count
- * again.
+ * <p>While no event is skipped, blocks contain no declaration. A block that is written while events
+ * are skipped declares them in its first op ({@link OpKind#SKIP}). Later blocks inherit the
+ * declaration unless they contain their own. A declaration is a list of <em>toggles</em>. A toggle
+ * is a block from which the consecutive blocks of its author are skipped, until the next toggle
+ * makes them take effect again.
  */
 public final class Skips {
-  /** The events that are skipped now. */
+  /** The events that are currently skipped. */
   private final BitSet skipped = new BitSet(0);
 
-  /** Of each event what its author had skipped; nothing as long as nobody has said anything. */
+  /**
+   * For each event, the events that its author had skipped. Null until the first declaration
+   * arrives.
+   */
   private @Nullable List<@Nullable Said> said;
 
-  /** All that was ever said, each once. */
+  /** All distinct declarations, by their toggles. */
   private final Map<List<Integer>, Said> known = new HashMap<>();
 
   private int size;
 
-  /** Events that no other stands on, of so many; they are found out when an editor asks. */
+  /**
+   * The heads among the first {@code headsEnd} events, which are computed lazily when an editor
+   * needs them.
+   */
   private final BitSet heads = new BitSet(0);
 
   private int headsEnd;
 
   /**
-   * Switches, and the events that they come to; of the latter those are known that were asked for.
+   * A set of skipped events, which is defined by a list of toggles. The events in the set are
+   * computed lazily, as far as they are queried.
    */
   public static final class Said {
     private final List<Integer> switches;
@@ -59,7 +67,10 @@ public final class Skips {
       return until(all, event + 1).get(event);
     }
 
-    /** The events before a number are found out; others may be in it, too. */
+    /**
+     * Returns the set, computed at least for all events before the given number. The result may
+     * also contain later events.
+     */
     public BitSet until(Events<?> all, int number) {
       for (; end < number; end++) {
         int back = back(all, end);
@@ -89,7 +100,7 @@ public final class Skips {
     return copy;
   }
 
-  /** The author's event that this one goes on with; -1 if there is none. */
+  /** Returns the author's own previous event that the event continues, or -1 if there is none. */
   private static int back(Events<?> events, int event) {
     int count = events.parentCount(event);
     int last = count == 0 ? -1 : events.parent(event, count - 1);
@@ -97,9 +108,9 @@ public final class Skips {
   }
 
   /**
-   * Takes in the events from a number on.
+   * Processes the events from number {@code from} on.
    *
-   * @param statement what the author had skipped, if a block says so
+   * @param statement extracts the skip declaration of a block, if the block has one
    */
   public <O> void advance(Events<O> events, int from, Function<O, Optional<Value>> statement) {
     for (int event = from; event < events.size(); event++) {
@@ -142,7 +153,7 @@ public final class Skips {
     return said(switches);
   }
 
-  /** What goes without saying for a block that stands on these. */
+  /** Returns the skip set that a block with the given parents inherits if it has no declaration. */
   private @Nullable Said inherited(List<Integer> parents) {
     TreeSet<Integer> switches = new TreeSet<>();
     for (int parent : parents) {
@@ -158,18 +169,26 @@ public final class Skips {
     return switches.isEmpty() ? null : known.computeIfAbsent(List.copyOf(switches), Said::new);
   }
 
-  /** True if any author had skipped anything: then indexes may mean what is not shown. */
+  /**
+   * Returns true if any block has a skip declaration, in which case indexes may refer to content
+   * that is not visible.
+   */
   public boolean areSaid() {
     return said != null;
   }
 
-  /** The events that the author of this one had skipped; null if there were none. */
+  /**
+   * Returns the events that the author of the given event had skipped, or null if there were none.
+   */
   public @Nullable Said at(int event) {
     List<@Nullable Said> all = said;
     return all == null ? null : all.get(event);
   }
 
-  /** The skips that the next block has to state; nothing if they go without saying. */
+  /**
+   * Returns the skip op that the next block must contain, or an empty optional if the inherited
+   * declaration is correct.
+   */
   public Optional<Op> toSay(Events<?> events) {
     if (said == null && skipped.isEmpty()) {
       return Optional.empty();

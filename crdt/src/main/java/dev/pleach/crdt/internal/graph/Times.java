@@ -6,16 +6,20 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
- * When each event was written: of values that were written apart the one written last shows.
+ * Computes the time of each event. Among concurrently written values, the value with the latest
+ * time wins.
  *
- * <p>The time of an event is the greatest of those that it and all before it state ({@link
- * dev.pleach.crdt.OpKind#TIME}), 0 where none does. So no event is earlier than one of its past,
- * whatever clocks say, and there is one order for those that state a time and those that do not.
+ * <p>The time of an event is the greatest timestamp ({@link dev.pleach.crdt.OpKind#TIME}) in the
+ * event and its causal past, or 0 if there is none. An event is therefore never earlier than its
+ * ancestors, even if clocks are wrong, and events with and without a timestamp share one order.
  */
 public final class Times {
   private static final int[] NONE = {};
 
-  /** By event, in seconds, unsigned; none as long as nobody has stated a time. */
+  /**
+   * The time of each event, in seconds, as an unsigned value. The array is empty until the first
+   * timestamp arrives.
+   */
   private int[] times = NONE;
 
   private long newest;
@@ -27,7 +31,7 @@ public final class Times {
     return copy;
   }
 
-  /** Takes in the events from a number on. */
+  /** Processes the events from number {@code from} on. */
   public void advance(Events<Payload> events, int from) {
     for (int event = from; event < events.size(); event++) {
       OptionalLong stated = events.op(event).time();
@@ -49,12 +53,15 @@ public final class Times {
     newest = Math.max(newest, time);
   }
 
-  /** The time of an event, in seconds since 1970-01-01T00:00Z. */
+  /** Returns the time of an event, in seconds since 1970-01-01T00:00Z. */
   public long at(int event) {
     return event < times.length ? Integer.toUnsignedLong(times[event]) : 0;
   }
 
-  /** The time of an event that stands on all there are, if it states none. */
+  /**
+   * Returns the time that a new event without a timestamp inherits if it depends on all existing
+   * events.
+   */
   public long newest() {
     return newest;
   }

@@ -3,10 +3,10 @@ package dev.pleach.crdt.internal.graph;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many events of each chain a version holds: an immutable array of counts, 0 where nothing was
- * set, that shares structure. A tree of fan-out 16; replacing one count copies one path, and
- * joining two vectors visits only where they differ and keeps the parts that one of them already
- * has.
+ * An immutable version vector, which stores the number of events of each chain that a version
+ * contains. Counts that were never set are 0. The vector is a persistent tree with a fan-out of 16.
+ * Replacing one count copies one path. Joining two vectors visits only the parts that differ, and
+ * reuses the subtrees that one of the vectors already has.
  */
 public final class VersionVector {
   public static final VersionVector EMPTY = new VersionVector(0, null);
@@ -14,10 +14,10 @@ public final class VersionVector {
   private static final int BITS = 4;
   private static final int FAN_OUT = 1 << BITS;
 
-  /** Levels above the leaves. */
+  /** The number of levels above the leaves. */
   private final int height;
 
-  /** An {@code int[]} leaf, an {@code Object[]} of nodes, or nothing where all counts are 0. */
+  /** An {@code int[]} leaf, an {@code Object[]} of child nodes, or null if all counts are 0. */
   private final @Nullable Object root;
 
   private VersionVector(int height, @Nullable Object root) {
@@ -36,7 +36,7 @@ public final class VersionVector {
     return node == null ? 0 : ((int[]) node)[chain & (FAN_OUT - 1)];
   }
 
-  /** Returns the vector with this count, unless it holds a greater one already. */
+  /** Returns a vector whose count for the chain is at least the given count. */
   public VersionVector atLeast(int chain, int count) {
     if (get(chain) >= count) {
       return this;
@@ -70,7 +70,7 @@ public final class VersionVector {
     return inner;
   }
 
-  /** Adds to a list the chains of which the two have other counts. */
+  /** Adds to {@code chains} the chains for which the two vectors have different counts. */
   public void differences(VersionVector other, Ints chains) {
     int needed = Math.max(height, other.height);
     differences(raised(needed), other.raised(needed), needed, 0, chains);
@@ -95,7 +95,7 @@ public final class VersionVector {
     return leaf == null ? 0 : ((int[]) leaf)[index];
   }
 
-  /** Returns the greater count of each chain. */
+  /** Returns the vector that has the greater count for each chain. */
   public VersionVector join(VersionVector other) {
     if (this == other || other.root == null) {
       return this;

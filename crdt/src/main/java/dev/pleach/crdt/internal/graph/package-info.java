@@ -1,5 +1,5 @@
 /**
- * What the graph of blocks says about ops: {@code Causality} tells which came before which, what
- * counts, and which of two shows.
+ * Derives facts about ops from the graph of blocks. {@code Causality} determines the causal order
+ * of ops, whether an op takes effect, and which of two conflicting ops wins.
  */
 package dev.pleach.crdt.internal.graph;
