@@ -9,37 +9,40 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Blocks that are to be sent, oldest first, found one by one when their turn comes. Either a
- * stretch of one author's chain or a list of names.
+ * A lazy sequence of blocks to send, oldest first. A segment is either a range of one author's
+ * chain or a list of CIDs.
  */
 public abstract class ChainSegment {
-  /** Memory of a segment besides the names of its blocks: itself, two headers, its place. */
+  /**
+   * The memory use of a segment excluding its CIDs: the object, two headers and its queue entry.
+   */
   private static final int OBJECTS_BYTES = 512;
 
-  /** Returns the next block's name without taking it, or empty at the end. */
+  /** Returns the CID of the next block without consuming it, or empty at the end. */
   public abstract Optional<Cid> peek();
 
-  /** Takes the block that {@link #peek} shows. */
+  /** Consumes the block that {@link #peek} returns. */
   public abstract void advance();
 
-  /** All has been taken: what only finds the next block is given up. */
+  /** Releases the iteration state after all blocks have been consumed. */
   void end() {}
 
-  /** Returns about what the segment takes in memory. */
+  /** Returns the approximate memory use of the segment in bytes. */
   abstract long bytes();
 
-  /** Returns true if the segment held this block when it was made. */
+  /** Returns true if the segment contained the block when the segment was created. */
   abstract boolean covers(BlockHeader block);
 
   /**
-   * The blocks of the chain that ends at {@code last}, above the number {@code after}. Where the
-   * author has one block of a number that finds it; else the chain is walked back, twice in all.
+   * Returns the blocks of the chain that ends at {@code last} whose sequence number is greater than
+   * {@code after}. If the author has only one block with a sequence number, that block is looked up
+   * directly. Otherwise the chain is walked backwards, twice in total.
    */
   public static ChainSegment ofChain(DocumentView view, long after, BlockHeader last) {
     return new Chain(view, after, last);
   }
 
-  /** Blocks named one by one, in topological order. */
+  /** Returns a segment of individually listed blocks, which must be in topological order. */
   static ChainSegment ofList(CidList cids) {
     return new Listed(cids);
   }
@@ -79,7 +82,7 @@ public abstract class ChainSegment {
   }
 
   private static final class Chain extends ChainSegment {
-    /** Blocks between two of which the names are kept. */
+    /** The distance in blocks between two checkpoints, whose CIDs are retained. */
     private static final int CHECKPOINT_BLOCKS = 512;
 
     private final DocumentView view;
@@ -88,10 +91,10 @@ public abstract class ChainSegment {
     private final BlockHeader last;
     private long next;
 
-    /** Every so many blocks one of the chain, the last one first, once it had to be walked. */
+    /** The CIDs of the checkpoints, newest first. Present once the chain had to be walked. */
     private Optional<CidList> checkpoints = Optional.empty();
 
-    /** The chain from a checkpoint down to the block {@code windowFrom}. */
+    /** The chain from a checkpoint down to the block with sequence number {@code windowFrom}. */
     private CidList window = new CidList();
 
     private long windowFrom;
@@ -155,7 +158,8 @@ public abstract class ChainSegment {
           .flatMap(view::header)
           .orElseThrow(
               () ->
-                  new IllegalStateException("a block of " + author + " is here without its back"));
+                  new IllegalStateException(
+                      "a block of " + author + " is stored without its previous block"));
     }
 
     @Override

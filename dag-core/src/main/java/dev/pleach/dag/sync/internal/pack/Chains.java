@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 
-/** Stretches of authors' chains, as segments to send. */
+/** Selects ranges of author chains and returns them as segments to send. */
 public final class Chains {
   private static final Comparator<BlockHeader> BY_FALLING_SEQ =
       Comparator.comparingLong(BlockHeader::seq).reversed().thenComparing(BlockHeader::cid);
@@ -33,9 +33,9 @@ public final class Chains {
   }
 
   /**
-   * Returns the blocks on the back-chains of the tips that are on no back-chain of a block in
-   * {@code without}. An author with one tip has one chain, and costs nothing before its blocks are
-   * sent; the chains of a forked author are walked.
+   * Returns the blocks that are on the {@code back} chains of the tips but not on the {@code back}
+   * chain of any block in {@code without}. An author with one tip has one chain, which costs
+   * nothing until its blocks are sent. The chains of a forked author are walked.
    */
   public static List<ChainSegment> above(
       DocumentView view, List<Tip> tips, Collection<Cid> without) {
@@ -52,7 +52,7 @@ public final class Chains {
     return segments;
   }
 
-  /** Returns the blocks of one author above one of its blocks. */
+  /** Returns the blocks of one author that come after the given block of that author. */
   public static List<ChainSegment> above(
       DocumentView view, List<Tip> tipsOfAuthor, BlockHeader base) {
     if (tipsOfAuthor.size() == 1) {
@@ -66,14 +66,15 @@ public final class Chains {
     return tips.stream().map(Tip::cid).toList();
   }
 
-  /** Returns all blocks of an author with these tips. */
+  /** Returns all blocks of the author with the given tips. */
   public static List<BlockHeader> ofAuthor(DocumentView view, List<Tip> tips) {
     return missing(view, cids(tips), List.of());
   }
 
   /**
-   * Returns blocks of forked chains as stretches of these, each as long as can be: what has to be
-   * kept of them until they are sent grows with the number of forks and not with that of blocks.
+   * Groups blocks of forked chains into maximal runs of consecutive blocks. The memory that is
+   * retained until the blocks are sent then grows with the number of forks, not with the number of
+   * blocks.
    */
   public static List<ChainSegment> stretches(DocumentView view, Collection<BlockHeader> blocks) {
     List<BlockHeader> falling = new ArrayList<>(new LinkedHashSet<>(blocks));
@@ -106,9 +107,9 @@ public final class Chains {
   }
 
   /**
-   * Returns the blocks on the back-chains of {@code ends} and on none of {@code without}, by
-   * falling number. Only the stretches above the common part are walked: both sides step down
-   * together.
+   * Returns the blocks that are on the {@code back} chains of {@code ends} but not on those of
+   * {@code without}, by descending sequence number. Both sets are walked in step, so only the
+   * blocks after the common part are visited.
    */
   public static List<BlockHeader> missing(
       DocumentView view, Collection<Cid> ends, Collection<Cid> without) {
@@ -119,8 +120,9 @@ public final class Chains {
   }
 
   /**
-   * Returns the blocks that are no ancestors of {@code theirs}, which are all known. One queue over
-   * both frontiers finds them; of an author with one chain only the least number is kept.
+   * Returns the blocks that are not ancestors of {@code theirs}, all of which must be known. One
+   * priority queue over both frontiers finds the blocks. For an author with one chain, only the
+   * smallest sequence number is retained.
    */
   public static List<ChainSegment> notBelow(DocumentView view, Collection<Cid> theirs) {
     TipTable tips = new TipTable(view.tips());
@@ -152,8 +154,9 @@ public final class Chains {
   }
 
   /**
-   * Returns the blocks above one in its author's chain up to the first that is signed, kept ones
-   * among them; none if there is no signed one.
+   * Returns the blocks that follow a block in its author's chain, up to the first signed block. The
+   * result includes blocks that are stored outside the document. Returns an empty list if there is
+   * no signed block.
    */
   static List<BlockHeader> vouchers(DocumentView view, BlockHeader end) {
     Map<Cid, BlockHeader> below = new HashMap<>();
@@ -189,14 +192,14 @@ public final class Chains {
   }
 
   private static IllegalStateException vanished(Cid cid) {
-    return new IllegalStateException("block " + cid + " has vanished");
+    return new IllegalStateException("block " + cid + " is no longer in the document");
   }
 
   private static List<BlockHeader> headers(DocumentView view, Collection<Cid> cids) {
     return cids.stream().map(cid -> header(view, cid)).toList();
   }
 
-  /** Returns blocks as a segment, in topological order. */
+  /** Returns the given blocks as a segment in topological order. */
   public static ChainSegment sorted(DocumentView view, Collection<Cid> cids) {
     List<BlockHeader> headers = new ArrayList<>(cids.size());
     new LinkedHashSet<>(cids).forEach(cid -> headers.add(header(view, cid)));
@@ -206,7 +209,10 @@ public final class Chains {
     return ChainSegment.ofList(sorted);
   }
 
-  /** Steps down back-chains by falling number, wanted and unwanted ones together. */
+  /**
+   * Walks the included and the excluded {@code back} chains together, by descending sequence
+   * number.
+   */
   private static final class BackWalk {
     private final DocumentView view;
     private final PriorityQueue<BlockHeader> queue = new PriorityQueue<>(BY_FALLING_SEQ);

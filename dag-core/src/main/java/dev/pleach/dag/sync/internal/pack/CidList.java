@@ -5,7 +5,10 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.sync.PackedItems;
 import java.util.Arrays;
 
-/** Many block names in one array: 32 bytes each instead of the hundred of an object. */
+/**
+ * A compact list of block CIDs in one array, which takes 32 bytes for each CID instead of about 100
+ * for an object.
+ */
 public final class CidList {
   private static final int BYTES = PackedItems.DIGEST_BYTES;
 

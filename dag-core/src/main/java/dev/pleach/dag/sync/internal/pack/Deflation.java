@@ -6,20 +6,22 @@ import dev.pleach.dag.history.internal.columns.RawDeflate;
 import java.util.Optional;
 import java.util.zip.Deflater;
 
-/** Deflated bodies, within the limits of the wire. */
+/** Deflates and inflates pack bodies within the limits of the wire format. */
 final class Deflation {
-  /** Longest body, inflated. */
+  /** The maximum length of an inflated body. */
   static final int RAW_BYTES_MAX = 4 << 20;
 
   /**
-   * Shorter ones lose some bytes at best, and a deflater takes as long to begin as to send them.
+   * The minimum length of a body to deflate. A shorter body saves a few bytes at best, and
+   * initialising a deflater takes as long as sending them.
    */
   private static final int WORTH_BYTES = 384;
 
   private Deflation() {}
 
   /**
-   * Returns the body deflated, or empty if that saves nothing or passes a limit of the receiver.
+   * Returns the deflated body, or empty if deflating saves nothing or exceeds a limit of the
+   * receiver.
    */
   static Optional<byte[]> deflate(byte[] body) {
     if (body.length < WORTH_BYTES || body.length > RAW_BYTES_MAX) {
@@ -30,7 +32,10 @@ final class Deflation {
     return isWorthIt ? Optional.of(deflated) : Optional.empty();
   }
 
-  /** The same for a body whose repeats are taken out; with them it has a length. */
+  /**
+   * Deflates a body whose repeated bytes were replaced by back-references; {@code length} is its
+   * original length. Returns empty if deflating saves nothing or exceeds a limit of the receiver.
+   */
   static Optional<byte[]> deflate(byte[] shorter, int length) {
     if (length > RAW_BYTES_MAX) {
       return Optional.empty();
@@ -39,15 +44,16 @@ final class Deflation {
     return deflated.length < length ? Optional.of(deflated) : Optional.empty();
   }
 
-  /** Inflates a stranger's body as {@link #inflate} does, and puts its repeats back. */
+  /** Inflates an untrusted body like {@link #inflate}, and expands its back-references. */
   static byte[] inflateWithRepeats(byte[] body, long rawLength) {
     return RawDeflate.inflateWithRepeats(body, rawLength, RAW_BYTES_MAX);
   }
 
   /**
-   * Inflates a stranger's body.
+   * Inflates a body from an untrusted peer.
    *
-   * @throws MalformedException if the stated length passes a limit or is another
+   * @throws MalformedException if the stated length exceeds a limit or differs from the actual
+   *     length
    */
   static byte[] inflate(byte[] body, long rawLength) {
     return RawDeflate.inflate(body, rawLength, RAW_BYTES_MAX);

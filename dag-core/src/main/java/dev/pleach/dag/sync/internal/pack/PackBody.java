@@ -12,12 +12,12 @@ import dev.pleach.dag.sync.PackRecord;
 import java.util.List;
 
 /**
- * Blocks as a pack or a push carries them.
+ * The encoded blocks and signatures of a PACK or PUSH message.
  *
- * @param enc from {@link Message#ENC_PLAIN} to {@link Message#ENC_REPEATS}
- * @param rawLength length of the body inflated; 0 if it is not deflated
+ * @param enc the encoding, from {@link Message#ENC_PLAIN} to {@link Message#ENC_REPEATS}
+ * @param rawLength the inflated length of the body; 0 if the body is not deflated
  * @param body the records
- * @param signatures {@code (uvarint record index, 64 bytes)*}, indexes rising
+ * @param signatures {@code (uvarint record index, 64 bytes)*}, with ascending indexes
  */
 @SuppressWarnings("ArrayRecordComponent") // raw bytes, never compared
 public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures) {
@@ -29,14 +29,14 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
     return new PackBody(push.enc(), 0, push.body(), push.signatures());
   }
 
-  /** Returns the same, deflated if that is shorter. */
+  /** Returns a deflated copy if that is shorter, and otherwise this body. */
   public PackBody deflated() {
     return Deflation.deflate(body)
         .map(shorter -> new PackBody(enc, body.length, shorter, signatures))
         .orElse(this);
   }
 
-  /** Returns these columns deflated, without their repeats if they have any. */
+  /** Deflates this columnar body, after replacing any repeated bytes with back-references. */
   PackBody deflatedWithoutRepeats() {
     return Repeats.takeOut(body)
         .flatMap(
@@ -48,16 +48,19 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
         .orElseGet(this::deflated);
   }
 
-  /** True if this release reads it; else it is no fault of the sender's. */
+  /**
+   * Returns true if this release supports the encoding. An unsupported encoding is not the sender's
+   * fault.
+   */
   public boolean isSpoken() {
     return enc >= Message.ENC_PLAIN && enc <= Message.ENC_REPEATS;
   }
 
   /**
-   * Takes a stranger's body apart; whether the records are blocks of the document that may come in
-   * is for the intake to judge.
+   * Decodes a body from an untrusted peer. The caller must validate that the records are acceptable
+   * blocks of the document.
    *
-   * @param document the document that the blocks are of
+   * @param document the document that the blocks belong to
    */
   public Decoded<List<PackRecord>> read(DocumentId document) {
     try {

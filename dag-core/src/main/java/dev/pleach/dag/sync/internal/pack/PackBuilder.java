@@ -14,24 +14,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Fills packs from a plan. A pack closes before it passes the target, or holds a single block, and
- * should end each author's stretch on a signed block: if one in the middle of the chain has kept no
- * signature, the pack is cut back to the last place where all stretches do. Where there is no such
- * place it is sent as it is; the receiver then holds the unproven blocks until a later pack
- * vouches.
+ * Builds packs from the blocks of a send plan. A pack stays within the target size unless it
+ * contains a single block. Each author's run of blocks should end with a signed block. If a run
+ * ends in the middle of a chain on a block without a stored signature, the pack is truncated to the
+ * last position at which all runs end with a signed block. If there is no such position, the pack
+ * is sent unchanged, and the receiver buffers the unauthenticated blocks until a later pack
+ * authenticates them.
  */
 public final class PackBuilder {
-  /** Bytes besides records: message head, document, intro, index, lengths. */
+  /** The overhead of a message in bytes: header, document, intro, index and lengths. */
   static final int OVERHEAD_BYTES = 160;
 
   private static final int SIGNATURE_BYTES = 66;
 
-  /** Fewer blocks are no shorter as columns. */
+  /** The minimum number of blocks for which the columnar encoding is shorter. */
   private static final int COLUMNS_BLOCKS_MIN = 16;
 
   /**
-   * Blocks that the other side takes in within some milliseconds, so that nothing else there waits
-   * long.
+   * The maximum number of blocks in a pack. The peer ingests this many within a few milliseconds,
+   * so its other work is not delayed for long.
    */
   public static final int BLOCKS_MAX = 256;
 
@@ -47,7 +48,7 @@ public final class PackBuilder {
     this.view = view;
   }
 
-  /** The records of one pack. */
+  /** Builds the body of the next pack of a plan. */
   public static PackBody build(DocumentView view, SendPlan plan, PackTarget target) {
     PackBuilder builder = new PackBuilder(view);
     builder.fill(plan, target.bytesMax() - OVERHEAD_BYTES);
@@ -61,7 +62,7 @@ public final class PackBuilder {
     while (!plan.isEmpty() && headers.size() < BLOCKS_MAX) {
       BlockHeader header = plan.next().orElseThrow();
       if (said.contains(header.cid())) {
-        continue; // it is in two segments of the plan
+        continue; // the block is in two segments of the plan
       }
       SignedBlock block = view.block(header.cid()).orElseThrow(() -> vanished(header));
       int signatureMore = goesOn(header) ? 0 : SIGNATURE_BYTES;
@@ -76,7 +77,10 @@ public final class PackBuilder {
     closedAt = plan.isEmpty() ? headers.size() : closedAt;
   }
 
-  /** True if the block lengthens a stretch of this pack: its signature replaces the one before. */
+  /**
+   * Returns true if the block extends a run in this pack, so its signature replaces the previous
+   * one.
+   */
   private boolean goesOn(BlockHeader header) {
     return header.back().isPresent() && ends.contains(header.back().get());
   }
@@ -96,7 +100,7 @@ public final class PackBuilder {
   }
 
   private static IllegalStateException vanished(BlockHeader header) {
-    return new IllegalStateException("block " + header.cid() + " has vanished");
+    return new IllegalStateException("block " + header.cid() + " is no longer in the document");
   }
 
   private void cutBack(SendPlan plan) {
@@ -107,7 +111,8 @@ public final class PackBuilder {
       records = new PackContent();
       for (int i = 0; i < closedAt; i++) {
         if (!records.addIfRoom(whole.get(i), Long.MAX_VALUE)) {
-          throw new IllegalStateException("a pack that was cut back has no room for its blocks");
+          throw new IllegalStateException(
+              "the blocks of a truncated pack do not fit into the pack");
         }
       }
     }
@@ -137,8 +142,9 @@ public final class PackBuilder {
   }
 
   /**
-   * Signs each stretch on its end, or where that has none, on the last signed block before; a long
-   * one now and then besides, so that whoever has a part of it need not hold much unproven.
+   * Selects the signatures to send. Each run gets the signature of its last signed block. A long
+   * run also gets intermediate signatures, so that a receiver of a part of the run does not have to
+   * buffer many unauthenticated blocks.
    */
   private boolean[] signed() {
     Map<Cid, Run> runs = new HashMap<>();
@@ -156,7 +162,7 @@ public final class PackBuilder {
     return isSigned;
   }
 
-  /** A stretch from the signature above down to a block. */
+  /** The size of a run from the next signed block down to a given block. */
   private record Run(int blocks, long bytes) {
     static final Run BEGUN = new Run(0, 0);
 

@@ -17,12 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Blocks of one document on their way into a pack or push: said compactly while they can be, else
- * plainly: {@code (uvarint length, block bytes)*}. Beside either stands {@code (uvarint record
- * index, 64-byte signature)*}, indexes rising.
+ * Collects and encodes the blocks of one document for a pack or push, and decodes plain bodies.
+ * Blocks use the compact encoding where possible, and otherwise the plain encoding {@code (uvarint
+ * length, block bytes)*}. In both cases the signatures are encoded separately as {@code (uvarint
+ * record index, 64-byte signature)*}, with ascending indexes.
  */
 public final class PackContent {
-  /** Most records in one pack or push. */
+  /** The maximum number of records in one pack or push. */
   static final int RECORDS_MAX = 4_096;
 
   private final List<SignedBlock> blocks = new ArrayList<>();
@@ -31,8 +32,9 @@ public final class PackContent {
   private long plainBytes;
 
   /**
-   * Adds a block if the body stays within so many bytes and records; the first one always. A block
-   * that cannot be said compactly begins a body of its own, which is plain.
+   * Adds a block if the body stays within the byte and record limits; the first block is always
+   * added. A block that cannot be encoded compactly must start a new body, which uses the plain
+   * encoding.
    */
   public boolean addIfRoom(SignedBlock signed, long bytesMax) {
     Block block = signed.block();
@@ -65,9 +67,9 @@ public final class PackContent {
   }
 
   /**
-   * Returns the body, in whichever form is the shorter.
+   * Returns the body in the shorter of the two encodings.
    *
-   * @param isSigned for each record whether its signature goes along
+   * @param isSigned specifies for each record whether its signature is included
    */
   public PackBody toBody(boolean[] isSigned) {
     byte[] signatures = signatures(isSigned);
@@ -76,7 +78,7 @@ public final class PackContent {
         : new PackBody(Message.ENC_COMPACT, 0, compact.toBytes(), signatures);
   }
 
-  /** Returns the same blocks as columns. */
+  /** Returns the same blocks in the columnar encoding. */
   PackBody toColumns(byte[] signatures) {
     byte[] body = ColumnsWriter.write(blocks.stream().map(SignedBlock::block).toList());
     return new PackBody(Message.ENC_COLUMNS, 0, body, signatures);
@@ -104,7 +106,7 @@ public final class PackContent {
     return signatures.toBytes();
   }
 
-  /** Takes a stranger's plain body apart. */
+  /** Decodes a plain body from an untrusted peer. */
   static List<PackRecord> readPlain(byte[] body, byte[] signatures) {
     List<byte[]> blocks = readBlocks(new Column(body, 0, body.length));
     Map<Integer, Signature> signed = readSignatures(signatures, blocks.size());
@@ -115,7 +117,7 @@ public final class PackContent {
     return records;
   }
 
-  /** Lays the signatures that came along beside rebuilt blocks. */
+  /** Pairs the reconstructed blocks with the received signatures. */
   static List<PackRecord> sign(List<Block> blocks, byte[] signatures) {
     Map<Integer, Signature> signed = readSignatures(signatures, blocks.size());
     List<PackRecord> records = new ArrayList<>(blocks.size());

@@ -1,16 +1,16 @@
 package dev.pleach.dag.sync.internal.pack;
 
 /**
- * Size and encoding that packs are to have.
+ * The target size and the permitted encodings of packs.
  *
- * @param bytesMax a pack closes before it passes this length, or holds a single block
- * @param deflates true if the receiver inflates
- * @param readsColumns true if it reads blocks as columns
- * @param readsRepeats true if it reads columns whose repeats are taken out
+ * @param bytesMax the length that a pack does not exceed unless it contains a single block
+ * @param deflates true if the receiver supports deflated packs
+ * @param readsColumns true if the receiver supports the columnar encoding
+ * @param readsRepeats true if the receiver supports columns with back-references
  */
 public record PackTarget(
     int bytesMax, boolean deflates, boolean readsColumns, boolean readsRepeats) {
-  /** For a receiver that reads no repeats, or of which that is not known. */
+  /** Creates a target for a receiver that is not known to support back-references. */
   public PackTarget(int bytesMax, boolean deflates, boolean readsColumns) {
     this(bytesMax, deflates, readsColumns, false);
   }

@@ -15,27 +15,29 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * The blocks that one side sends to the other, merged into one topological stream. It holds a
- * header per segment and reads everything else when its turn comes, so a transfer of a million
- * blocks costs no more memory than one of ten.
+ * Merges the blocks to send to the peer into one stream in topological order. The plan retains one
+ * header for each segment and reads everything else lazily, so sending a million blocks takes no
+ * more memory than sending ten.
  *
- * <p>Where few blocks are signed, those of many authors may be under way at once with no signature
- * above them yet, and wait at the other side, whose room is limited. Once there are too many, what
- * vouches for them is sent before its turn, one author after the other; it comes again in its turn.
+ * <p>If few blocks are signed, the blocks of many authors may be in transit without a later
+ * signature. The receiver buffers such blocks within a limited quota. When there are too many, the
+ * plan sends the signed descendants that authenticate them early, one author at a time. These
+ * descendants are sent again at their regular position.
  */
 public final class SendPlan {
   /**
-   * Bytes sent since all was vouched for, at which the rest is vouched for ahead: a quarter of the
-   * 16 MiB that may wait at the other side. What is sent ahead is sent twice, so not sooner.
+   * The number of bytes sent since all blocks were last authenticated, above which signed
+   * descendants are sent early. This is a quarter of the 16 MiB that the receiver may buffer. The
+   * threshold is not lower because blocks that are sent early are sent twice.
    */
   public static final long OPEN_BYTES_MAX = 4 << 20;
 
-  /** Bytes of segments that have been sent and are remembered; of more the oldest go. */
+  /** The maximum memory use of the retained sent segments. The oldest are evicted first. */
   static final long SENT_BYTES_MAX = 1 << 16;
 
   private final DocumentView view;
 
-  /** Segments that have been sent, the latest last: what they cover need not be pushed. */
+  /** The segments that have been sent, most recent last. Their blocks need not be pushed. */
   private final Deque<ChainSegment> done = new ArrayDeque<>();
 
   private long sentBytes;
@@ -45,7 +47,7 @@ public final class SendPlan {
   private final Map<Cid, BlockHeader> open = new LinkedHashMap<>();
   private final Deque<BlockHeader> ahead = new ArrayDeque<>();
 
-  /** Blocks that are sent ahead of their turn; false once they have been. */
+  /** The blocks that are sent early. The value becomes false once a block has been sent. */
   private final Map<Cid, Boolean> vouched = new HashMap<>();
 
   private boolean hasVouchers;
@@ -78,7 +80,10 @@ public final class SendPlan {
     }
   }
 
-  /** Adds what a block needs to be believed: it stands higher, so it comes behind the block. */
+  /**
+   * Adds the signed descendants that authenticate a block. They are higher, so they follow the
+   * block.
+   */
   private void vouch(BlockHeader header) {
     List<Cid> vouchers = view.vouchers(header.cid());
     if (!vouchers.isEmpty()) {
@@ -89,12 +94,13 @@ public final class SendPlan {
 
   private BlockHeader headerOf(Cid cid) {
     return view.header(cid)
-        .orElseThrow(() -> new IllegalStateException("block " + cid + " has vanished"));
+        .orElseThrow(
+            () -> new IllegalStateException("block " + cid + " is no longer in the document"));
   }
 
   /**
-   * True if it holds, or held, a block that is sent to vouch for others and lacks something here
-   * that the other side may have.
+   * Returns true if the plan contains or contained a signed descendant that lacks a dependency
+   * locally. The peer may have that dependency.
    */
   public boolean hasVouchers() {
     return hasVouchers;
@@ -104,7 +110,7 @@ public final class SendPlan {
     return putBack.isEmpty() && ahead.isEmpty() && queue.isEmpty();
   }
 
-  /** Takes the next block, or nothing at the end. */
+  /** Removes and returns the next block, or empty at the end. */
   public Optional<BlockHeader> next() {
     if (!putBack.isEmpty()) {
       return Optional.of(putBack.removeFirst());
@@ -121,13 +127,13 @@ public final class SendPlan {
     }
     goOn(entry);
     while (!queue.isEmpty() && queue.peek().header().cid().equals(entry.header().cid())) {
-      goOn(queue.remove()); // it is in two segments
+      goOn(queue.remove()); // the block is in two segments
     }
     vouch(entry.header());
     return Optional.of(entry.header());
   }
 
-  /** Plans what vouches for the block that waits for it longest. */
+  /** Schedules the signed descendants of the block that has been unauthenticated longest. */
   private void vouchAhead() {
     Iterator<BlockHeader> longest = open.values().iterator();
     BlockHeader end = longest.next();
@@ -138,7 +144,7 @@ public final class SendPlan {
     }
   }
 
-  /** Notes a block that is in a pack that is sent. */
+  /** Records a block that is included in a sent pack. */
   void sent(BlockHeader header, boolean isSigned, int length) {
     header.back().ifPresent(open::remove);
     Boolean isAhead = vouched.remove(header.cid());
@@ -156,19 +162,21 @@ public final class SendPlan {
     add(entry.segment());
   }
 
-  /** Returns about what is held to make the rest of: 0 at the end. */
+  /**
+   * Returns the approximate memory use of the remaining segments in bytes, which is 0 at the end.
+   */
   public long bytes() {
     return bytes;
   }
 
-  /** Gives back blocks just taken, in the order in which they were taken. */
+  /** Puts blocks that were just removed back into the plan, in their original order. */
   void putBack(List<BlockHeader> headers) {
     for (int i = headers.size() - 1; i >= 0; i--) {
       putBack.addFirst(headers.get(i));
     }
   }
 
-  /** Returns true if the block is part of this plan, or was lately. */
+  /** Returns true if the block is part of this plan or was recently sent by it. */
   public boolean covers(BlockHeader block) {
     return done.stream().anyMatch(segment -> segment.covers(block))
         || queue.stream().anyMatch(entry -> entry.segment().covers(block));

@@ -5,11 +5,11 @@ import dev.pleach.dag.block.Tip;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Own tips, found by the first 8 bytes of their author. */
+/** Looks up local tips by the first 8 bytes of their author. */
 public final class TipTable {
   private final List<Tip> tips;
 
-  /** Takes tips in their order, which is also that of their authors' first 8 bytes, unsigned. */
+  /** Wraps sorted tips. Their order is also the unsigned order of their authors' first 8 bytes. */
   public TipTable(List<Tip> tips) {
     this.tips = tips;
   }
@@ -22,7 +22,7 @@ public final class TipTable {
     return tips.get(index);
   }
 
-  /** Returns the tips of all authors with this truncated name: none, one, or more after a fork. */
+  /** Returns the tips of all authors with the given prefix. There can be several after a fork. */
   public List<Tip> of(long author8) {
     int from = firstAtLeast(author8);
     int to = from;

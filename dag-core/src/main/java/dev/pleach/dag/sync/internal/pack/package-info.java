@@ -1,2 +1,2 @@
-/** Blocks on their way: which are sent, in what order, and how a pack holds them. */
+/** Selects and orders the blocks to send, and encodes them as packs. */
 package dev.pleach.dag.sync.internal.pack;

@@ -30,11 +30,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Compact and deflated bodies of packs. */
+/** Tests the encoding, decoding and limits of compact and deflated pack bodies. */
 class PackBodyTest {
   private static final DocumentId DOC = Samples.DOC;
 
-  // ---- goldens ----
+  // ---- golden files ----
 
   @Test
   void compact_isGolden() {
@@ -68,7 +68,10 @@ class PackBodyTest {
     assertThat(Deflation.inflate(golden, raw.length)).isEqualTo(raw);
   }
 
-  /** Two authors, a merge, an authority frontier, no ops and another payload type. */
+  /**
+   * Returns blocks with two authors, a merge, an authority frontier, a block without ops and
+   * another payload type.
+   */
   private static List<Block> woven() {
     AuthorId one = author(1);
     AuthorId two = author(2);
@@ -93,7 +96,7 @@ class PackBodyTest {
     return List.of(a1, b1, a2, b2);
   }
 
-  // ---- what was said comes back ----
+  // ---- round trips ----
 
   @Property(tries = 300)
   void anyLegalRun_comesBack(@ForAll long seed) {
@@ -141,7 +144,9 @@ class PackBodyTest {
     }
   }
 
-  /** Blocks of up to five authors in an order of causes, forks and authority frontiers included. */
+  /**
+   * Returns blocks of up to five authors in causal order, including forks and authority frontiers.
+   */
   static List<Block> history(Random random, int length) {
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < length; i++) {
@@ -300,7 +305,7 @@ class PackBodyTest {
 
   @Test
   void b9_recordsThatGrowTheMost_costBoundedMemory() {
-    // Sixteen parents by distance make 700 bytes of a record of 20, and again and again so.
+    // Sixteen parents encoded as distances expand each record from 20 bytes to 700 bytes.
     List<Block> wide = new ArrayList<>();
     Optional<Block> back = Optional.empty();
     while (wide.size() < PackContent.RECORDS_MAX) {
@@ -337,7 +342,7 @@ class PackBodyTest {
     assertThat(Deflation.inflate(deflated, zeros.length)).isEqualTo(zeros);
   }
 
-  // ---- strangers' bytes ----
+  // ---- untrusted bytes ----
 
   @Property(tries = 3_000)
   void randomBytes_areATypedFailure(@ForAll byte[] bytes, @ForAll long seed) {
@@ -366,7 +371,7 @@ class PackBodyTest {
                     }));
   }
 
-  // ---- small things ----
+  // ---- helpers ----
 
   private static Decoded<List<PackRecord>> read(long enc, long rawLength, byte[] body) {
     return new PackBody(enc, rawLength, body, new byte[0]).read(DOC);
