@@ -8,7 +8,7 @@ import dev.pleach.dag.history.internal.bytes.Column;
 import java.util.Arrays;
 import java.util.List;
 
-/** DAG-CBOR items end to end: a list without its head. */
+/** Encodes and decodes concatenated DAG-CBOR items, which are a CBOR list without its head. */
 final class CborItems {
   private static final int LIST = 0x80;
 
@@ -22,7 +22,7 @@ final class CborItems {
     return Arrays.copyOfRange(list, head(values.size()).length, list.length);
   }
 
-  /** Reads exactly so many items. */
+  /** Decodes exactly {@code count} items. */
   static List<Value> decode(byte[] bytes, int count) {
     if (count > bytes.length) {
       throw new MalformedException(count + " values in " + bytes.length + " bytes");
@@ -41,12 +41,12 @@ final class CborItems {
 
   private static List<Value> requireEmpty(byte[] bytes) {
     if (bytes.length > 0) {
-      throw new MalformedException("values that no op uses");
+      throw new MalformedException("the payload has values that no op uses");
     }
     return List.of();
   }
 
-  /** The head of a list of so many items, shortest form. */
+  /** Returns the shortest encoding of the head of a list with {@code count} items. */
   private static byte[] head(int count) {
     if (count < 24) {
       return new byte[] {(byte) (LIST | count)};
@@ -66,7 +66,10 @@ final class CborItems {
     };
   }
 
-  /** Takes the bytes of the next item out of a column, whatever it is; definite lengths only. */
+  /**
+   * Consumes and returns the bytes of the next item of a column. The item may have any type, but
+   * must have a definite length.
+   */
   static byte[] take(Column column) {
     Column ahead = column.ahead();
     long items = 1;
@@ -76,7 +79,7 @@ final class CborItems {
     return column.take(column.left() - ahead.left());
   }
 
-  /** Passes one head with the content that belongs to it and returns how many items are inside. */
+  /** Consumes one head and its inline content, and returns the number of nested items. */
   private static long takeHead(Column column) {
     int head = column.next();
     long argument = argument(column, head & 0x1f);
@@ -110,7 +113,7 @@ final class CborItems {
     for (int i = 0; i < 1 << (info - 24); i++) {
       value = (value << 8) | column.next();
     }
-    // Only integers and floats use the top bit; as a length it is too long in any case.
+    // Only integers and floats use the top bit. As a length, such a value is too large in any case.
     return value < 0 ? Long.MAX_VALUE : value;
   }
 }

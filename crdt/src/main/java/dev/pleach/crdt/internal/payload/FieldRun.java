@@ -11,25 +11,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads payloads that are one insertion of text, or one deletion, below the root. Whoever types in
- * a field makes such a payload for each letter, and all end with the same tables of containers: so
- * these are read and judged once. For one thread.
+ * Decodes, on a fast path, payloads that consist of one text insertion or one deletion below the
+ * root. Typing in a field produces such a payload for each character, and all these payloads end
+ * with the same container tables. The reader therefore decodes and validates the tables only once.
+ * Not thread-safe.
  */
 public final class FieldRun {
-  /** A group of one value, in a run-length column. */
+  /** The header of a group of one value in a run-length column. */
   private static final int ONE = 2;
 
-  /** Where the kind stands: behind form, number of runs, length of its column, and group. */
+  /**
+   * The offset of the kind byte, which follows the form, the number of runs, the length of the kind
+   * column and the group header.
+   */
   private static final int KIND_AT = 4;
 
-  /** The last payload that was read in full and is not void; its tables begin at a place. */
+  /** The last valid payload that was fully decoded. The next field is the offset of its tables. */
   private byte[] sample = {};
 
   private int tablesAt;
   private long containerNumber;
   private @Nullable ContainerRef container;
 
-  /** True if the bytes are one such run, or are void. */
+  /**
+   * Returns true if the bytes start like a single insertion or deletion. The bytes are then either
+   * such a run or invalid.
+   */
   public static boolean is(byte[] bytes) {
     if (bytes.length <= KIND_AT
         || bytes[0] != ShortRun.COLUMNS
@@ -42,7 +49,10 @@ public final class FieldRun {
     return kind == OpKind.INSERT_TEXT || kind == OpKind.DELETE || kind == OpKind.DELETE_BACKWARD;
   }
 
-  /** Remembers bytes that {@link #is} holds for, which were read as a run in this container. */
+  /**
+   * Caches a payload that satisfies {@link #is} and that was decoded as a run in the given
+   * container.
+   */
   public void learn(byte[] bytes, ContainerRef named) {
     Column rest = new Column(bytes, KIND_AT + 1, bytes.length);
     containerNumber = only(rest);
@@ -55,8 +65,9 @@ public final class FieldRun {
   }
 
   /**
-   * Returns the run of bytes that {@link #is} holds for, if they are canonical and name the
-   * container that was learned; else they have to be read in full.
+   * Decodes a payload that satisfies {@link #is}, if the payload is canonical and refers to the
+   * cached container. Otherwise returns an empty optional, and the caller must decode the payload
+   * fully.
    */
   public Optional<Op> read(byte[] bytes, int opCount) {
     ContainerRef known = container;
@@ -77,7 +88,7 @@ public final class FieldRun {
     boolean fits = only(rest) == containerNumber;
     long position = Column.unzigzag(only(rest));
     fits &= position == (int) position && only(rest) == opCount;
-    fits &= rest.next() + rest.next() == 0; // the lengths of references and of values
+    fits &= rest.next() + rest.next() == 0; // the lengths of the ref and val columns
     if (!fits || rest.count(rest.left()) != rest.left()) {
       return Optional.empty();
     }
@@ -85,14 +96,14 @@ public final class FieldRun {
         new Op(kind, known, (int) position, opCount, List.of(), List.of(), rest.text()));
   }
 
-  /** Takes a run-length column of one number. */
+  /** Consumes a run-length column that contains exactly one number. */
   private static long only(Column rest) {
     int length = rest.count(rest.left());
     int end = rest.left() - length;
     boolean isOne = rest.next() == ONE;
     long number = rest.number(Long.MAX_VALUE);
     if (!isOne || rest.left() != end) {
-      throw new MalformedException("not one number");
+      throw new MalformedException("the column does not contain exactly one number");
     }
     return number;
   }

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads foreign payload bytes. Every loop is bounded by the bytes present or by the number of ops,
- * so memory is bounded too: at most 65,535 ops and one object per byte of values.
+ * Decodes untrusted payload bytes into ops. Every loop is bounded by the number of bytes or the
+ * number of ops, so memory use is bounded too: at most 65,535 ops, and one object per byte of
+ * values.
  */
 public final class PayloadDecoder {
   private static final int COLUMN_COUNT = 9;
@@ -108,14 +109,14 @@ public final class PayloadDecoder {
 
   private static void requireRead(Column column) {
     if (!column.isRead()) {
-      throw new MalformedException("a column is longer than it need be");
+      throw new MalformedException("a column has trailing bytes");
     }
   }
 
   private void takeOps(int count) {
     opsLeft -= count;
     if (opsLeft < 0) {
-      throw new MalformedException("more ops than the block says");
+      throw new MalformedException("more ops than the block declares");
     }
   }
 
@@ -183,18 +184,21 @@ public final class PayloadDecoder {
     }
     int from = nextText;
     if (length > text.length() - from) {
-      throw new MalformedException("less text than the lengths say");
+      throw new MalformedException("the text is shorter than the declared lengths");
     }
     nextText = skipCodePoints(text, from, length);
     return text.substring(from, nextText);
   }
 
-  /** Counting the code points that are left for each run would make a long payload quadratic. */
+  /**
+   * Advances by {@code length} code points. Counting the remaining code points for each run instead
+   * would take quadratic time for a long payload.
+   */
   private static int skipCodePoints(String text, int from, int length) {
     try {
       return text.offsetByCodePoints(from, length);
     } catch (IndexOutOfBoundsException e) {
-      throw new MalformedException("less text than the lengths say");
+      throw new MalformedException("the text is shorter than the declared lengths");
     }
   }
 
@@ -218,7 +222,10 @@ public final class PayloadDecoder {
     return read;
   }
 
-  /** The canonical form is held by encoding the whole payload again, not item by item. */
+  /**
+   * Decodes a key leniently. The canonical form is enforced by re-encoding the entire payload, not
+   * item by item.
+   */
   private static Value key(byte[] item) {
     Value key =
         DagCbor.decodeValueLenient(item, 0, DagCbor.NESTING_MAX)
@@ -239,7 +246,7 @@ public final class PayloadDecoder {
         || !(list.values().get(1) instanceof Value.Int number)
         || !block.isInt64()
         || !number.isInt64()) {
-      throw new MalformedException("an element is a pair of numbers");
+      throw new MalformedException("an element must be a pair of numbers");
     }
     return Optional.of(reference(block.int64(), number.int64()));
   }

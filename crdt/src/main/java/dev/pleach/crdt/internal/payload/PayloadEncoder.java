@@ -22,13 +22,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Writes the one form of a list of ops; {@link dev.pleach.crdt.Payload} describes it. For one use.
+ * Encodes a list of ops in its canonical form, which {@link dev.pleach.crdt.Payload} describes.
+ * Each instance is used only once.
  */
 public final class PayloadEncoder {
   private final List<Op> ops;
   private final Map<TableKey, Integer> containers = new TreeMap<>();
 
-  /** Decoded ops share their refs, so most look-ups end here. */
+  /**
+   * An identity cache of table indexes. Decoded ops share their container references, so most
+   * lookups hit this cache.
+   */
   private final Map<ContainerRef, Integer> seen = new IdentityHashMap<>();
 
   private final Map<Digest, Integer> blocks = new LinkedHashMap<>();
@@ -130,7 +134,10 @@ public final class PayloadEncoder {
     text.put(op.text().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Index in the table, 0 for the root; parents get their place before their children. */
+  /**
+   * Returns the index of the container in the table, or 0 for the root. Parents are added to the
+   * table before their children.
+   */
   private int container(ContainerRef ref) {
     if (ref.parent().isEmpty()) {
       return 0;
@@ -153,7 +160,10 @@ public final class PayloadEncoder {
     return containers.size() + 1;
   }
 
-  /** Comparable, since strangers choose the keys and could make hashes collide. */
+  /**
+   * A row of the container table. Rows are comparable and stored in a sorted map, because untrusted
+   * peers choose the keys and could force hash collisions.
+   */
   private record TableKey(int parent, byte[] key, int type) implements Comparable<TableKey> {
     @Override
     public int compareTo(TableKey other) {
@@ -175,7 +185,7 @@ public final class PayloadEncoder {
     return blocks.computeIfAbsent(reference.block().get(), digest -> blocks.size() + 1);
   }
 
-  /** Numbers on their way into a run-length column. */
+  /** Buffers the numbers of one run-length column. */
   private static final class Numbers {
     private final long[] values;
     private int count;

@@ -7,12 +7,13 @@ import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
 
 /**
- * One run on the root, read from a payload of a short form ({@link dev.pleach.crdt.Payload}). Texts
- * are made of millions of them, so they are merged from here, without an object for each. Each
- * reading takes the place of the last; for one thread.
+ * A reusable decoder for one run on the root container, read from a payload in a short form (see
+ * {@link dev.pleach.crdt.Payload}). A text can consist of millions of such runs, so they are merged
+ * directly from this object, without an allocation per run. Each read overwrites the previous run.
+ * Not thread-safe.
  */
 public final class ShortRun {
-  /** First byte of a payload that is of no short form. */
+  /** The first byte of a payload that is not in a short form. */
   static final int COLUMNS = 0x00;
 
   static final int INSERT = 0x01;
@@ -26,15 +27,17 @@ public final class ShortRun {
   private int length;
   private String text = "";
 
-  /** True if the bytes claim to be of a short form. */
+  /**
+   * Returns true if the first byte indicates a short form. The remaining bytes are not validated.
+   */
   public static boolean isShort(byte[] bytes) {
     return bytes.length > 0 && bytes[0] != COLUMNS;
   }
 
   /**
-   * Reads bytes that are of a short form. Strict: each run has one form only.
+   * Decodes bytes in a short form. Decoding is strict, so each run has only one encoding.
    *
-   * @throws MalformedException if they are not of such a run of so many ops
+   * @throws MalformedException if the bytes are not a short-form run of {@code opCount} ops
    */
   public void read(byte[] bytes, int opCount) {
     kind =
@@ -52,11 +55,12 @@ public final class ShortRun {
             ? text.codePointCount(0, text.length()) == opCount
             : at == bytes.length;
     if (opCount == 0 || !fits) {
-      throw new MalformedException("the ops are not as many as the block states");
+      throw new MalformedException(
+          "the number of ops differs from the number that the block declares");
     }
   }
 
-  /** Returns where the position ends. */
+  /** Decodes the position and returns the offset after it. */
   private int readPosition(byte[] bytes) {
     long value = 0;
     for (int at = 1; at < bytes.length && at <= POSITION_BYTES_MAX; at++) {
@@ -69,7 +73,7 @@ public final class ShortRun {
         return at + 1;
       }
     }
-    throw new MalformedException("no position in its shortest form");
+    throw new MalformedException("the position is missing, too large or not minimally encoded");
   }
 
   public int kind() {

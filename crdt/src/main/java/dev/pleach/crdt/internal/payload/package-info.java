@@ -1,4 +1,5 @@
 /**
- * Payloads as bytes: {@code PayloadEncoder} writes ops, {@code PayloadDecoder} reads a stranger's.
+ * Converts between ops and payload bytes. {@code PayloadEncoder} encodes ops, and {@code
+ * PayloadDecoder} decodes untrusted bytes.
  */
 package dev.pleach.crdt.internal.payload;
