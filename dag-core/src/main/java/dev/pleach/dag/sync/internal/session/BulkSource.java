@@ -3,14 +3,16 @@ package dev.pleach.dag.sync.internal.session;
 import dev.pleach.dag.sync.Message;
 import java.util.Optional;
 
-/** A source of large messages, each made when its turn comes. */
+/** A source of large messages, each of which is created only when it can be sent. */
 public interface BulkSource {
-  /** True if a message could be made now, its own credit allowing. */
+  /** Returns true if the source has a message to send and its own credit allows sending. */
   boolean hasBulk();
 
-  /** Makes the next message, or none if there was nothing to say after all. */
+  /** Creates the next message, or returns empty if there turns out to be nothing to send. */
   Optional<Message> nextBulk(long now);
 
-  /** Returns the credit that such a message costs besides the connection's, if any. */
+  /**
+   * Returns the credit that the messages consume in addition to the connection's credit, if any.
+   */
   Optional<ExchangeCredit> bulkCredit();
 }

@@ -4,7 +4,8 @@ import dev.pleach.dag.sync.Message;
 import java.util.Optional;
 
 /**
- * Bytes of a received message that are given back to the peer once all that came of it is durable.
+ * The reference-counted flow-control credit that a received message has consumed. The credit is
+ * returned to the peer once all effects of the message are durable.
  */
 public final class Charge {
   private final SessionContext context;
@@ -22,7 +23,9 @@ public final class Charge {
     return bytes;
   }
 
-  /** The message belongs to this exchange. Returns false if that passes the exchange's window. */
+  /**
+   * Also charges the message to an exchange. Returns false if that exceeds the exchange's window.
+   */
   public boolean belongsTo(Exchange exchange) {
     credit = Optional.of(exchange.credit());
     xid = exchange.xid();

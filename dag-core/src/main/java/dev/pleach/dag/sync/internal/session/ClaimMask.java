@@ -6,13 +6,14 @@ import dev.pleach.dag.sync.Sum128;
 import java.nio.ByteBuffer;
 
 /**
- * Hides what a claim says from whoever does not know the scope: how many documents there are, and a
- * digest that is equal at all who have the same, and so would show who shares a database.
+ * Masks a scope claim so that only members of the scope can read it. The mask hides the document
+ * count and the digest. Replicas with equal contents have equal digests, so an unmasked digest
+ * would reveal which peers share a database.
  */
 final class ClaimMask {
   private ClaimMask() {}
 
-  /** Masks a claim, or takes the mask off: the same twice changes nothing. */
+  /** Masks or unmasks a claim. Applying the mask twice restores the original claim. */
   static Message.ScopeClaim apply(ScopeSecret secret, Message.ScopeClaim claim) {
     ByteBuffer mask = ByteBuffer.wrap(secret.claimMask(claim.tag().bytes()));
     Sum128 digest =

@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Claims about many scopes at once: a sketch over (first 8 bytes of the tag, of the digest), whose
- * key is the speaker's nonce. It shows which scopes differ, and costs nothing for those that do
- * not.
+ * Encodes and decodes a sketch of the claims for many scopes. Each item consists of the first 8
+ * bytes of the tag and the first 8 bytes of the digest, and the key is the sender's nonce. The
+ * sketch reveals which scopes differ, and equal scopes cost nothing.
  */
 final class ClaimSketches {
-  /** Fewest scopes of which a sketch is shorter than a list. */
+  /** The minimum number of scopes for which a sketch is shorter than a list. */
   static final int SCOPES_MIN = Message.SCOPES_MAX + 1;
 
   private static final int SYMBOLS_MIN = 64;
@@ -30,11 +30,11 @@ final class ClaimSketches {
   private static final SketchKind KIND = SketchKind.DOCUMENTS;
 
   /**
-   * The difference that a sketch has shown, by the first 8 bytes of tags.
+   * The difference decoded from a sketch, as the first 8 bytes of scope tags.
    *
-   * @param differing scopes that both have, with different digests
-   * @param ours scopes that only this side has
-   * @param theirs scopes that only the other side has
+   * @param differing the scopes that both sides have, with different digests
+   * @param ours the scopes that only this side has
+   * @param theirs the scopes that only the peer has
    */
   record Read(Set<Long> differing, Set<Long> ours, Set<Long> theirs) {}
 
@@ -61,10 +61,10 @@ final class ClaimSketches {
   }
 
   /**
-   * Reads a stranger's sketch.
+   * Decodes a sketch from an untrusted peer.
    *
-   * @param own what this side would say of its scopes with the stranger's nonce and tags
-   * @return empty if it cannot be read
+   * @param own the claims of the local scopes, computed with the peer's nonce and tags
+   * @return the difference, or empty if the sketch cannot be decoded
    */
   static Optional<Read> read(
       Message.ClaimSketch sketch, List<Message.ScopeClaim> own, Sum128 nonce) {

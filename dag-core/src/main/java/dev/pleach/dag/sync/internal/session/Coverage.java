@@ -12,16 +12,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Whether the receiving side of a scope that flows one way has all that the sending side has. Their
- * digests may differ for ever, so this stands in for equality.
+ * Tracks whether the receiver of a one-way scope is caught up, which means that it has everything
+ * that the sender has. The two digests may differ permanently, so being caught up replaces
+ * equality.
  *
- * <p>One side <i>leads</i>: the receiver, or the sender if the peer knows of no flows. It begins no
- * comparison but has the peer begin, since only who answers sees all that differs. A comparison
- * that leaves nothing to move shows the scope covered. A receiver then says the sender's digest as
- * its own, by which a sender of any release finds the two equal.
+ * <p>One side is the <i>leader</i>: the receiver, or the sender if the peer does not support
+ * one-way sync. The leader makes the peer initiate each comparison, because only the responder sees
+ * all differences. A comparison that finds nothing to transfer proves that the receiver is caught
+ * up. A receiver then reports the sender's digest as its own, so that a sender of any release
+ * considers the scopes equal.
  */
 public final class Coverage {
-  /** Documents that are remembered to differ with nothing to move; more are opened each time. */
+  /**
+   * The maximum number of documents that are recorded as differing without needing a transfer.
+   * Further documents are opened in each comparison.
+   */
   static final int DOCUMENTS_MAX = 65_536;
 
   private static final int OFFSETS_MAX = 16;
@@ -30,22 +35,26 @@ public final class Coverage {
   private final BooleanSupplier isPeerHeeding;
   private final ScopeMemory memory;
 
-  /** By doc8: the sender's state8 if this side receives, else its number of blocks. */
+  /**
+   * Maps doc8 to the sender's state8 if this side receives, and otherwise to the sender's block
+   * count.
+   */
   private final Map<Long, Long> documents = new LatestMap<>(DOCUMENTS_MAX);
 
   /**
-   * The sender's digest less the receiver's, at times when the scope was covered. Digests are sums,
-   * so the same offset means that the same documents differ in the same way, whatever has moved.
+   * The values of the sender's digest minus the receiver's digest at times when the receiver was
+   * caught up. Digests are sums, so the same offset means that the same documents differ in the
+   * same way, regardless of other changes.
    */
   private final Map<Sum128, Boolean> offsets = new LatestMap<>(OFFSETS_MAX);
 
-  /** The sender's digest that was covered last. */
+  /** The sender's digest at the last time when the receiver was caught up. */
   private Optional<Sum128> covered = Optional.empty();
 
-  /** The receiver's number of documents then; a smaller one means that it has lost some. */
+  /** The receiver's document count at that time. A smaller count means that documents were lost. */
   private long received;
 
-  /** False if the receiver does without documents of the sender, such as those that it erased. */
+  /** False if the receiver omits some documents of the sender, such as documents that it erased. */
   private boolean isWhole;
 
   Coverage(Supplier<Flow> flow, BooleanSupplier isPeerHeeding, ScopeMemory memory) {
@@ -54,7 +63,7 @@ public final class Coverage {
     this.memory = memory;
   }
 
-  /** Returns that of a scope that flows both ways. */
+  /** Returns the state for a scope that syncs in both directions. */
   public static Coverage twoWay() {
     return new Coverage(() -> Flow.BOTH, () -> false, ScopeMemory.NONE);
   }
@@ -63,13 +72,16 @@ public final class Coverage {
     return flow.get();
   }
 
-  /** True if this side finds out whether the scope is covered. */
+  /** Returns true if this side determines whether the receiver is caught up. */
   public boolean leads() {
     Flow now = flow();
     return now == Flow.IN || now == Flow.OUT && !isPeerHeeding.getAsBoolean();
   }
 
-  /** The peer has all that was here of a document when it had so many blocks. */
+  /**
+   * Records that the peer has all blocks that the local document contained at the given block
+   * count.
+   */
   public void peerHolds(DocumentId document, long blocks) {
     memory.holds(document, blocks);
     if (leads() && flow().sends()) {
@@ -77,23 +89,23 @@ public final class Coverage {
     }
   }
 
-  /** All is here that the peer had of a document in this state. */
+  /** Records that this side has all blocks that the peer had at the given heads. */
   public void pulled(DocumentId document, Heads theirs) {
     if (flow() == Flow.IN) {
       documents.put(document.prefix64(), theirs.state().prefix64());
     }
   }
 
-  /** True if an exchange has shown that nothing is to move in a document that differs. */
+  /** Returns true if an exchange has shown that a differing document needs no transfer. */
   public boolean covers(DocumentView ours, long theirState8) {
     Long known = documents.get(ours.id().prefix64());
     return known != null && known == (flow().sends() ? ours.blockCount() : theirState8);
   }
 
   /**
-   * A comparison has left nothing to move.
+   * Records that a comparison found nothing to transfer.
    *
-   * @param sent the sender's digest when it began
+   * @param sent the sender's digest at the start of the comparison
    */
   void found(Sum128 sent, Sum128 receivers, long receiversDocuments, boolean isAll) {
     if (isAll != isWhole) {
@@ -109,7 +121,7 @@ public final class Coverage {
     offsets.put(sent.minus(receivers), true);
   }
 
-  /** True if the scope is covered, as the two sides stand now. */
+  /** Returns true if the receiver is caught up, given the current digests of both sides. */
   boolean isCovered(Sum128 sent, Sum128 receivers, long receiversDocuments) {
     if (receiversDocuments < received) {
       covered = Optional.empty();

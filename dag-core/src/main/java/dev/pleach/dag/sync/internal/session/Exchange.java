@@ -1,11 +1,11 @@
 package dev.pleach.dag.sync.internal.session;
 
-/** An exchange of any kind: it has a number and credit of its own. */
+/** A document exchange or scope comparison, which has its own id and flow-control credit. */
 public interface Exchange {
   long xid();
 
   ExchangeCredit credit();
 
-  /** The peer gave credit back, so what was sent has become durable there. */
+  /** Called when the peer returns credit, which means that the sent data is durable at the peer. */
   default void granted(long now) {}
 }

@@ -2,11 +2,12 @@ package dev.pleach.dag.sync.internal.session;
 
 import dev.pleach.dag.sync.SessionOptions;
 
-/** The credit of one exchange, both ways. The connection has one of these too. */
+/** The flow-control credit of one exchange or of the connection, in both directions. */
 public final class ExchangeCredit {
   /**
-   * Window of an exchange at its start: as much as a connection's, which bounds them all. A hundred
-   * thousand blocks that peers of five authors lack fit it, and so come in one round trip.
+   * The initial window of an exchange. It equals the connection's window, which bounds all
+   * exchanges together. A hundred thousand missing blocks of five authors fit into the window, and
+   * so arrive in one round trip.
    */
   static final long EXCHANGE_BYTES = 1 << 20;
 
@@ -20,12 +21,12 @@ public final class ExchangeCredit {
     this.window = new ReceiveWindow(window, windowMax);
   }
 
-  /** The credit that every exchange begins with, on both sides. */
+  /** Returns the initial credit of an exchange, which is the same on both sides. */
   public static ExchangeCredit ofExchange(SessionOptions options) {
     return new ExchangeCredit(EXCHANGE_BYTES, EXCHANGE_BYTES, options.windowBytesMax());
   }
 
-  /** True while something may be sent; the last message may go beyond. */
+  /** Returns true while a message may be sent. The last message may exceed the credit. */
   public boolean isOpen() {
     return mayBeSent > 0;
   }

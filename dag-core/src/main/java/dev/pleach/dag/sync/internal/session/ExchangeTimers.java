@@ -2,17 +2,17 @@ package dev.pleach.dag.sync.internal.session;
 
 import java.util.function.LongSupplier;
 
-/** When an exchange is tried again, and when it is given up. Times are nanoseconds. */
+/** Decides when an exchange is retried and when it is abandoned. Times are in nanoseconds. */
 public final class ExchangeTimers {
   public static final long SECOND = 1_000_000_000L;
 
-  /** An exchange that makes no progress for so long is dropped. */
+  /** An exchange that makes no progress for this long is abandoned. */
   public static final long PROGRESS_MAX = 60 * SECOND;
 
   private static final long DELAY_MIN = SECOND;
   private static final long DELAY_MAX = 30 * SECOND;
 
-  /** First wait of a side that only awaits acknowledgements or credit. */
+  /** The initial timeout of a side that only waits for acknowledgements or credit. */
   private static final long PATIENCE = 8 * SECOND;
 
   private static final int TRIES_MAX = 3;
@@ -23,15 +23,17 @@ public final class ExchangeTimers {
   private long lastProgress;
   private int tries;
 
-  /** Tries that the peer has not answered by any word so far. */
+  /** The number of attempts to which the peer has not responded at all so far. */
   private int triesUnheard;
 
   private boolean isHeard;
   private boolean hasBegun;
 
   /**
-   * @param random uniform numbers, for jitter
-   * @param rtt the round trip time as known
+   * Creates the timers of one exchange.
+   *
+   * @param random uniform numbers for the jitter
+   * @param rtt supplies the current estimate of the round-trip time
    */
   public ExchangeTimers(LongSupplier random, LongSupplier rtt) {
     this.random = random;
@@ -42,7 +44,7 @@ public final class ExchangeTimers {
     return deadline;
   }
 
-  /** An exchange begins, or begins anew. */
+  /** Starts the timeout when an exchange is opened or reopened. */
   public void begin(long now) {
     if (!hasBegun) {
       hasBegun = true;
@@ -52,8 +54,8 @@ public final class ExchangeTimers {
   }
 
   /**
-   * The peer said something. Tries that it never heard do not lengthen the next delay any more: it
-   * was not silent because it is slow.
+   * Records a message from the peer. Unanswered attempts no longer lengthen the next timeout,
+   * because the peer never received them and was not slow.
    */
   public void heard(long now, boolean isOnlySending) {
     tries -= triesUnheard;
@@ -63,26 +65,28 @@ public final class ExchangeTimers {
   }
 
   /**
-   * Something goes on. A side that only waits for acknowledgements or credit is patient: the
-   * receiver is the one to ask again, and its store may be slow; but its last word may be lost.
+   * Extends the deadline because the exchange is active. A side that only waits for
+   * acknowledgements or credit uses a longer timeout, because the receiver is responsible for
+   * retrying and its store may be slow. The timeout is still needed, because the receiver's last
+   * message may be lost.
    */
   public void activity(long now, boolean isOnlySending) {
     deadline = now + (isOnlySending ? delay(PATIENCE) : delay());
   }
 
-  /** Blocks became durable here or there. */
+  /** Records that blocks became durable on either side. */
   public void progress(long now) {
     lastProgress = now;
     tries = 0;
     triesUnheard = 0;
   }
 
-  /** True if nothing has become durable for long. */
+  /** Returns true if nothing has become durable for {@link #PROGRESS_MAX}. */
   public boolean isStale(long now) {
     return now - lastProgress >= PROGRESS_MAX;
   }
 
-  /** The deadline passed. Returns false if it is time to give up. */
+  /** Records that the deadline has passed. Returns false if the exchange must be abandoned. */
   public boolean tryAgain(long now) {
     tries++;
     triesUnheard += isHeard ? 0 : 1;

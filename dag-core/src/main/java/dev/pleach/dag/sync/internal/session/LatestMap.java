@@ -3,9 +3,7 @@ package dev.pleach.dag.sync.internal.session;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Remembers the latest entries, so many at the most: a further one takes the place of the first.
- */
+/** A map with a maximum size that evicts the oldest inserted entry when it is full. */
 public final class LatestMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1;
 

@@ -13,26 +13,33 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Messages to be sent, in fair order: control, live pushes, small messages, bulk. Bulk is made when
- * its turn comes, by deficit round robin over its sources (Shreedhar, Varghese 1995) with a quantum
- * of 64 KiB. A large message is cut into frames, and more urgent ones go between them.
+ * Schedules outgoing messages by priority: control messages, live pushes, small messages, then bulk
+ * messages. Bulk messages are created lazily, by deficit round robin over their sources (Shreedhar,
+ * Varghese 1995) with a quantum of 64 KiB. A large message is split into frames, and frames of
+ * higher priority are sent in between.
  *
- * <p>Waiting bytes are counted. Refusals and the like are dropped beyond a bound, as a network may
- * drop them; of the rest whoever adds to it asks first ({@link #bytes}, {@link #isFull}).
+ * <p>The outbox counts the queued bytes. Control messages such as refusals are dropped above a
+ * limit, just as a network may drop them. Before adding other messages, the caller must check
+ * {@link #bytes} or {@link #isFull}.
  */
 public final class Outbox {
   private static final long QUANTUM_BYTES = 65_536;
 
-  /** Most bytes of control messages that wait; credit waits besides, added up. */
+  /** The maximum total size of queued control messages. Credit is queued separately, as sums. */
   static final long CONTROL_BYTES_MAX = 1 << 16;
 
-  /** Most waiting bytes with which the peer is still given credit back. */
+  /** The number of queued bytes from which no credit is returned to the peer. */
   static final long FULL_BYTES = 1 << 20;
 
-  /** Turns of sources in a row that may give nothing before something else gets its turn. */
+  /**
+   * The number of consecutive empty results from bulk sources after which the outbox yields to
+   * other work.
+   */
   public static final int VAIN_MAX = 64;
 
-  /** The order in which messages go; a frame of a more urgent one goes between two of others. */
+  /**
+   * The priorities of messages. Frames of a higher priority are sent between frames of a lower one.
+   */
   enum Priority {
     CONTROL,
     PUSH,
@@ -44,15 +51,18 @@ public final class Outbox {
   private final Waiting pushes = new Waiting();
   private final Waiting small = new Waiting();
 
-  /** Exchanges to which credit waits to be given; that of more exchanges, most long over, goes. */
+  /**
+   * The maximum number of exchanges with queued credit. Beyond it, the oldest credit is dropped;
+   * most of those exchanges have long ended.
+   */
   public static final int CREDITS_MAX = 1_024;
 
-  /** The number under which credit is the connection's. */
+  /** The exchange id that denotes the connection's credit. */
   private static final long CONNECTION = 0;
 
   /**
-   * Credit to be given, by exchange. It is never dropped with what else waits: the peer could not
-   * make up for it.
+   * The credit to send, keyed by exchange id. Credit is never dropped with the other queued
+   * messages, because the peer could not recover from the loss.
    */
   private final Map<Long, Long> credits = new LinkedHashMap<>();
 
@@ -76,7 +86,7 @@ public final class Outbox {
     }
   }
 
-  /** The peer's greeting said how much it takes. */
+  /** Applies the frame size and the credit from the peer's HELLO. */
   void greeted(long peersFrameMax, ExchangeCredit granted) {
     frameBytesMax = (int) Math.min(frameBytesMax, peersFrameMax);
     connection = granted;
@@ -84,16 +94,16 @@ public final class Outbox {
     attachedBytes = 0;
   }
 
-  // ---- what is to be sent
+  // ---- queueing
 
-  /** Queues what goes with the greeting, before the peer has said how much it takes. */
+  /** Queues a message that accompanies the HELLO, before the peer has granted any credit. */
   public void attach(Message message) {
     byte[] bytes = MessageCodec.encode(message);
     attachedBytes += bytes.length;
     control.add(Outgoing.whole(bytes, Optional.empty()));
   }
 
-  /** Queues what costs no credit, as far as it is not too large for that. */
+  /** Queues a control message, which consumes no credit unless it is too large. */
   public void control(Message message) {
     if (message instanceof Message.Credit credit) {
       credit(credit);
@@ -104,7 +114,7 @@ public final class Outbox {
     }
   }
 
-  /** True if control messages that can wait may be queued: others find room behind them. */
+  /** Returns true if deferrable control messages may be queued and still leave space for others. */
   boolean hasRoomForControl() {
     return control.bytes() < CONTROL_BYTES_MAX * 3 / 4;
   }
@@ -119,7 +129,7 @@ public final class Outbox {
     }
   }
 
-  /** Queues a greeting, which may be long, unless one waits already. */
+  /** Queues a HELLO, which may be large, unless one is already queued. */
   private void greet(Message hello) {
     if (!isGreeting) {
       isGreeting = true;
@@ -143,9 +153,9 @@ public final class Outbox {
   }
 
   /**
-   * Queues small messages that are made when their turn comes, until there is none.
+   * Queues small messages that are created lazily until the supplier returns empty.
    *
-   * @param bytes what is held meanwhile to make them of
+   * @param bytes the memory that the supplier retains in the meantime
    */
   public void later(
       Supplier<Optional<Message>> maker, long bytes, Optional<ExchangeCredit> credit) {
@@ -161,7 +171,8 @@ public final class Outbox {
   }
 
   /**
-   * True for messages that cost no credit: HELLO, DIGEST, CREDIT, ERR, RESET, ACK, unless large.
+   * Returns true if a message consumes no credit: HELLO, and small DIGEST, CREDIT, ERR, RESET and
+   * ACK messages.
    */
   public static boolean isExempt(int type, int length) {
     boolean isControl = type >= 1 && type <= 4 || type == 23;
@@ -180,20 +191,24 @@ public final class Outbox {
     }
   }
 
-  /** Credit has come for an exchange. */
+  /** Unblocks the messages of an exchange that has received credit. */
   public void granted(ExchangeCredit credit) {
     small.granted(credit);
   }
 
-  /** Drops what waits under this credit: its exchange has ended or begun anew. */
+  /**
+   * Drops the messages that are queued under this credit, because its exchange has ended or
+   * restarted.
+   */
   public void drop(ExchangeCredit credit) {
     small.drop(credit);
   }
 
   /**
-   * The peer takes nothing: what costs credit is dropped, and none is added until it does. Control
-   * messages and credit still go, or two sides whose windows are closed would wait for each other;
-   * and of a message that was begun the rest does.
+   * Suspends sending because the peer is not reading. Queued messages that consume credit are
+   * dropped, and no new ones are accepted until the peer reads again. Control messages and credit
+   * are still sent, or two sides with exhausted windows would deadlock. The rest of a partially
+   * sent message is also sent.
    */
   public void mute() {
     isMute = true;
@@ -209,14 +224,17 @@ public final class Outbox {
     return isMute;
   }
 
-  // ---- how much waits
+  // ---- queue size
 
-  /** Bytes of pushes that wait. */
+  /** Returns the total size of the queued pushes in bytes. */
   public long pushBytes() {
     return pushes.bytes();
   }
 
-  /** Bytes that wait, frames aside: of each priority these are at most one message. */
+  /**
+   * Returns the number of queued bytes, excluding frames, which amount to at most one message for
+   * each priority.
+   */
   public long bytes() {
     return control.bytes() + pushes.bytes() + small.bytes();
   }
@@ -225,12 +243,12 @@ public final class Outbox {
     return bytes() >= FULL_BYTES;
   }
 
-  /** True if the connection has credit. */
+  /** Returns true if the connection has credit. */
   public boolean isOpen() {
     return connection.isOpen();
   }
 
-  /** True if something waits that only the connection holds back. */
+  /** Returns true if any data is queued that only the connection delays. */
   public boolean hasBacklog() {
     return !control.isEmpty()
         || !credits.isEmpty()
@@ -241,7 +259,7 @@ public final class Outbox {
 
   // ---- sending
 
-  /** Returns the next frame, or nothing if nothing may be sent now. */
+  /** Returns the next frame, or empty if nothing may be sent now. */
   public Optional<byte[]> nextFrame(long now) {
     isInterrupted = false;
     for (Priority priority : Priority.values()) {
@@ -256,12 +274,12 @@ public final class Outbox {
     return Optional.empty();
   }
 
-  /** True if the last frame was a part of what goes only when nothing else does. */
+  /** Returns true if the last frame belonged to a bulk message, which has the lowest priority. */
   public boolean isBulk() {
     return isBulk;
   }
 
-  /** True if the last frame was not looked for to the end: it is to be looked for soon again. */
+  /** Returns true if the last search for a frame was interrupted and must be resumed soon. */
   public boolean isInterrupted() {
     return isInterrupted;
   }
@@ -306,7 +324,7 @@ public final class Outbox {
   private Optional<byte[]> nextBulk(long now) {
     int idle = 0;
     int vain = 0;
-    while (idle < ring.size() && !isInterrupted) { // some rounds make any deficit positive
+    while (idle < ring.size() && !isInterrupted) { // a few rounds make any deficit positive
       BulkSource source = ring.getFirst();
       boolean hasBulk = source.hasBulk();
       long deficit = deficits.getOrDefault(source, 0L);

@@ -6,9 +6,9 @@ import dev.pleach.dag.sync.UnreadableDocumentException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** An entry that waits to be sent: a whole message, or a maker of one after the other. */
+/** An entry in the outgoing queue: either one encoded message or a supplier of several messages. */
 final class Outgoing {
-  /** Memory of a waiting message besides its bytes. */
+  /** The memory overhead of a queued entry in bytes. */
   private static final int ENTRY_BYTES = 96;
 
   private final Optional<ExchangeCredit> credit;
@@ -33,33 +33,36 @@ final class Outgoing {
     return new Outgoing(Optional.of(bytes), Optional::empty, 0, credit);
   }
 
-  /** Messages that are made when their turn comes, of so many bytes, until there is none. */
+  /**
+   * Returns an entry whose messages are created lazily until the supplier returns empty. The
+   * supplier retains the given number of bytes.
+   */
   static Outgoing made(
       Supplier<Optional<Message>> maker, long bytes, Optional<ExchangeCredit> credit) {
     return new Outgoing(Optional.empty(), maker, bytes, credit);
   }
 
-  /** Returns the credit of the exchange that it belongs to, if to one. */
+  /** Returns the credit of the exchange that the entry belongs to, if any. */
   Optional<ExchangeCredit> credit() {
     return credit;
   }
 
-  /** True if the exchange that it belongs to may send. */
+  /** Returns true if the exchange that the entry belongs to may send. */
   boolean isOpen() {
     return credit.isEmpty() || credit.get().isOpen();
   }
 
-  /** True if there may be a further message after the first. */
+  /** Returns true if further messages may follow the first one. */
   boolean hasMore() {
     return isMade;
   }
 
-  /** Returns how many bytes it holds while it waits. */
+  /** Returns the memory use of the queued entry in bytes. */
   long bytes() {
     return ENTRY_BYTES + madeOf + whole.map(bytes -> bytes.length).orElse(0);
   }
 
-  /** Returns the next message, or nothing if that was all. */
+  /** Returns the next message, or empty if there is none left. */
   Optional<byte[]> next() {
     if (whole.isPresent()) {
       Optional<byte[]> bytes = whole;
@@ -69,7 +72,7 @@ final class Outgoing {
     try {
       return maker.get().map(MessageCodec::encode);
     } catch (UnreadableDocumentException e) {
-      return Optional.empty(); // whoever threw it knows which, and why
+      return Optional.empty(); // the view that threw knows the document and the cause
     }
   }
 }

@@ -12,23 +12,28 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Puts fragments together again, in whatever order they come.
+ * Reassembles messages from fragments, which may arrive in any order.
  *
- * <p>At most {@link #HALF_RECEIVED_MAX} messages are half received at a time; a further one takes
- * the place of the oldest, which on an ordered channel never happens and on a lossy one throws away
- * what will not be completed anyway.
+ * <p>At most {@link #HALF_RECEIVED_MAX} messages are partially received at a time; a further
+ * message evicts the oldest. Eviction never happens on an ordered channel. On a lossy channel, it
+ * discards a message that would not be completed anyway.
  */
 public final class Reassembly {
-  /** Most messages that are half received. */
+  /** The maximum number of partially received messages. */
   public static final int HALF_RECEIVED_MAX = 8;
 
-  /** Numbers of finished messages that are remembered, so that late doubles begin nothing new. */
+  /**
+   * The number of completed message numbers that are retained so that late duplicates are ignored.
+   */
   private static final int FINISHED_MAX = 64;
 
   private final Map<Long, Partial> halfReceived = new LinkedHashMap<>();
   private final Deque<Long> finished = new ArrayDeque<>();
 
-  /** Takes a frame and gives the message that it completes, if any, or why it is refused. */
+  /**
+   * Adds a frame. Returns the message that the frame completes, if any, or the reason for rejecting
+   * the frame.
+   */
   public Decoded<Optional<byte[]>> take(FrameCodec.Frame frame) {
     if (frame.kind() == FrameCodec.KIND_WHOLE) {
       return new Decoded.Ok<>(Optional.of(frame.bytes()));

@@ -3,8 +3,9 @@ package dev.pleach.dag.sync.internal.session;
 import dev.pleach.dag.sync.Message;
 
 /**
- * Bytes that the peer may send unanswered. Those dealt with are given back in lots, and the window
- * doubles while the peer uses more than half of it within one round trip.
+ * Tracks the number of bytes that the peer may send without further credit. Credit for processed
+ * bytes is returned in batches. The window doubles whenever the peer uses more than half of it
+ * within one round trip.
  */
 public final class ReceiveWindow {
   private final long windowMax;
@@ -20,21 +21,21 @@ public final class ReceiveWindow {
   }
 
   /**
-   * Bytes arrived. Returns false if the peer sends beyond what it was granted, one message aside.
+   * Records received bytes. Returns false if the peer exceeds its credit by more than one message.
    */
   public boolean arrived(long bytes) {
     used += bytes;
     return used <= window + Message.BYTES_MAX;
   }
 
-  /** Widens the window by what is expected. Returns by how much, within its bound. */
+  /** Enlarges the window by the expected bytes, up to its maximum. Returns the actual increase. */
   long widen(long bytes) {
     long extra = Math.max(0, Math.min(bytes, windowMax - window));
     window += extra;
     return extra;
   }
 
-  /** Bytes have been dealt with. Returns what the peer may send more, or 0 to say nothing yet. */
+  /** Records processed bytes. Returns the credit to grant to the peer, or 0 if none is due yet. */
   long done(long bytes, long now, long rtt) {
     consumed += bytes;
     growthBytes += bytes;

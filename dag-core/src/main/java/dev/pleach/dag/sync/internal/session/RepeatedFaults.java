@@ -8,24 +8,27 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Counts what loss or bad luck may cause as well as a peer: by cause, and from 0 again after a
- * success. It becomes a fault when it comes so often in a row that no honest peer does it, in a
- * network that loses three frames of ten; and then each time the number has doubled.
+ * Counts suspicious events that either a misbehaving peer or message loss can cause, and reports a
+ * fault if they repeat. Events are counted by cause, and a success resets the counts. A fault is
+ * reported when an event occurs more often in a row than an honest peer would cause in a network
+ * that loses three of ten frames. The fault is reported again each time the count doubles.
  */
 public final class RepeatedFaults {
-  /** Exchanges in a row that come to nothing although the peer is heard. */
+  /** The limit for consecutive exchanges that fail although the peer responds. */
   static final int FAILURES_MAX = 12;
 
-  /** Claims in a row that prove to be empty: heads announced and not delivered. */
+  /** The limit for consecutive false claims, in which heads are announced but not delivered. */
   public static final int CLAIMS_MAX = 8;
 
-  /** Openings in a row of one document that nothing comes of. */
+  /** The limit for consecutive DOC_OPENs of one document that have no result. */
   static final int OPENINGS_MAX = 32;
 
-  /** Messages in exchanges that can be no exchange of the peer's. */
+  /** The limit for messages whose exchange id cannot belong to an exchange of the peer. */
   static final int STRANGE_MAX = 64;
 
-  /** Longest silence, of a peer that says its digests every 60 s, before it is looked at again. */
+  /**
+   * The silence after which a peer becomes suspect. An honest peer sends its digests every 60 s.
+   */
   static final long SILENCE = 120 * ExchangeTimers.SECOND;
 
   static final long SILENCE_CONFIRMED = 60 * ExchangeTimers.SECOND;
@@ -45,25 +48,25 @@ public final class RepeatedFaults {
 
   // ---- silence
 
-  /** A frame came, or the connection has just begun. */
+  /** Records that a frame has arrived or that the connection has just started. */
   public void heard() {
     isHeardSince = true;
     isSuspected = false;
     silenceAt = context.now() + SILENCE;
   }
 
-  /** Returns when {@link #silent} is due. */
+  /** Returns the time at which {@link #silent} must be called. */
   public long silentAt() {
     return silenceAt;
   }
 
   /**
-   * The peer has said nothing for long. A machine that slept finds that nobody has, so silence is
-   * looked at twice.
+   * Handles a long silence of the peer. A machine that wakes from sleep finds all peers silent, so
+   * a fault is reported only after a second check.
    */
   public void silent() {
     if (isSuspected) {
-      fault(SessionOutput.Cause.STALLING, "says nothing");
+      fault(SessionOutput.Cause.STALLING, "sends no messages");
       silenceAt = context.now() + SILENCE + SILENCE_CONFIRMED;
       isSuspected = false;
     } else {
@@ -74,28 +77,33 @@ public final class RepeatedFaults {
 
   // ---- exchanges
 
-  /** The two have agreed on a document, or blocks came in. */
+  /** Resets the counts because a document is in sync or blocks were received. */
   public void succeeded(DocumentId document) {
     openings.remove(document);
     inARow.clear();
   }
 
-  /** The peer opens a document that is served here. */
+  /** Records that the peer opens a document that this side serves. */
   public void opens(DocumentId document) {
     int times = openings.merge(document, 1, Integer::sum);
     if (isDue(times, OPENINGS_MAX)) {
-      fault(SessionOutput.Cause.REPETITION, "opens one document " + times + " times to no purpose");
+      fault(
+          SessionOutput.Cause.REPETITION,
+          "opened one document " + times + " times without a result");
     }
   }
 
-  /** The peer goes on with an exchange: what it has got here it may have taken in. */
+  /**
+   * Records a message of an exchange. An ACK or DONE means that the peer may have stored the blocks
+   * that it received, and resets the document's count of DOC_OPENs.
+   */
   public void goesOn(Message message, DocumentId document) {
     if (message instanceof Message.Ack || message instanceof Message.Done) {
       openings.remove(document);
     }
   }
 
-  /** An exchange came to nothing. */
+  /** Records a failed exchange. */
   public void failed(ErrorCode code, boolean isPeersFault, String reason) {
     boolean isGrave = isPeersFault && code == ErrorCode.GARBAGE;
     if (isGrave) {
@@ -104,11 +112,11 @@ public final class RepeatedFaults {
       count(SessionOutput.Cause.FALSE_CLAIMS, CLAIMS_MAX, reason);
     } else if (isHeardSince) {
       isHeardSince = false;
-      count(SessionOutput.Cause.STALLING, FAILURES_MAX, "exchanges come to nothing");
+      count(SessionOutput.Cause.STALLING, FAILURES_MAX, "exchanges fail without a result");
     }
   }
 
-  /** The peer says something that belongs to nothing. */
+  /** Records a message that belongs to no valid exchange. */
   public void strange(String reason) {
     count(SessionOutput.Cause.CONFUSION, STRANGE_MAX, reason);
   }

@@ -3,8 +3,9 @@ package dev.pleach.dag.sync.internal.session;
 import java.util.Map;
 
 /**
- * Spaces out what is done for a peer again and again without success: the first times it is done at
- * once, since messages are lost, and then more and more seldom, down to once in an hour.
+ * Throttles an action that is repeated for a peer without success. The first attempts are allowed
+ * immediately, because messages can be lost. After that, the interval grows exponentially up to one
+ * hour.
  */
 public final class Repeats<K> {
   private static final long DELAY_FIRST = 60 * ExchangeTimers.SECOND;
@@ -16,15 +17,17 @@ public final class Repeats<K> {
   private final Map<K, Done> done;
 
   /**
-   * @param free how often it is done without any delay
-   * @param most how many things are remembered; the oldest is forgotten first
+   * Creates a throttle.
+   *
+   * @param free the number of attempts that are allowed without delay
+   * @param most the maximum number of tracked keys; the oldest is evicted first
    */
   public Repeats(int free, int most) {
     this.free = free;
     this.done = new LatestMap<>(most);
   }
 
-  /** Returns true, and counts it, if the thing may be done now. */
+  /** Returns true and counts an attempt if the action for the key is allowed now. */
   public boolean mayDo(K thing, long now) {
     Done before = done.getOrDefault(thing, new Done(0, now));
     if (now < before.notBefore()) {

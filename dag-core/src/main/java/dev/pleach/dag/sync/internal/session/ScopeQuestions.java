@@ -14,12 +14,12 @@ import java.util.OptionalInt;
 import java.util.function.LongPredicate;
 
 /**
- * Both ends of the question which scopes a peer has. To name a scope costs a hash and some memory
- * in each session, so a side with very many of them, or very many peers, asks instead, and is told
- * with each claim where to look for the scope.
+ * Sends and answers requests for the scopes of a peer. Naming a scope costs a hash and some memory
+ * in each session. A side with very many scopes or peers therefore requests the peer's claims
+ * instead of sending its own, and each claim in the answer has a hint for finding the scope.
  */
 final class ScopeQuestions {
-  /** A peer with so many scopes is not asked for them: half of the claims that are kept. */
+  /** The scope count from which a peer is not asked for its scopes: half of the retained claims. */
   private static final int NAMED_MAX = SharedScopes.CLAIMS_MAX / 2;
 
   private static final int HINT_BYTES = Message.ScopeDigests.HINT_BYTES;
@@ -32,7 +32,7 @@ final class ScopeQuestions {
     this.context = context;
   }
 
-  /** True if this side names only scopes that the peer has named. */
+  /** Returns true if this side names only the scopes that the peer has named. */
   boolean isAsking() {
     return context.replica().scopesOnRequest() > 0;
   }
@@ -48,14 +48,20 @@ final class ScopeQuestions {
         .control(new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(question())));
   }
 
-  /** A side may begin to ask in the middle of a session, when it has got more scopes. */
+  /**
+   * Sends the first request if one is now needed. A side can switch to requests during a session,
+   * when it has gained more scopes.
+   */
   void askIfNew() {
     if (isAsking() && !hasAsked) {
       ask();
     }
   }
 
-  /** The peer has sent a sketch. Of two sides that ask, the one with fewer scopes gives in. */
+  /**
+   * Handles a claim sketch from the peer. If both sides send requests, the side with fewer scopes
+   * sends all its claims.
+   */
   void heard(Message.ClaimSketch sketch) {
     wasAsked |= sketch.isQuestion();
     if (!isAsking()) {
@@ -69,8 +75,8 @@ final class ScopeQuestions {
   }
 
   /**
-   * Returns the hints that go with claims. They would show a stranger which of its peers have the
-   * same scope, so only a peer gets them that this side has dialled.
+   * Returns the hints that accompany claims. Hints would reveal to an untrusted peer which of its
+   * peers have the same scope, so they are sent only to a peer that this side has dialled.
    */
   PackedItems hints(List<ScopeView> scopes) {
     if (!wasAsked || !context.isDialler()) {
@@ -81,7 +87,7 @@ final class ScopeQuestions {
     return PackedItems.own(HINT_BYTES, hints.array());
   }
 
-  /** Tells the driver of those claims that are about no shared scope. */
+  /** Reports the claims that match no shared scope to the driver. */
   void named(Sum128 nonce, Message.ScopeDigests made, LongPredicate isShared) {
     if (!isAsking()) {
       return;

@@ -16,15 +16,18 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** State that all parts of one session share. */
+/**
+ * The state that all components of one session share, such as the clock, the outbox and the peer's
+ * capabilities.
+ */
 public final class SessionContext {
-  /** Requests for a document that cannot be read here before they are spaced out. */
+  /** The number of requests for an unreadable document that are sent before throttling starts. */
   private static final int MENDED_FREE = 4;
 
   private static final int MENDED_MAX = 16_384;
   private static final long RTT_AT_FIRST = ExchangeTimers.SECOND / 4;
 
-  /** Round trip time of a peer that is far away, by satellite for instance. */
+  /** The round-trip time of a distant peer, for example over a satellite link. */
   private static final long RTT_FAR = 3 * ExchangeTimers.SECOND / 4;
 
   private final SessionOptions options;
@@ -36,35 +39,35 @@ public final class SessionContext {
   private final Outbox outbox;
   private final ScopeMemory memory;
 
-  /** True if the peer inflates packs. */
+  /** True if the peer supports deflated packs. */
   private boolean isPeerInflating;
 
   private long peerCaps;
 
   private boolean isPeerReadingColumns;
 
-  /** Documents, by doc8, that are here, cannot be read, and were asked of the peer. */
+  /** Throttles the requests for unreadable local documents, keyed by doc8. */
   private final Repeats<Long> mended = new Repeats<>(MENDED_FREE, MENDED_MAX);
 
-  /** Counts what the peer does too often. */
+  /** Counts the peer's repeated faults. */
   private final RepeatedFaults faults = new RepeatedFaults(this);
 
-  /** Outputs that the driver has not taken yet. */
+  /** The outputs that the driver has not polled yet. */
   private final Deque<SessionOutput> outputs = new ArrayDeque<>();
 
-  /** Charges of messages dealt with while much waited for the peer: they are given back later. */
+  /** The charges of messages that were handled while the outbox was full, to be released later. */
   private final Deque<Charge> dealtWith = new ArrayDeque<>();
 
-  /** Credit of the connection; replaced once the peer has said what it grants. */
+  /** The credit of the connection, which is replaced when the peer's HELLO arrives. */
   private ExchangeCredit connection;
 
   /** The time of the input that is being handled. */
   private long now;
 
-  /** Symbols of scopes' sketches that are held ready to be sent. */
+  /** The number of scope sketch symbols that are buffered for sending. */
   private int symbolsReady;
 
-  /** Smoothed round trip time. */
+  /** The smoothed round-trip time. */
   private long rtt = RTT_AT_FIRST;
 
   private boolean isRttMeasured;
@@ -95,7 +98,7 @@ public final class SessionContext {
     return new ExchangeCredit(granted, options.connectionWindowBytes(), options.windowBytesMax());
   }
 
-  /** An input came at this time, in nanoseconds. */
+  /** Sets the time of the current input, in nanoseconds. */
   public void at(long nowNanos) {
     now = nowNanos;
   }
@@ -133,7 +136,10 @@ public final class SessionContext {
     return outbox;
   }
 
-  /** Returns now if the next frame was not looked for to the end, else the greatest long. */
+  /**
+   * Returns the current time if the search for the next frame was interrupted, and otherwise {@code
+   * Long.MAX_VALUE}.
+   */
   public long interruptedAt() {
     return outbox.isInterrupted() ? now : Long.MAX_VALUE;
   }
@@ -142,7 +148,7 @@ public final class SessionContext {
     return memory;
   }
 
-  /** Returns the count of what the peer does too often. */
+  /** Returns the counter of the peer's repeated faults. */
   public RepeatedFaults faults() {
     return faults;
   }
@@ -152,7 +158,10 @@ public final class SessionContext {
     return connection;
   }
 
-  /** True if a document that cannot be read here may be asked of the peer once more. */
+  /**
+   * Returns true, and counts the attempt, if an unreadable document may be requested from the peer
+   * again.
+   */
   public boolean mayMend(long doc8) {
     return mended.mayDo(doc8, now);
   }
@@ -161,12 +170,12 @@ public final class SessionContext {
     return symbolsReady;
   }
 
-  /** Counts symbols that are held ready from now on; a negative number, those that are no more. */
+  /** Adjusts the number of buffered symbols. A negative value releases symbols. */
   public void symbolsHeld(int more) {
     symbolsReady += more;
   }
 
-  /** The peer's greeting grants so much. */
+  /** Applies the capabilities, frame size and credit from the peer's HELLO. */
   public void greeted(long caps, long peersFrameMax, long granted) {
     isPeerInflating = (caps & Message.CAP_DEFLATE) != 0;
     peerCaps = caps;
@@ -175,12 +184,12 @@ public final class SessionContext {
     outbox.greeted(peersFrameMax, connection);
   }
 
-  /** Returns true if the peer's greeting has this bit of {@code caps}. */
+  /** Returns true if the peer's HELLO has the given bit of {@code caps}. */
   public boolean peerHas(long cap) {
     return (peerCaps & cap) != 0;
   }
 
-  /** Returns the bits of {@code caps} that say what this side can do. */
+  /** Returns the bits of {@code caps} that describe the capabilities of this side. */
   public long caps() {
     return Message.CAP_DEFLATE
         | Message.CAP_COLUMNS
@@ -196,7 +205,7 @@ public final class SessionContext {
         | (flow.takes() ? 0 : Message.CAP_TAKES_NONE);
   }
 
-  /** Returns which way both sides let the blocks of a scope go. */
+  /** Returns the directions in which both sides allow the blocks of a scope to be transferred. */
   public Flow flow(ScopeId scope) {
     Flow flow =
         replica
@@ -218,15 +227,15 @@ public final class SessionContext {
         peerHas(Message.CAP_REPEATS));
   }
 
-  /** Returns a number for an exchange of this side: odd from the dialler. */
+  /** Returns a new id for a locally initiated exchange. The dialler uses odd ids. */
   public long newXid() {
     long xid = nextXid;
-    // After 2^31 exchanges the numbers begin again; the old ones are long closed.
+    // The ids wrap around after 2^31 exchanges, when the old exchanges have long been closed.
     nextXid = nextXid + 2 > 0xffff_ffffL ? (isDialler ? 1 : 2) : nextXid + 2;
     return xid;
   }
 
-  /** True for numbers that the peer gives. */
+  /** Returns true if the id is one that the peer assigns. */
   public boolean isPeersXid(long xid) {
     return xid != 0 && (xid % 2 == 0) == isDialler;
   }
@@ -236,8 +245,8 @@ public final class SessionContext {
   }
 
   /**
-   * Returns the round trip time by which messages are repeated. A peer whose own is not known yet
-   * may be far away, and blocks that are asked for twice are sent twice.
+   * Returns the round-trip time for retry timeouts. Until it has been measured, the peer is assumed
+   * to be distant, because blocks that are requested twice are also sent twice.
    */
   public long rttAtMost() {
     return isRttMeasured ? rtt : RTT_FAR;
@@ -252,12 +261,12 @@ public final class SessionContext {
     outputs.addLast(output);
   }
 
-  /** Takes what the driver is to do next. */
+  /** Removes and returns the next output for the driver. */
   public Optional<SessionOutput> nextOutput() {
     return Optional.ofNullable(outputs.pollFirst());
   }
 
-  /** No honest peer sends that. */
+  /** Reports malformed data that no honest peer sends. */
   public void garbage(String reason) {
     fault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
   }
@@ -274,7 +283,10 @@ public final class SessionContext {
     outbox.control(new Message.Reset(xid, code.number()));
   }
 
-  /** The peer will send so much: it is granted in advance, within the bounds of the windows. */
+  /**
+   * Grants credit in advance for the bytes that the peer is expected to send, within the window
+   * limits.
+   */
   public void expect(Optional<Exchange> exchange, long bytes) {
     long granted = connection.window().widen(bytes);
     if (granted > 0) {
@@ -290,8 +302,8 @@ public final class SessionContext {
   }
 
   /**
-   * A message has been dealt with. Its bytes are given back to the peer, unless much waits for it:
-   * a peer that does not take what it asked for is not to ask for more.
+   * Returns the credit for a handled message to the peer, or defers it if the outbox is full. A
+   * peer that does not read the answers to its requests must not be able to request more.
    */
   public void dealtWith(Charge charge) {
     if (outbox.isFull()) {
@@ -301,24 +313,24 @@ public final class SessionContext {
     }
   }
 
-  /** Gives credit back that was held while much waited for the peer. */
+  /** Returns the credit that was deferred while the outbox was full. */
   public void giveBack() {
     while (!dealtWith.isEmpty() && !outbox.isFull()) {
       dealtWith.removeFirst().release();
     }
   }
 
-  /** Runs what reads a document; returns false if what is here of it cannot be read. */
+  /** Runs an action that reads a document. Returns false if the document is unreadable. */
   public static boolean isReadable(Runnable reading) {
     try {
       reading.run();
       return true;
     } catch (UnreadableDocumentException e) {
-      return false; // whoever threw it knows which, and why
+      return false; // the view that threw knows the document and the cause
     }
   }
 
-  /** Returns a delay of half to one and a half of this. */
+  /** Returns a random delay between 0.5 and 1.5 times the given delay. */
   public long aboutAsLongAs(long nanos) {
     return nanos / 2 + Long.remainderUnsigned(random.getAsLong(), Math.max(1, nanos));
   }

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 
-/** One scope that both sides have joined, as a session knows it. */
+/**
+ * The session's state for one scope that both sides have joined: the peer's claim, the pending work
+ * and the comparison timers.
+ */
 public final class SharedScope {
   private static final long LIST_DELAY_FIRST = ExchangeTimers.SECOND;
   private static final long LIST_DELAY_MAX = 60 * ExchangeTimers.SECOND;
@@ -28,17 +31,17 @@ public final class SharedScope {
   private static final long SAY_DELAY_FIRST = 2 * ExchangeTimers.SECOND;
   private static final long SAY_DELAY_MAX = 6 * ExchangeTimers.SECOND;
 
-  /** Longest pause before the next listing if blocks have moved since the last. */
+  /** The maximum delay before the next listing if blocks were transferred since the last one. */
   private static final long LIST_DELAY_MOVING = 4 * ExchangeTimers.SECOND;
 
   private static final long LIVE_NANOS = ExchangeTimers.SECOND / 2;
   private static final long SETTLING_NANOS = ExchangeTimers.SECOND / 10;
   private static final int DEFERRALS_MAX = 4;
 
-  /** Pushes of the same document before they are spaced out. */
+  /** The number of pushes of the same document that are allowed before throttling starts. */
   private static final int PUSHES_FREE = 8;
 
-  /** Pushes that are remembered. */
+  /** The maximum number of pushes that are tracked. */
   private static final int PUSHED_MAX = 16_384;
 
   private static final long PUSHES_KEPT_NANOS = 120 * ExchangeTimers.SECOND;
@@ -55,34 +58,40 @@ public final class SharedScope {
   /** The peer's last claim, updated with the changes that document exchanges have shown since. */
   private Message.ScopeClaim theirs;
 
-  /** The digest that this side said last. */
+  /** The digest that this side sent last. */
   private Optional<Sum128> said = Optional.empty();
 
-  /** What compares the scope, begun by either side. */
+  /** The current comparison of the scope, initiated by either side. */
   private Optional<Exchange> comparison = Optional.empty();
 
-  /** Comparisons by sketch that failed since the scope was last found equal. */
+  /** The number of sketch comparisons that failed since the scope was last found equal. */
   private int failures;
 
-  /** Rounds of anti-entropy since the last comparison whatever the digests said. */
+  /**
+   * The number of anti-entropy rounds since the last audit, which compares regardless of the
+   * digests.
+   */
   private int rounds;
 
-  /** End of the wait for a sketch that the peer has announced. */
+  /** The deadline for a sketch that the peer has announced. */
   private long awaitsSketchUntil = Long.MIN_VALUE;
 
-  /** Documents of this scope with a wish, an exchange, a push or a delivery under way. */
+  /**
+   * The number of pending operations in this scope: scheduled syncs, exchanges, pushes and
+   * deliveries.
+   */
   private int work;
 
-  /** True if something has moved since the scope was last compared. */
+  /** True if something has changed since the scope was last compared. */
   private boolean isMoved;
 
-  /** True if something moved here of which the peer cannot know what became of it. */
+  /** True if blocks were received whose outcome the peer cannot know. */
   private boolean isUnheard;
 
-  /** When the scope is compared again, if that was put off. */
+  /** The time of the next deferred comparison, if there is one. */
   private long compareAt = Long.MAX_VALUE;
 
-  /** Documents that were pushed whole lately, if any were. */
+  /** Throttles the documents that were recently pushed completely, if there are any. */
   private Optional<Repeats<Pushed>> pushed = Optional.empty();
 
   private long pushedAt;
@@ -94,16 +103,16 @@ public final class SharedScope {
   private long listDelay;
   private long sayDelay;
 
-  /** True until the peer says something of a scope that was joined after its last claim. */
+  /** True if the scope was joined after the peer's last claim, until the peer sends a new claim. */
   private boolean isClaimOld;
 
   private final Consumer<SharedScope> stirred;
   private final Coverage coverage;
 
   /**
-   * Begins with a claim of the peer.
+   * Creates the state from a claim of the peer.
    *
-   * @param stirred told whenever the scope may have become {@linkplain #isActive active}
+   * @param stirred notified whenever the scope may have become {@linkplain #isActive active}
    */
   public SharedScope(
       ReplicaView replica,
@@ -138,7 +147,7 @@ public final class SharedScope {
     return replica.scope(id);
   }
 
-  /** Returns the documents here whose doc8 begins with these bits. */
+  /** Returns the local documents whose doc8 starts with the given bits. */
   public List<DocumentState> named(long prefix, int shift) {
     List<DocumentState> found = new ArrayList<>();
     Iterator<DocumentState> states =
@@ -167,7 +176,7 @@ public final class SharedScope {
     isClaimOld = false;
   }
 
-  /** The claim is from before this side joined, and the peer has not kept it up. */
+  /** Records that the peer's claim predates the local join and has not been updated since. */
   void claimIsOld() {
     isClaimOld = true;
   }
@@ -176,14 +185,17 @@ public final class SharedScope {
     return isClaimOld;
   }
 
-  /** True if something is to be done about the scope once its work has ended, or at some time. */
+  /**
+   * Returns true if the scope needs attention after its pending work has ended, or at a scheduled
+   * time.
+   */
   boolean isActive() {
     return isMoved || compareAt != Long.MAX_VALUE;
   }
 
   /**
-   * A document has moved at the peer, as an exchange shows: its digest is a sum, so what it would
-   * say of the scope now is known without a word.
+   * Updates the peer's claim after an exchange has shown that a document changed at the peer. The
+   * digest is a sum, so the new claim can be computed without a message.
    */
   public void peerMoved(DocumentId document, Digest before, Frontier after) {
     Optional<ScopeDigest> digests = view().map(scope -> new ScopeDigest(scope.secret()));
@@ -207,17 +219,20 @@ public final class SharedScope {
     return coverage;
   }
 
-  /** True if blocks of the scope go to the peer. */
+  /** Returns true if blocks of the scope are sent to the peer. */
   public boolean sends() {
     return coverage.flow().sends();
   }
 
-  /** True if blocks of the scope are taken from the peer. */
+  /** Returns true if blocks of the scope are accepted from the peer. */
   public boolean takes() {
     return coverage.flow().takes();
   }
 
-  /** True if nothing is to move: both have the same, or the receiver all that the sender has. */
+  /**
+   * Returns true if nothing needs to be transferred, because both sides are equal or the receiver
+   * of a one-way scope has everything that the sender has.
+   */
   public boolean isEqual() {
     if (!coverage.leads()) {
       return coverage.flow() == Flow.NONE || theirs.digest().equals(digest());
@@ -227,15 +242,16 @@ public final class SharedScope {
         : coverage.isCovered(theirs.digest(), digest(), documents());
   }
 
-  /** Returns the digest of the side that sends, in a scope that flows one way. */
+  /** Returns the digest of the sending side of a one-way scope. */
   public Sum128 sendersDigest() {
     return sends() ? digest() : theirs.digest();
   }
 
   /**
-   * A comparison that began when the sender had this digest has left nothing to move.
+   * Records that a comparison, which started when the sender had the given digest, found nothing to
+   * transfer.
    *
-   * @param isWhole false if the receiver does without some of the sender's documents
+   * @param isWhole false if the receiver omits some of the sender's documents
    */
   public void covered(Sum128 sent, boolean isWhole) {
     if (sends()) {
@@ -246,8 +262,8 @@ public final class SharedScope {
   }
 
   /**
-   * Returns what is to be said of the scope. Who leads claims no fewer documents than the peer has,
-   * so that the peer begins to compare.
+   * Returns the claim to send for the scope. The leader of a one-way scope claims at least as many
+   * documents as the peer has, so that the peer initiates the comparison.
    */
   Message.ScopeClaim toSay() {
     if (!coverage.leads()) {
@@ -258,7 +274,10 @@ public final class SharedScope {
         : new Message.ScopeClaim(ownTag, Math.max(documents(), theirs.documents()), digest());
   }
 
-  /** True if the digest may be said for what has just been settled; not again for a moment then. */
+  /**
+   * Returns true if the digest may be sent now that work has ended. After a true result, returns
+   * false for a short interval.
+   */
   public boolean maySettle(long now) {
     boolean may = now >= noSettlingBefore;
     noSettlingBefore = may ? now + SETTLING_NANOS : noSettlingBefore;
@@ -269,7 +288,7 @@ public final class SharedScope {
     return noSettlingBefore;
   }
 
-  /** Returns what is to be said of the scope, and notes that it is. */
+  /** Returns the claim to send for the scope, and records it as sent. */
   Message.ScopeClaim claim() {
     Message.ScopeClaim claim = toSay();
     said(claim.digest());
@@ -281,7 +300,7 @@ public final class SharedScope {
     isUnheard = false;
   }
 
-  /** True if the peer has been told the present digest. */
+  /** Returns true if the current digest has been sent to the peer. */
   public boolean isSaid() {
     return said.equals(Optional.of(toSay().digest()));
   }
@@ -290,12 +309,12 @@ public final class SharedScope {
     return isCompared() || work > 0;
   }
 
-  /** True while either side compares the scope. */
+  /** Returns true while either side compares the scope. */
   public boolean isCompared() {
     return comparison.isPresent();
   }
 
-  /** Returns what compares the scope, begun by either side. */
+  /** Returns the current comparison of the scope, initiated by either side. */
   public Optional<Exchange> comparison() {
     return comparison;
   }
@@ -308,7 +327,7 @@ public final class SharedScope {
     comparison = comparison.filter(one -> one != own);
   }
 
-  /** Returns how many comparisons by sketch have failed in a row, this one included. */
+  /** Records a failed sketch comparison and returns the number of consecutive failures. */
   public int comparisonFails() {
     failures++;
     return failures;
@@ -318,18 +337,18 @@ public final class SharedScope {
     failures = 0;
   }
 
-  /** Returns how many rounds of anti-entropy have passed since the last audit, with this one. */
+  /** Records an anti-entropy round and returns the number of rounds since the last audit. */
   public int roundPasses() {
     rounds++;
     return rounds;
   }
 
-  /** The scope is compared whatever the digests say. */
+  /** Records the start of an audit, which compares the scope regardless of the digests. */
   public void auditBegins() {
     rounds = 0;
   }
 
-  /** The peer has announced a sketch, which is waited for until then. */
+  /** Records that the peer has announced a sketch, which is awaited until the given time. */
   public void awaitSketch(long until) {
     awaitsSketchUntil = until;
   }
@@ -342,24 +361,26 @@ public final class SharedScope {
     return awaitsSketchUntil > now;
   }
 
-  /** The scope is compared once the announced sketch has stayed away. */
+  /** Schedules a comparison for the case that the announced sketch does not arrive in time. */
   public void compareWithoutSketch() {
     compareAt = awaitsSketchUntil;
     stirred.accept(this);
   }
 
-  /** The scope is compared at this time at the latest. */
+  /** Schedules a comparison of the scope no later than the given time. */
   public void compareBy(long time) {
     compareAt = Math.min(compareAt, time);
     stirred.accept(this);
   }
 
-  /** Returns when the scope is compared again, if that was put off. */
+  /**
+   * Returns the time of the next deferred comparison, or {@code Long.MAX_VALUE} if there is none.
+   */
   public long compareAt() {
     return compareAt;
   }
 
-  /** True once when the time has come for a comparison that was put off. */
+  /** Returns true, and clears the schedule, if a deferred comparison is due. */
   public boolean takeDue(long now) {
     boolean isDue = compareAt <= now;
     compareAt = isDue ? Long.MAX_VALUE : compareAt;
@@ -371,14 +392,17 @@ public final class SharedScope {
     moved();
   }
 
-  /** Live blocks are being stored: no reason to compare as soon as they are. */
+  /**
+   * Records that pushed blocks are being stored. Unlike other work, this triggers no comparison
+   * when it ends.
+   */
   public void liveWorkBegins() {
     work++;
   }
 
   public void workEnds() {
     if (work == 0) {
-      throw new IllegalStateException("more work ended than began in " + id);
+      throw new IllegalStateException("more operations ended than were started in " + id);
     }
     work--;
   }
@@ -388,32 +412,38 @@ public final class SharedScope {
     stirred.accept(this);
   }
 
-  /** Blocks come in outside of an exchange, so no word of one tells the peer that they are here. */
+  /** Records that blocks arrive outside an exchange, so no message confirms them to the peer. */
   public void movesUnheard() {
     isUnheard = true;
   }
 
-  /** True if the peer may believe that the scopes differ although they do not. */
+  /** Returns true if the peer may wrongly believe that the scopes differ. */
   public boolean isToBeSaid() {
     return isUnheard && !isSaid();
   }
 
-  /** Live blocks went or came: the scope is compared once that has had time to settle. */
+  /**
+   * Records that live blocks were sent or received, and schedules a comparison after the given
+   * delay.
+   */
   public void live(long now, long delay) {
     lastLive = now;
     compareBy(now + delay);
   }
 
   /**
-   * The scopes differ and nothing is done about it, because what was said last may be lost: it is
-   * said again, more and more seldom, until they are equal.
+   * Schedules the claim to be sent again, at increasing intervals until the scopes are equal. If
+   * the scopes differ and no work is pending, the last claim may have been lost.
    */
   public void sayAgain(long now, LongUnaryOperator about) {
     sayDelay = Math.min(SAY_DELAY_MAX, Math.max(SAY_DELAY_FIRST, 2 * sayDelay));
     compareBy(now + about.applyAsLong(sayDelay));
   }
 
-  /** True if a difference may be no more than live blocks on their way; not for ever. */
+  /**
+   * Returns true if live blocks in transit may explain a difference. The number of consecutive true
+   * results is limited.
+   */
   public boolean mayBeOnItsWay(long now) {
     boolean isRecent = lastLive != Long.MIN_VALUE && now - lastLive < LIVE_NANOS;
     if (!isRecent || deferrals >= DEFERRALS_MAX) {
@@ -424,7 +454,7 @@ public final class SharedScope {
     return true;
   }
 
-  /** True once after the last piece of work has ended. */
+  /** Returns true once after the last pending operation has ended. */
   public boolean takeSettled() {
     boolean isSettled = isMoved && !isBusy();
     isMoved &= !isSettled;
@@ -448,7 +478,8 @@ public final class SharedScope {
   }
 
   /**
-   * True if the scope may be listed now; a listing that did not end in equality delays the next.
+   * Returns true if the scope may be listed now. A listing that did not reach equality delays the
+   * next.
    */
   public boolean mayList(long now) {
     return now >= noListBefore;
@@ -463,7 +494,10 @@ public final class SharedScope {
     noListBefore = now + listDelay;
   }
 
-  /** Blocks have moved since the last listing: it was not in vain, nor will the next one be. */
+  /**
+   * Shortens the delays because blocks were transferred since the last listing, so the next listing
+   * is also likely to be useful.
+   */
   public void progressed(long now) {
     sayDelay = 0;
     listDelay = Math.min(listDelay, LIST_DELAY_MOVING);
@@ -471,7 +505,8 @@ public final class SharedScope {
   }
 
   /**
-   * Counts a push, if it may be made: a peer that asks for a document on and on cannot take it in.
+   * Returns true, and counts the push, if the complete document may be pushed now. A peer that
+   * keeps requesting a document is unable to store it.
    */
   public boolean mayPushWhole(DocumentView view, long now) {
     Repeats<Pushed> before = pushed.orElseGet(() -> new Repeats<>(PUSHES_FREE, PUSHED_MAX));
@@ -481,8 +516,9 @@ public final class SharedScope {
   }
 
   /**
-   * Frees what counts pushes, for each of thousands of peers. Not soon after one: a peer can say
-   * that it is equal, and ask again.
+   * Releases the push throttle to save memory, because there can be thousands of peers. The
+   * throttle is retained shortly after a push, because a peer could claim equality and then request
+   * the document again.
    */
   public void forgetPushes(long now) {
     if (now - pushedAt >= PUSHES_KEPT_NANOS) {

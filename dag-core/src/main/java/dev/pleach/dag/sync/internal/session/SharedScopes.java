@@ -21,28 +21,34 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * The scopes that the two sides share, and their claims about them.
+ * Determines which scopes both sides share, and sends and receives the claims for them. A claim
+ * contains the document count and the digest of a scope.
  *
- * <p>A scope is named by tags that only members can compute or recognise, one for each direction,
- * and what is said of it is {@linkplain ClaimMask masked}, so whoever is not a member learns
- * nothing. Peers of earlier releases read no masks: they are told of a scope once they have named
- * it themselves, which proves that they know it. Of a scope that this side has not joined nothing
- * is kept but the claim itself, for the case that it joins later.
+ * <p>A scope is identified by tags, one for each direction, that only members can compute or
+ * recognise. Claims are {@linkplain ClaimMask masked}, so a non-member learns nothing. Peers of
+ * earlier releases cannot read masked claims. Such a peer gets the claim for a scope only after it
+ * has named the scope, which proves that it knows the scope. For a scope that this side has not
+ * joined, only the claim is retained, in case this side joins later.
  *
- * <p>A side that has very many scopes names none by itself, and asks for the peer's ({@link
- * ScopeQuestions}).
+ * <p>A side with very many scopes sends no claims of its own accord, and requests the peer's claims
+ * instead ({@link ScopeQuestions}).
  */
 public final class SharedScopes {
-  /** Most scopes of which a peer's claim is kept. */
+  /** The maximum number of the peer's claims that are retained. */
   static final int CLAIMS_MAX = 8_192;
 
-  /** Scopes in one DIGEST, which then stays below the 4 KiB that cost no credit. */
+  /**
+   * The number of claims in one DIGEST, which then stays below the 4 KiB that consume no credit.
+   */
   private static final int CLAIMS_PER_DIGEST = 80;
 
-  /** Scopes in the greeting; the rest follows in a DIGEST. */
+  /** The maximum number of claims in the HELLO. The rest follow in a DIGEST. */
   private static final int CLAIMS_IN_HELLO = 4_096;
 
-  /** Of more shared scopes the driver is not told at each change, but when a sixteenth more are. */
+  /**
+   * Up to this many shared scopes, the driver is notified of every change. Above it, the driver is
+   * notified only when the count has changed by a sixteenth.
+   */
   private static final int TOLD_EACH_MAX = 1_024;
 
   private final SessionContext context;
@@ -50,7 +56,10 @@ public final class SharedScopes {
   private final ScopeQuestions questions;
   private Optional<Sum128> theirNonce = Optional.empty();
 
-  /** Whether claims are masked, both ways; ours are until the peer has greeted. */
+  /**
+   * True if claims are masked in both directions. Local claims are masked until the peer's HELLO
+   * arrives.
+   */
   private boolean isMasked = true;
 
   private final Map<Sum128, Message.ScopeClaim> claims = new LinkedHashMap<>();
@@ -59,28 +68,28 @@ public final class SharedScopes {
   private int sharedWhenTold;
   private final Map<Long, SharedScope> byTheirTag8 = new HashMap<>();
 
-  /** Scopes here that the peer has not claimed, by the tag8 that it would name them by. */
+  /** The local scopes that the peer has not claimed, keyed by the tag8 that the peer would use. */
   private final Map<Long, ScopeId> unclaimed = new HashMap<>();
 
-  /** Those of the scopes that may be {@linkplain SharedScope#isActive active}. */
+  /** The scopes that may be {@linkplain SharedScope#isActive active}. */
   private final Set<SharedScope> stirred = new LinkedHashSet<>();
 
-  /** Scopes whose claims wait for room among the control messages. */
+  /** The scopes whose claims wait for capacity in the queue of control messages. */
   private final Set<ScopeId> unsaid = new LinkedHashSet<>();
 
-  /** How many scopes the peer had when it last said so. */
+  /** The number of scopes that the peer last reported. */
   private long theirCount;
 
-  /** Scopes of the peer that were not here when it said so in a sketch, by tag8. */
+  /** The tag8 of each scope in the peer's sketch that was not joined locally at the time. */
   private final Set<Long> foreign = new HashSet<>();
 
-  /** Scopes that the peer is expected to claim. */
+  /** The scopes that the peer is expected to claim. */
   private final Map<ScopeId, SharedScope> expected = new HashMap<>();
 
-  /** Scopes of which the peer has been told, shared or not. */
+  /** The scopes that have been announced to the peer, whether or not they are shared. */
   private Set<ScopeId> told = new HashSet<>();
 
-  /** Digests in the greeting, for scopes that are found to be shared later. */
+  /** The digests sent in the HELLO, retained for scopes that turn out to be shared later. */
   private final Map<ScopeId, Sum128> said = new HashMap<>();
 
   public SharedScopes(SessionContext context, LongSupplier random) {
@@ -108,18 +117,20 @@ public final class SharedScopes {
     return sharedIds.orElseThrow();
   }
 
-  /** Returns the shared scopes' ids as they change. */
+  /** Returns a live view of the ids of the shared scopes. */
   public Set<ScopeId> liveIds() {
     return Collections.unmodifiableSet(shared.keySet());
   }
 
-  /** True if a scope is shared, and the peer has spoken of it since it is. */
+  /** Returns true if a scope is shared and the peer has sent a claim since it became shared. */
   public boolean isConfirmed(ScopeId scope) {
     SharedScope known = shared.get(scope);
     return known != null && !known.isClaimOld();
   }
 
-  /** Returns the shared scopes about which something is to be done: few, however many there are. */
+  /**
+   * Returns the shared scopes that need attention. They are few, however many scopes are shared.
+   */
   public List<SharedScope> active() {
     stirred.removeIf(scope -> !scope.isActive() || !isShared(scope));
     return List.copyOf(stirred);
@@ -129,12 +140,12 @@ public final class SharedScopes {
     return context.replica().scopeOf(document).map(scope -> shared.get(scope.id()));
   }
 
-  /** Returns the scope that the peer names so. */
+  /** Returns the shared scope that the peer identifies by the given tag prefix. */
   public Optional<SharedScope> byTheirTag8(long tag8) {
     return Optional.ofNullable(byTheirTag8.get(tag8));
   }
 
-  /** Returns what the greeting says. */
+  /** Returns the claims to send in the HELLO. */
   public List<Message.ScopeClaim> claimsForHello() {
     told = joinedIds();
     return claimsOf(context.replica().scopes()).stream().limit(CLAIMS_IN_HELLO).toList();
@@ -153,7 +164,7 @@ public final class SharedScopes {
     return made;
   }
 
-  /** Returns a claim as the peer is to get it. */
+  /** Returns the claim for a scope in the form in which it is sent to the peer. */
   private Message.ScopeClaim claimOf(ScopeView scope) {
     SharedScope known = shared.get(scope.id());
     return masked(
@@ -175,7 +186,9 @@ public final class SharedScopes {
     return Sum128.of(scope.secret().tag(context.remote(), context.self(), nonce.bytes()));
   }
 
-  /** The peer's greeting. Returns the scopes that it claims and that are joined here. */
+  /**
+   * Handles the peer's HELLO. Returns the scopes that the peer claims and that are joined locally.
+   */
   public List<SharedScope> greeted(Message.Hello hello) {
     theirNonce = Optional.of(hello.nonce());
     isMasked = hello.form() >= Message.FORMS_MASKED;
@@ -185,21 +198,21 @@ public final class SharedScopes {
         .scopes()
         .forEach(view -> unclaimed.put(theirTag(view, hello.nonce()).high(), view.id()));
     List<SharedScope> found = take(hello.scopes(), new ArrayList<>());
-    if (!isMasked) { // it may not have read the question in our greeting
+    if (!isMasked) { // the peer may not have read the request in the local HELLO
       tellOfUnknown(new Message.ScopeDigests(Message.FORM_LIST, hello.scopes()));
     }
     return found;
   }
 
-  /** Returns the form of the claims in the greeting. */
+  /** Returns the form of the claims in the HELLO. */
   public long form() {
     return (isMasked ? Message.FORMS_MASKED : 0)
         + (areMany() ? Message.FORM_SKETCH : Message.FORM_LIST);
   }
 
   /**
-   * True if there are so many scopes that they are better said in a sketch, to a peer that reads
-   * masks: another one might learn of scopes there that it does not know.
+   * Returns true if there are so many scopes that the claims are sent as a sketch. The peer must
+   * support masks; otherwise the sketch could reveal scopes that the peer does not know.
    */
   public boolean areMany() {
     return isMasked
@@ -207,8 +220,8 @@ public final class SharedScopes {
   }
 
   /**
-   * Returns what the greeting, or a round of anti-entropy, says of all scopes in a sketch. The peer
-   * may not be able to read it, so nothing of it counts as said.
+   * Returns a sketch of all claims, for the HELLO or an anti-entropy round. The peer may be unable
+   * to decode the sketch, so no digest in it is recorded as sent.
    */
   public Message.ClaimSketch claimSketch() {
     if (questions.isAsking()) {
@@ -220,8 +233,9 @@ public final class SharedScopes {
   }
 
   /**
-   * Claims came in a sketch. Returns the shared scopes that are equal; the digests of the others
-   * are said if {@code isToSpeak}, and of all if the sketch cannot be read.
+   * Handles a sketch of claims and returns the shared scopes that are equal. Sends the digests of
+   * the other shared scopes if {@code shouldReply} is true. Sends all digests if the sketch cannot
+   * be decoded.
    */
   public List<SharedScope> claimed(Message.ClaimSketch sketch, boolean isToSpeak) {
     if (theirNonce.isEmpty()) {
@@ -269,14 +283,15 @@ public final class SharedScopes {
     return equal;
   }
 
-  /** Returns how many scopes this side has more than the peer, as far as is known. */
+  /** Returns how many more scopes this side has than the peer, as far as is known. */
   private long surplus() {
     return context.replica().scopes().size() - Math.max(theirCount, shared.size());
   }
 
   /**
-   * No sketch shows a difference of so many scopes. The side with fewer names all of its own, and
-   * the other answers; so the cost follows the smaller number.
+   * Sends claims as lists, because no sketch can reveal such a large difference. The side with
+   * fewer scopes lists all of them and the other side answers, so the cost depends on the smaller
+   * count.
    */
   private void sayInLists() {
     if (surplus() > 0) {
@@ -286,7 +301,9 @@ public final class SharedScopes {
     }
   }
 
-  /** The claim that the peer would make about a scope if it had what is here. */
+  /**
+   * The claim that the peer would make about a scope if its contents equalled the local contents.
+   */
   private record OwnClaim(ScopeView view, Message.ScopeClaim claim) {}
 
   private List<OwnClaim> ownClaims(Sum128 nonce) {
@@ -312,15 +329,16 @@ public final class SharedScopes {
     return known;
   }
 
-  /** Stands for a claim of which nothing is known but that it differs. */
+  /** Returns a placeholder for a claim that is only known to differ from the given claim. */
   private static Message.ScopeClaim unlike(Message.ScopeClaim own) {
     Sum128 digest = new Sum128(~own.digest().high(), own.digest().low());
     return new Message.ScopeClaim(own.tag(), own.documents(), digest);
   }
 
   /**
-   * Claims came. Returns those of scopes that are joined here too. A claim that makes a scope
-   * shared is answered: what this side said of it before may be old, or not have been kept.
+   * Handles a list of claims and returns the claimed scopes that are also joined locally. A claim
+   * that makes a scope shared is answered, because the earlier local claim may be outdated or the
+   * peer may not have retained it.
    */
   public List<SharedScope> claimed(Message.ScopeDigests made) {
     List<SharedScope> news = new ArrayList<>();
@@ -335,7 +353,10 @@ public final class SharedScopes {
     questions.named(theirNonce.orElseThrow(), made, byTheirTag8::containsKey);
   }
 
-  /** The peer may have left the scope and joined it again, and knows no more what was said. */
+  /**
+   * Returns true if the peer claims no documents of a non-empty scope. The peer may have left and
+   * rejoined the scope, and then no longer knows the local claim.
+   */
   private static boolean isNewcomers(SharedScope scope) {
     return scope.theirs().documents() == 0 && scope.documents() > 0;
   }
@@ -360,7 +381,7 @@ public final class SharedScopes {
     return found;
   }
 
-  /** Finds out anew which scopes are shared; returns those that were not before. */
+  /** Recomputes which scopes are shared, and returns the newly shared scopes. */
   public List<SharedScope> match() {
     List.copyOf(shared.keySet()).stream()
         .filter(id -> context.replica().scope(id).isEmpty())
@@ -370,7 +391,9 @@ public final class SharedScopes {
     return match(context.replica().scopes());
   }
 
-  /** Finds out whether scopes that are joined here are shared; returns those that were not. */
+  /**
+   * Checks whether the given locally joined scopes are shared, and returns the newly shared scopes.
+   */
   public List<SharedScope> match(Collection<? extends ScopeView> views) {
     List<SharedScope> news = new ArrayList<>();
     for (ScopeView view : views) {
@@ -385,7 +408,7 @@ public final class SharedScopes {
     return news;
   }
 
-  /** A scope is not joined here any more. */
+  /** Removes a scope that is no longer joined locally. */
   public void left(ScopeId id) {
     told.remove(id);
     said.remove(id);
@@ -418,7 +441,10 @@ public final class SharedScopes {
     return Optional.ofNullable(claims.get(tag)).map(claim -> masked(view, claim));
   }
 
-  /** Returns a scope that the peer is expected to claim; it is not shared before. */
+  /**
+   * Returns the state of a scope that the peer is expected to claim. The scope is not shared until
+   * then.
+   */
   public SharedScope expected(ScopeView view) {
     Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
     return expected.computeIfAbsent(
@@ -440,19 +466,21 @@ public final class SharedScopes {
     Optional.ofNullable(said.remove(view.id())).ifPresent(scope::said);
     shared.put(view.id(), scope);
     sharedIds = Optional.empty();
-    stirred.add(scope); // it may have been compared while it was expected
+    stirred.add(scope); // the scope may have been compared while it was expected
     unclaimed.remove(claim.tag().high());
     byTheirTag8.put(claim.tag().high(), scope);
     return scope;
   }
 
-  /** Says the present digests of shared scopes. */
+  /** Sends the current digests of the given shared scopes. */
   public void say(Collection<SharedScope> scopes) {
     scopes.forEach(scope -> unsaid.add(scope.id()));
     sayWaiting();
   }
 
-  /** Sends claims that wait, as far as the outbox would not drop them; the rest waits on. */
+  /**
+   * Sends as many queued claims as the outbox accepts without dropping them. The rest stay queued.
+   */
   public void sayWaiting() {
     while (!unsaid.isEmpty() && context.outbox().hasRoomForControl()) {
       List<ScopeView> next = new ArrayList<>();
@@ -473,7 +501,7 @@ public final class SharedScopes {
     }
   }
 
-  /** A round of anti-entropy. */
+  /** Sends the claims of an anti-entropy round. */
   public void sayRound() {
     if (questions.isAsking()) {
       sayShared();
@@ -494,19 +522,19 @@ public final class SharedScopes {
     say(shared.values().stream().filter(scope -> !scope.isBusy()).toList());
   }
 
-  /** Says the digests of all scopes that are joined here, shared or not. */
+  /** Sends the digests of all locally joined scopes, whether or not they are shared. */
   public void sayAll() {
     told.clear();
     sayNew();
   }
 
-  /** Says the digests of those scopes of which the peer has not been told. */
+  /** Sends the digests of the scopes that have not been announced to the peer. */
   public void sayNew() {
     sayNew(context.replica().scopes());
     told = joinedIds();
   }
 
-  /** As above, among some. */
+  /** Sends the digests of those of the given scopes that have not been announced to the peer. */
   public void sayNew(Collection<? extends ScopeView> views) {
     views.stream().map(ScopeView::id).filter(told::add).forEach(unsaid::add);
     sayWaiting();
@@ -519,7 +547,8 @@ public final class SharedScopes {
   }
 
   /**
-   * Says the digests of scopes joined since the greeting, or that the peer could not read there.
+   * Sends the digests of the scopes that were joined after the HELLO, or whose claims in the HELLO
+   * the peer could not read.
    */
   public void sayRest() {
     if (!isMasked) {

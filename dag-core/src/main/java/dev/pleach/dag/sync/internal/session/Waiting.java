@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Small messages in the order in which they were said, those of exchanges without credit aside:
- * they cost nothing until it comes. Counts the bytes that all of them hold.
+ * A FIFO queue of small outgoing messages that counts their total memory use. Messages of exchanges
+ * without credit are parked, and cost no processing until credit arrives.
  */
 final class Waiting {
   private final Deque<Outgoing> ready = new ArrayDeque<>();
@@ -21,7 +21,7 @@ final class Waiting {
     (before == null ? ready : before).addLast(one);
   }
 
-  /** Takes the next message that may go, as far as exchanges have credit. */
+  /** Removes and returns the next message whose exchange has credit. */
   Optional<byte[]> next(Spending spending) {
     while (!ready.isEmpty()) {
       Outgoing one = ready.removeFirst();
@@ -43,12 +43,12 @@ final class Waiting {
     return Optional.empty();
   }
 
-  /** Takes the cost of a message off the credit. */
+  /** Deducts the size of a message from the credit. */
   interface Spending {
     void spend(long bytes, Optional<ExchangeCredit> credit);
   }
 
-  /** Credit has come for an exchange. */
+  /** Unparks the messages of an exchange that has received credit. */
   void granted(ExchangeCredit credit) {
     Deque<Outgoing> some = credit.isOpen() ? parked.remove(credit) : null;
     while (some != null && !some.isEmpty()) {

@@ -1,2 +1,5 @@
-/** State that all parts of a session share: the peer, its scopes, its credit, what is sent next. */
+/**
+ * Contains the state that all components of a session share: the peer, the shared scopes, the
+ * flow-control credit and the outgoing messages.
+ */
 package dev.pleach.dag.sync.internal.session;

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How patient an exchange is; the jitter is the least there is: four fifths of every delay. */
+/**
+ * Tests the timeouts of {@link ExchangeTimers}, with the jitter fixed at its minimum of four fifths
+ * of each delay.
+ */
 class ExchangeTimersTest {
   private static final long SECOND = ExchangeTimers.SECOND;
   private static final long ANSWER = SECOND * 4 / 5;
@@ -41,7 +44,7 @@ class ExchangeTimersTest {
     assertThat(patience()).isEqualTo(2 * ACKNOWLEDGEMENT);
   }
 
-  /** Lost openings say nothing about how long an acknowledgement takes. */
+  /** Lost DOC_OPENs are no indication of how long an acknowledgement takes. */
   @Test
   void peerThatAnswersInTheEnd_isNotTakenForSlow() {
     assertThat(deadlinePasses()).isTrue();

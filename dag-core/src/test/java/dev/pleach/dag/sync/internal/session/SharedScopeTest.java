@@ -13,13 +13,19 @@ import dev.pleach.dag.sync.WideReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how {@link SharedScope} combines the peer's claim with the changes that exchanges reveal.
+ */
 class SharedScopeTest {
   private static final Frontier HEADS_BEFORE = Frontier.EMPTY;
 
   private final WideReplica replica = new WideReplica(3);
   private final DocumentId document = replica.ids().get(0);
 
-  /** Runs one exchange, which ends after the peer has claimed a digest, and settles the scope. */
+  /**
+   * Runs one exchange that ends after the peer has claimed a digest, and lets the scope become
+   * idle.
+   */
   private SharedScope afterExchange(Sum128 claimed, Frontier headsAfter) {
     SharedScope scope =
         new SharedScope(replica, replica.id(), Sum128.ZERO, claim(Sum128.ZERO), stirred -> {});
