@@ -2,17 +2,22 @@ package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.internal.graph.Ints;
 
-/** Which elements the entries of a log have inserted and deleted, from a walker's start on. */
+/**
+ * Records the elements that each log entry has inserted and deleted since the start of a walker.
+ */
 final class Applied {
   private final SequenceLog log;
   private final int firstEntry;
 
-  /** By entry, and one more for the next: its first id, and where its targets begin. */
+  /**
+   * For each entry, plus one slot for the next entry, the first id that the entry assigns. The next
+   * field contains the offset of each entry in {@code targets}.
+   */
   private final Ints firstIds;
 
   private final Ints firstTargets;
 
-  /** What was deleted, pair by pair: a first id and how many there are. */
+  /** The deleted elements, as pairs of a first id and a count. */
   private final Ints targets;
 
   Applied(SequenceLog log, int firstEntry, int firstId) {
@@ -45,7 +50,7 @@ final class Applied {
     firstTargets.add(targets.size());
   }
 
-  /** Gives ids to the next entries, which insert. */
+  /** Assigns ids to the next entries, which are insertions. */
   void inserted(int to) {
     int id = nextId();
     for (int entry = nextEntry(); entry < to; entry++) {
@@ -55,9 +60,10 @@ final class Applied {
   }
 
   /**
-   * Shares out what the next entries have deleted as one run.
+   * Distributes the elements that the next entries deleted as one run among these entries.
    *
-   * @param all pairs, from left to right; as many elements as the entries name, if they are several
+   * @param all pairs of a first id and a count, from left to right; if there are several entries,
+   *     the pairs contain exactly as many elements as the entries specify
    */
   void deleted(int to, Ints all) {
     int from = nextEntry();
@@ -84,12 +90,15 @@ final class Applied {
     end(nextId());
   }
 
-  /** The id that the entry gave to its first element, or would have. */
+  /**
+   * Returns the id of the first element that the entry inserted, or the id that it would have
+   * assigned.
+   */
   int firstId(int entry) {
     return firstIds.get(entry - firstEntry);
   }
 
-  /** Where the pairs of the entry begin. */
+  /** Returns the offset of the entry's first pair of deleted elements. */
   int firstTarget(int entry) {
     return firstTargets.get(entry - firstEntry);
   }
@@ -106,7 +115,7 @@ final class Applied {
     return pairs;
   }
 
-  /** The op that inserted an element. */
+  /** Returns the op that inserted an element. */
   long opOf(int id) {
     int low = 0;
     int high = firstIds.size() - 2;

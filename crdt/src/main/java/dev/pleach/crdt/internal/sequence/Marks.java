@@ -13,19 +13,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The marks of a text, such as bold, links and comments (Litt, Lim, Kleppmann, van Hardenberg:
- * Peritext, CSCW 2022). A mark lies between two letters, so it keeps its place while others type.
- * Of marks of one name over one letter the one with the greatest order key shows; one whose value
- * is null takes the others off.
+ * Merges the marks of a text, such as bold, links and comments (Litt, Lim, Kleppmann, van
+ * Hardenberg: Peritext, CSCW 2022). A mark is anchored to two characters, so it keeps its position
+ * while other authors type. If several marks with the same name cover a character, the mark with
+ * the greatest order key wins. A mark whose value is null removes the other marks.
  */
 public final class Marks {
-  /** Names of marks that show over one letter; of more, the first ones do. */
+  /**
+   * The maximum number of mark names that are visible on one character. If there are more, the
+   * first names in key order are visible.
+   */
   public static final int SHOWN_MAX = 32;
 
-  /** The end of the text, for marks that grow with it. */
+  /** The anchor for the end of the text, which is used by marks that expand. */
   private static final int END = -1;
 
-  /** From a letter on, before another one or, if it does not grow, up to and with another one. */
+  /**
+   * A mark that starts at the character {@code from}. An expanding mark ends before the character
+   * {@code to}, and any other mark includes that character.
+   */
   private record Mark(long op, String name, Value value, int from, int to) {}
 
   private final Causality causality;
@@ -43,7 +49,10 @@ public final class Marks {
     return copy;
   }
 
-  /** Adds a mark whose value is [name, value]; any other value, or an empty range, does nothing. */
+  /**
+   * Adds a mark whose value is the list [name, value]. An op with any other value or with an empty
+   * range has no effect.
+   */
   public void add(long op, Op run) {
     int length = ids.lengthAt(op);
     int end = (int) Math.min(length, (long) run.position() + run.length());
@@ -60,12 +69,14 @@ public final class Marks {
     }
   }
 
-  /** What lies over the letters now. */
+  /** Returns the current marks of the characters. */
   public List<Span> spans(int length) {
     return spans(length, false);
   }
 
-  /** What would lie over a letter that was typed right behind each of the letters. */
+  /**
+   * Returns, for each character, the marks that would cover a character inserted directly after it.
+   */
   public List<Span> behind(int length) {
     return spans(length, true);
   }
@@ -83,16 +94,20 @@ public final class Marks {
     return spans(byName, length);
   }
 
-  /** Behind a last letter that was deleted, what is typed before that one is under the mark. */
+  /**
+   * Returns the end index of a mark. If the last character of the mark was deleted, text that is
+   * inserted before the deleted character is covered by the mark.
+   */
   private int end(Mark mark, boolean isBehind) {
     return Span.grows(mark.name) || isBehind ? ids.indexOf(mark.to) : ids.indexBehind(mark.to);
   }
 
-  /** Puts a value over a range; each entry of the map holds up to the next. */
+  /** Assigns a value to a range. Each map entry applies from its key up to the next key. */
   private static void paint(TreeMap<Integer, Value> values, int from, int to, Value value) {
     Map.Entry<Integer, Value> last = values.floorEntry(to);
     Value after = last == null ? Value.NULL : last.getValue();
-    // One by one: in a web page, clear() of a part takes more than the part (TeaVM 0.16).
+    // Remove the keys one by one, because in a browser clear() on a submap removes more than the
+    // submap (TeaVM 0.16).
     List.copyOf(values.subMap(from, true, to, true).keySet()).forEach(values::remove);
     values.put(from, value);
     values.put(to, after);
@@ -121,7 +136,10 @@ public final class Marks {
     return Span.joined(spans);
   }
 
-  /** A copy without spare room: marks that lie one in the other make many long ones. */
+  /**
+   * Returns a compact copy of the first visible marks. Nested marks produce many large maps, so
+   * spare capacity would be expensive.
+   */
   private static SortedMap<String, Value> first(SortedMap<String, Value> active) {
     Optional<String> next = active.keySet().stream().skip(SHOWN_MAX).findFirst();
     return ImmutableSortedMap.copyOfSorted(next.map(active::headMap).orElse(active));

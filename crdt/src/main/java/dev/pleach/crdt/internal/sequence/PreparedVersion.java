@@ -4,31 +4,38 @@ import dev.pleach.crdt.internal.graph.Ints;
 import java.util.Arrays;
 
 /**
- * A version at which indexes are read: how much of each line it holds, and by record of the tree
- * the state there and the sums below. {@link RecordTree} keeps the sums, {@link SequenceWalker}
- * moves the version.
+ * A version of a sequence at which indexes are resolved (the prepare version of Eg-walker). The
+ * object stores how many log entries of each chain the version contains, and the state and subtree
+ * sums of each record. {@link RecordTree} maintains the sums, and {@link SequenceWalker} moves the
+ * version.
  */
 final class PreparedVersion {
-  /** State: never heard of. */
+  /** The state of a record that has not been inserted in this version. */
   static final int ABSENT = 0;
 
-  /** State: there; every delete that the version holds adds one. */
+  /**
+   * The state of a record that is inserted and not deleted. Each delete in the version adds one to
+   * the state.
+   */
   static final int PRESENT = 1;
 
   int[] states;
   int[] presentSum;
   int[] knownSum;
 
-  /** Entries in its past that it goes without, as the author of {@link #event} did. */
+  /**
+   * The entries in the causal past of this version that are excluded, because the author of {@link
+   * #event} excluded them.
+   */
   Ints left;
 
-  /** The event whose parents it was moved to; -1 at the start. */
+  /** The event to whose parents the version was moved, or -1 initially. */
   int event = -1;
 
-  /** How many streaks were taken back to get to where it is. */
+  /** The number of entry groups that were reverted to reach the current position. */
   int takenBack;
 
-  /** How many entries of each line it holds. */
+  /** The number of entries of each chain that the version contains, by chain index. */
   private int[] known;
 
   PreparedVersion(int capacity) {

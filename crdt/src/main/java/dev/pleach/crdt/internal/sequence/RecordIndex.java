@@ -2,16 +2,19 @@ package dev.pleach.crdt.internal.sequence;
 
 import java.util.Arrays;
 
-/** Finds the record that holds an element: first ids with their records, in sorted pages. */
+/**
+ * Finds the record that contains an element id. The index stores the first id of each record in
+ * sorted pages.
+ */
 final class RecordIndex {
   private static final int PAGE_MAX = 128;
 
-  /** A first id, and below it the record. */
+  /** The entries, each with a first id in the upper half and the record in the lower half. */
   private long[][] pages = {new long[8]};
 
   private int[] sizes = new int[1];
 
-  /** By page: the least id that belongs there. */
+  /** The lowest id that belongs to each page. */
   private int[] leasts = new int[1];
 
   private int count = 1;
@@ -28,7 +31,10 @@ final class RecordIndex {
     return copy;
   }
 
-  /** The record with the greatest first id that is not above this one; there is one. */
+  /**
+   * Returns the record with the greatest first id that is less than or equal to the given id. Such
+   * a record must exist.
+   */
   int holding(int id) {
     int page = page(id);
     return (int) pages[page][upTo(page, id) - 1];
@@ -76,7 +82,7 @@ final class RecordIndex {
     return at >= 0 ? at : -at - 2;
   }
 
-  /** How many first ids of a page are not above this one. */
+  /** Returns the number of first ids in a page that are less than or equal to the given id. */
   private int upTo(int page, int id) {
     long[] keys = pages[page];
     long bound = (long) id + 1 << Integer.SIZE;
@@ -87,7 +93,7 @@ final class RecordIndex {
     int at = 0;
     while (left > 1) {
       int half = left >>> 1;
-      at += half & (int) (keys[at + half - 1] - bound >> 63); // no jump, which would be a guess
+      at += half & (int) (keys[at + half - 1] - bound >> 63); // branchless, to avoid mispredictions
       left -= half;
     }
     return at;

@@ -5,23 +5,24 @@ import dev.pleach.crdt.internal.graph.Ints;
 import java.util.Arrays;
 
 /**
- * The records of a sequence in their final order, under a splay tree that counts.
+ * Stores the records of a sequence in their final order, in a splay tree with subtree counts.
  *
- * <p>A record is a run of elements with consecutive ids that share their state. Each is present or
- * not at the version where the next index is read (P), and visible or not in the merged text (E).
- * Where branches are written on in turns there is a P for each, so that none has to be moved from
- * one to the other. The tree answers "which record holds the i-th element visible at P", "how many
- * visible in E stand before this record", "which record follows and is known at P" in amortised
- * O(log n), whatever the order of access: a splay tree keeps that promise against anybody who
- * chooses the positions, without any random number.
+ * <p>A record is a run of elements with consecutive ids that share their state. Each record is
+ * present or absent in the prepare version P, at which the next index is resolved, and visible or
+ * hidden in the merged effect version E. If the ops of several branches are interleaved, each
+ * branch gets its own P, so that no version has to be moved between branches. The tree answers
+ * three queries in amortized O(log n) time: which record contains the i-th element that is present
+ * in P, how many elements before a record are visible in E, and which following record is the first
+ * that P has inserted. A splay tree guarantees this bound for any access order, even against an
+ * adversary who chooses the positions, and needs no random numbers.
  *
- * <p>All fields are columns of ints; record 0 is none.
+ * <p>The fields of the records are stored in parallel arrays. Record 0 means no record.
  */
 final class RecordTree {
   private static final int ABSENT = PreparedVersion.ABSENT;
   private static final int PRESENT = PreparedVersion.PRESENT;
 
-  /** How many versions are kept: each makes every change a little slower. */
+  /** The maximum number of prepare versions. Each version makes every change slightly slower. */
   private static final int VERSIONS_MAX = 8;
 
   private int[] ids = new int[16];
@@ -33,16 +34,16 @@ final class RecordTree {
   private int[] visibleSum = new int[16];
   private int[] allSum = new int[16];
 
-  /** All versions that are kept, the last ones made first. */
+  /** All retained prepare versions, newest first. */
   private PreparedVersion[] versions = {new PreparedVersion(16)};
 
-  /** The one of them that is P. */
+  /** The current prepare version P. */
   private PreparedVersion prepared = versions[0];
 
   private int root;
   private int count = 1;
 
-  /** Where {@link #atPresent} has found its element inside the record. */
+  /** The offset inside the record at which {@link #atPresent} found its element. */
   private int offset;
 
   RecordTree copy() {
@@ -72,17 +73,18 @@ final class RecordTree {
     return ids.length;
   }
 
-  /** The version where indexes are read. */
+  /** Returns the current prepare version, at which indexes are resolved. */
   PreparedVersion prepared() {
     return prepared;
   }
 
   /**
-   * Makes that version P which is to be moved to an event: that of the last event of the same
-   * chain, which never has to go back, else the last one used. Once that one has gone back over as
-   * much as there is, a copy costs no more than it did: whoever else writes gets one of their own.
+   * Selects the prepare version that will be moved to an event. The method prefers the version of
+   * the last event in the same chain, which never has to move backward, and otherwise keeps the
+   * current version. Once the current version has reverted more groups than there are records, a
+   * copy costs no more than the work already spent, so the next other chain gets its own version.
    *
-   * @return true if somebody else wrote last
+   * @return true if the previous op came from another chain
    */
   boolean choose(int event, Events<?> events) {
     int chain = events.chain(event);
@@ -103,8 +105,9 @@ final class RecordTree {
   }
 
   /**
-   * Keeps P where it is and goes on with a copy, which takes the place of the oldest if there are
-   * as many as are kept. It takes as long as there are records.
+   * Leaves P at its position and continues with a copy of it. If the maximum number of versions is
+   * reached, the copy replaces the oldest version. The method takes time proportional to the number
+   * of records.
    */
   private void fork() {
     int kept = Math.min(versions.length, VERSIONS_MAX - 1);
@@ -115,7 +118,10 @@ final class RecordTree {
     prepared = all[0];
   }
 
-  /** Makes a record that is present at P alone and puts it behind another one, or first if 0. */
+  /**
+   * Creates a record that is present only in P, and links it after the record {@code after}, or at
+   * the start if {@code after} is 0.
+   */
   int add(int after, int id, int length) {
     int record = make(id, length, true);
     prepared.states[record] = PRESENT;
@@ -123,7 +129,7 @@ final class RecordTree {
     return record;
   }
 
-  /** Cuts a record and returns its second half, which is in the same state everywhere. */
+  /** Splits a record and returns its second half, which has the same state in every version. */
   int cut(int record, int at) {
     int second = make(ids[record] + at, lengths[record] - at, visible[record]);
     for (PreparedVersion version : versions) {
@@ -190,7 +196,7 @@ final class RecordTree {
     return prepared.states[record] != ABSENT;
   }
 
-  /** True if the record is known at a version that is kept beside P. */
+  /** Returns true if a retained version other than P has inserted the record. */
   boolean isKnownElsewhere(int record) {
     for (PreparedVersion version : versions) {
       if (version != prepared && version.states[record] != ABSENT) {
@@ -210,7 +216,7 @@ final class RecordTree {
     sum(record);
   }
 
-  /** Adds to the state at P. */
+  /** Adds a delta to the state of the record in P. */
   void shift(int record, int by) {
     splay(record);
     prepared.states[record] += by;
@@ -223,24 +229,27 @@ final class RecordTree {
     visible[record] = false;
   }
 
-  /** Number of elements that are visible at P. */
+  /** Returns the number of elements that are present in P. */
   int presentCount() {
     return prepared.presentSum[root];
   }
 
-  /** Number of elements that stand before the record and are visible in E. */
+  /** Returns the number of elements before the record that are visible in E. */
   int visibleBefore(int record) {
     splay(record);
     return visibleSum[left[record]];
   }
 
-  /** Number of all elements that stand before the record: compares places. */
+  /** Returns the number of all elements before the record, which is used to compare positions. */
   int placeOf(int record) {
     splay(record);
     return allSum[left[record]];
   }
 
-  /** The record with the element at this index of P; {@link #offset} then says where inside it. */
+  /**
+   * Returns the record that contains the element at the given index in P. Afterwards, {@link
+   * #offset} is the position of the element inside the record.
+   */
   int atPresent(int index) {
     int[] states = prepared.states;
     int[] presentSum = prepared.presentSum;
@@ -267,7 +276,8 @@ final class RecordTree {
   }
 
   /**
-   * The next record behind this one (behind the start if 0) that is known at P; 0 if there is none.
+   * Returns the next record that P has inserted, including deleted records, or 0 if there is none.
+   * The search starts after the given record, or at the start if the argument is 0.
    */
   int nextKnown(int record) {
     int[] knownSum = prepared.knownSum;
@@ -291,7 +301,7 @@ final class RecordTree {
     }
   }
 
-  /** The record that stands right before this one; 0 if it is the first. */
+  /** Returns the preceding record, or 0 for the first record. */
   int previous(int record) {
     splay(record);
     int at = left[record];
@@ -304,7 +314,7 @@ final class RecordTree {
     return at;
   }
 
-  /** Ids of all elements in order, or of the visible ones alone. */
+  /** Returns the ids of all elements in order, or only the ids of the visible elements. */
   Ints ids(boolean visibleAlone) {
     Ints all = new Ints();
     for (int record : inOrder()) {
@@ -315,7 +325,7 @@ final class RecordTree {
     return all;
   }
 
-  /** All records in order. */
+  /** Returns all records in order. */
   private int[] inOrder() {
     int[] order = new int[count - 1];
     int[] stack = new int[count];
@@ -338,7 +348,7 @@ final class RecordTree {
     int l = left[record];
     int r = right[record];
     int length = lengths[record];
-    versions[0].sum(record, l, r, length); // mostly the only one, which needs no loop
+    versions[0].sum(record, l, r, length); // usually the only version, so it bypasses the loop
     for (int i = 1; i < versions.length; i++) {
       versions[i].sum(record, l, r, length);
     }
@@ -363,7 +373,10 @@ final class RecordTree {
     root = record;
   }
 
-  /** Lifts a record over its parent; its own sums are left to whoever lifts it last. */
+  /**
+   * Rotates a record above its parent. The caller must update the sums of the record after the last
+   * rotation.
+   */
   private void rotate(int record) {
     int above = parent[record];
     int top = parent[above];

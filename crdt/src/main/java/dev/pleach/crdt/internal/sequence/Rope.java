@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A text that is edited in the middle, in code points: chunks of a bounded number of characters.
- * Finding a place scans the lengths of the chunks from wherever the last edit was, since edits tend
- * to be close to each other. What is being typed is gathered and goes into its chunk at once.
+ * A mutable string that supports fast edits at any code point index. The content is stored in
+ * chunks of bounded size. A lookup scans the chunk lengths from the position of the last edit,
+ * because edits tend to be close to each other. Consecutive insertions are buffered and copied into
+ * their chunk together.
  */
 public final class Rope {
   private static final int CHUNK_MAX = 2_048;
@@ -16,7 +17,10 @@ public final class Rope {
   private int chunk;
   private int chunkStart;
 
-  /** What stands before {@link #typedAt} in the chunks and is not in them yet. */
+  /**
+   * The buffered insertion, which belongs at index {@link #typedAt} of the chunks and has not been
+   * copied into them yet.
+   */
   private final StringBuilder typed = new StringBuilder();
 
   private int typedAt;
@@ -39,7 +43,7 @@ public final class Rope {
     return length;
   }
 
-  /** Inserts a text of so many code points. */
+  /** Inserts a string of {@code count} code points. */
   public void insert(int index, StringBuilder text, int count) {
     if (index != typedAt + typedCount || typedCount > CHUNK_MAX) {
       settle();
@@ -128,7 +132,7 @@ public final class Rope {
     chunkStart = 0;
   }
 
-  /** Goes to the chunk that holds the index or ends at it. */
+  /** Moves to the chunk that contains the index or ends at the index. */
   private void seek(int index) {
     while (index < chunkStart) {
       chunk--;
@@ -148,7 +152,7 @@ public final class Rope {
     return all.toString();
   }
 
-  /** Some text with its number of code points. */
+  /** A part of the string, with its number of code points. */
   private static final class Chunk {
     private final StringBuilder text;
     private int count;
@@ -158,13 +162,16 @@ public final class Rope {
       this.count = count;
     }
 
-    /** Without characters beyond the basic plane an index of code points is one of characters. */
+    /**
+     * Converts a code point index to a char index. The two are equal if the chunk has no
+     * supplementary characters.
+     */
     private int offset(int index) {
       return count == text.length() ? index : text.offsetByCodePoints(0, index);
     }
 
     void insert(int index, CharSequence inserted, int insertedCount) {
-      text.insert(offset(index), inserted.toString()); // a string is copied at once
+      text.insert(offset(index), inserted.toString()); // a String is copied in bulk
       count += insertedCount;
     }
 

@@ -10,44 +10,48 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 
 /**
- * The runs that were applied to one sequence, each behind its past: a few numbers each, no content.
- * It is all that is needed to find out again what an index meant at an old version.
+ * Stores the runs that were applied to one sequence, in causal order. Each entry consists of a few
+ * numbers and has no content. The log is sufficient to resolve an index at any old version.
  *
- * <p>Entries that together do what one could have done are a <em>streak</em>: letters that somebody
- * typed or deleted one after the other, without hearing of anybody else. A streak is merged at
- * once. Its entries stay, since a later block may stand on any of them.
+ * <p>Consecutive entries that are equivalent to a single run form a <em>group</em>, such as
+ * characters that one author typed or deleted in a row without receiving ops from other authors. A
+ * group is merged in one step. Its individual entries are retained, because a later block may
+ * depend on any of them.
  */
 public final class SequenceLog {
-  /** What a run does. */
+  /** The kind of a run. */
   public enum Kind {
     INSERT,
     DELETE,
     /** Deletes everything that its author saw. */
     CLEAR,
-    /** Takes an element out that is to stand elsewhere. */
+    /** Removes a moved element from its old position. */
     MOVE_FROM,
-    /** Puts it there; stands right behind the other half, under the same op. */
+    /**
+     * Inserts a moved element at its new position. The entry directly follows its {@link
+     * #MOVE_FROM} entry and has the same op.
+     */
     MOVE_TO;
 
     boolean inserts() {
       return this == INSERT || this == MOVE_TO;
     }
 
-    /** True if the elements are gone, not elsewhere. */
+    /** Returns true if the elements are deleted, as opposed to moved. */
     public boolean deletes() {
       return this == DELETE || this == CLEAR;
     }
   }
 
-  /** What the sequence began with, as an entry. */
+  /** The pseudo entry for the initial content of the sequence. */
   static final int START = -1;
 
-  /** Most elements of a streak. */
+  /** The maximum number of elements in a group. */
   private static final int STREAK_MAX = 1 << 20;
 
   private static final Kind[] KINDS = Kind.values();
 
-  /** Stays empty. */
+  /** The shared empty list, which is never modified. */
   private static final Ints NONE = new Ints();
 
   private final Causality causality;
@@ -61,19 +65,24 @@ public final class SequenceLog {
   private int[] lengths = new int[8];
   private int[] streakOf = new int[8];
 
-  /** By streak: its first entry, its kind, its line. */
+  /**
+   * The first entry of each group. The next two fields contain the kind and the chain index of each
+   * group.
+   */
   private Ints streakStarts = new Ints();
 
   private Ints streakKinds = new Ints();
   private Ints streakLines = new Ints();
 
-  /** How many elements the last streak has; as many as may be if nothing can join it. */
+  /** The number of elements in the last group, or the maximum if the group cannot be extended. */
   private int streakLength = STREAK_MAX;
 
   private Ints clears = new Ints();
   private Ints skipped = NONE;
 
-  /** The event that wrote what the sequence began with; -1 if it began empty. */
+  /**
+   * The event that wrote the initial content of the sequence, or -1 if the sequence started empty.
+   */
   private int startedBy = -1;
 
   private int size;
@@ -111,7 +120,7 @@ public final class SequenceLog {
     return size;
   }
 
-  /** Appends an entry that begins a streak, and returns its number. */
+  /** Appends an entry that starts a new group, and returns the number of the entry. */
   public int add(Kind kind, long op, int position, int length) {
     streakStarts.add(size);
     streakKinds.add(kind.ordinal());
@@ -128,7 +137,9 @@ public final class SequenceLog {
     return put(op, position, length);
   }
 
-  /** Appends an entry to the last streak if it goes on with that; else returns false. */
+  /**
+   * Appends an entry to the last group if the entry continues the group. Otherwise returns false.
+   */
   public boolean join(Kind kind, long op, int position, int length) {
     if (length > STREAK_MAX - streakLength
         || streakLength == STREAK_MAX
@@ -150,7 +161,10 @@ public final class SequenceLog {
     return goesOn;
   }
 
-  /** A streak of deletions stays at its position or goes backward, not both. */
+  /**
+   * Returns true if the position continues the last group. A group of deletions either stays at one
+   * position or moves backward, but not both.
+   */
   private boolean isNextTo(Kind kind, int position, int length) {
     int last = positions[size - 1];
     if (kind == Kind.INSERT) {
@@ -175,23 +189,23 @@ public final class SequenceLog {
     return size++;
   }
 
-  /** The first entry of the entry's streak. */
+  /** Returns the first entry of the group that contains the given entry. */
   int streakStart(int entry) {
     return streakStarts.get(streakOf[entry]);
   }
 
-  /** The entry behind the last one of the entry's streak. */
+  /** Returns the exclusive end of the group that contains the given entry. */
   int streakEnd(int entry) {
     int next = streakOf[entry] + 1;
     return next < streakStarts.size() ? streakStarts.get(next) : size;
   }
 
-  /** Where some entries of a streak begin, as one run. */
+  /** Returns the start position of a range of entries in one group, treated as a single run. */
   public int position(int from, int to) {
     return Math.min(positions[from], positions[to - 1]);
   }
 
-  /** How many elements some entries of a streak have. */
+  /** Returns the total number of elements in a range of entries in one group. */
   public int length(int from, int to) {
     int length = 0;
     for (int entry = from; entry < to; entry++) {
@@ -201,8 +215,8 @@ public final class SequenceLog {
   }
 
   /**
-   * The end of those of some entries of a streak that find all they delete in a sequence of this
-   * length; behind the first at least.
+   * Returns the exclusive end of the longest prefix of a range of deletions that stays within a
+   * sequence of the given length. The prefix always includes the first entry.
    */
   int insideUntil(int from, int to, int length) {
     int left = length;
@@ -213,7 +227,10 @@ public final class SequenceLog {
     return Math.max(entry, from + 1);
   }
 
-  /** The first of some entries of a streak that is not in the past of the op, or their end. */
+  /**
+   * Returns the first entry in a range of one group that is not in the causal past of the op, or
+   * the end of the range.
+   */
   int pastUntil(int from, int to, long op) {
     if (isPast(to - 1, op)) {
       return to;
@@ -234,7 +251,7 @@ public final class SequenceLog {
     return low;
   }
 
-  /** The line of a chain; -1 if it has no entries. */
+  /** Returns the index that this log has assigned to a chain, or -1 if the chain has no entries. */
   int lineOfChain(int chain) {
     return lineOfChain.getOrDefault(chain, -1);
   }
@@ -281,7 +298,10 @@ public final class SequenceLog {
     return lengths[entry];
   }
 
-  /** The entries of one chain stand in a line; this is the line of an entry. */
+  /**
+   * Returns the chain index of an entry. The log numbers the chains in the order of their first
+   * entries.
+   */
   int lineOf(int entry) {
     return streakLines.get(streakOf[entry]);
   }
@@ -290,13 +310,14 @@ public final class SequenceLog {
     return lineCount;
   }
 
-  /** The entries of one chain, in causal order. */
+  /** Returns the entries of one chain, in causal order. */
   Ints entries(int line) {
     return lines[line];
   }
 
   /**
-   * False for what shows nowhere: what is skipped, and the clears of deletes that are overruled.
+   * Returns false if the entry has no visible effect, because it is skipped or is the clear of an
+   * overridden delete.
    */
   public boolean counts(int entry) {
     return kind(entry) == Kind.CLEAR
@@ -304,17 +325,20 @@ public final class SequenceLog {
         : skipped.size() == 0 || causality.counts(ops[entry]);
   }
 
-  /** Says which event wrote what is there before the first entry; -1 if nothing is. */
+  /** Sets the event that wrote the initial content, or -1 if there is no initial content. */
   public void startWith(int event) {
     startedBy = event;
   }
 
-  /** True if what the sequence began with is skipped. */
+  /** Returns true if the event that wrote the initial content is skipped. */
   public boolean isStartSkipped() {
     return startedBy >= 0 && !causality.events().counts(startedBy);
   }
 
-  /** The first entry that is skipped or stands on what is; the greatest number if none does. */
+  /**
+   * Returns the first entry that is skipped or that depends on skipped content, or {@code
+   * Integer.MAX_VALUE} if there is none.
+   */
   public int firstSkipped() {
     if (isStartSkipped()) {
       return 0;
@@ -322,7 +346,7 @@ public final class SequenceLog {
     return skipped.size() == 0 ? Integer.MAX_VALUE : skipped.get(0);
   }
 
-  /** The entries that are skipped. */
+  /** Returns the skipped entries. */
   public Ints skipped() {
     return skipped;
   }
@@ -332,8 +356,9 @@ public final class SequenceLog {
   }
 
   /**
-   * The entries in the past of the op that its author went without: what they had skipped, and the
-   * clears of deletes of the document that did not count for them.
+   * Returns the entries in the causal past of the op that its author excluded. These are the
+   * entries that the author had skipped, and the clears of document deletes that were overridden in
+   * the author's version.
    */
   Ints leftBy(long op) {
     int event = Causality.event(op);
@@ -363,13 +388,16 @@ public final class SequenceLog {
     return left;
   }
 
-  /** The entries in the past of the op that are skipped and delete, but for some. */
+  /**
+   * Returns the skipped deletions in the causal past of the op, except for the entries in {@code
+   * without}.
+   */
   Ints skippedDeletes(long op, Ints without) {
     return skipped.filter(
         one -> !kind(one).inserts() && isPast(one, op) && !without.anyMatch(left -> left == one));
   }
 
-  /** Calls with each entry of an event. */
+  /** Calls the action for each entry of an event. */
   private void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
     Ints entries = entry < 0 ? new Ints() : lines[lineOf(entry)];
@@ -379,7 +407,9 @@ public final class SequenceLog {
     }
   }
 
-  /** The last entry of the op's chain that does not stand behind it; -1 if there is none. */
+  /**
+   * Returns the last entry in the chain of the op that is not after the op, or -1 if there is none.
+   */
   public int atOrBefore(long op) {
     Integer line = lineOfChain.get(causality.events().chain(Causality.event(op)));
     if (line == null) {
@@ -399,10 +429,13 @@ public final class SequenceLog {
     return low == 0 ? -1 : entries.get(low - 1);
   }
 
-  /** The first entry that is not in the past of the op; {@code until} if all before it are. */
+  /**
+   * Returns the first entry that is not in the causal past of the op, or {@code until} if all
+   * entries before {@code until} are in the past.
+   */
   public int firstBeside(long op, int until) {
     int first = until;
-    // Lines stand in the order of their first entries.
+    // The chains are sorted by their first entries.
     for (int line = 0; line < lineCount && lines[line].get(0) < first; line++) {
       Ints entries = lines[line];
       int known = known(entries, op);
@@ -413,13 +446,16 @@ public final class SequenceLog {
     return first;
   }
 
-  /** How many entries of a chain are in the past of the op: they are the first ones. */
+  /**
+   * Returns the number of entries of a chain that are in the causal past of the op. These entries
+   * are a prefix of the chain.
+   */
   private int known(Ints entries, long op) {
     int high = entries.size();
     if (high > 0 && isPast(entries.get(high - 1), op)) {
       return high;
     }
-    // Mostly but a few are not, so the search begins at the end.
+    // Usually only a few entries are not in the past, so the search starts at the end.
     int low = high;
     for (int step = 4; low > 0 && !isPast(entries.get(low - 1), op); step *= 2) {
       high = low - 1;

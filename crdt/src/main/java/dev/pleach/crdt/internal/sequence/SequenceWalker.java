@@ -6,45 +6,50 @@ import dev.pleach.crdt.internal.graph.Skips;
 import java.util.Arrays;
 
 /**
- * Finds out what indexes mean that were valid at other versions, and where concurrent insertions
- * go.
+ * Resolves indexes that refer to other versions of a sequence, and orders concurrent insertions.
  *
- * <p><b>Idea</b> (Gentle, Kleppmann: Collaborative Text Editing with Eg-walker, EuroSys 2025). Ops
- * carry plain indexes, valid at the version of their parents. The walker knows all elements since
- * its start, each with two states: at the <em>prepare</em> version P, which is moved to the parents
- * of the next op by taking back ops and putting them on again, and in the <em>effect</em> version
- * E, which holds all ops so far. An index is looked up at P; what it does to the merged text is
- * said in terms of E.
+ * <p><b>Algorithm</b> (Gentle, Kleppmann: Collaborative Text Editing with Eg-walker, EuroSys 2025).
+ * Ops contain plain indexes, which are valid at the version of their parents. The walker tracks all
+ * elements since its start, each with two states. The <em>prepare</em> version P is moved to the
+ * parents of the next op by reverting and reapplying ops. The <em>effect</em> version E contains
+ * all ops so far. An index is resolved in P, and the effect of the op on the merged text is
+ * reported in terms of E.
  *
  * <p><b>Order</b> (FugueMax; Weidner, Kleppmann: The Art of the Fugue). Every element is a node of
- * a tree. Inserting at P: the left origin is the element before the index, the right origin what
- * follows that among all elements known at P, deleted ones included. If no right child of the left
- * origin is known, the new node becomes a right child of it, else a left child of the right origin.
- * Left siblings ascend by the order key; right siblings stand in the reverse order of their right
- * origins, ties ascend by the order key. The sequence is the walk left children, node, right
- * children. In a run each element is the right child of the one before it, so a run is one record;
- * children hang on its first (left ones) and last element (right ones) only, and where they would
- * hang elsewhere the record is split.
+ * a tree. For an insertion in P, the left origin is the element before the index. The right origin
+ * is the next element among all elements that P has inserted, including deleted elements. If P
+ * contains no right child of the left origin, the new node becomes a right child of the left
+ * origin. Otherwise the new node becomes a left child of the right origin. Left siblings are sorted
+ * by ascending order key. Right siblings are sorted in the reverse order of their right origins,
+ * with ties sorted by ascending order key. The sequence is the in-order traversal: left children,
+ * node, right children. Within a run, each element is the right child of the previous element, so a
+ * run is stored as one record. Left children attach only to the first element of a record, and
+ * right children only to the last element. A record is split if a child must attach elsewhere.
  *
- * <p><b>Start.</b> At a critical version, one that every later op has in its past, all that is
- * known is the length of the text; it stands here as one record.
+ * <p><b>Start.</b> The walker starts at a critical version, which is a version that every later op
+ * has in its causal past. Only the length of the text at that version is needed, and that text is
+ * stored as one record.
  *
- * <p><b>Skipped entries</b> are never in E. They are in P like all others, unless the author of the
- * op had skipped them already ({@link Skips}): so an index means what its author saw. The elements
- * that they inserted keep the places of those around them.
+ * <p><b>Skipped entries</b> are never in E. They are in P like all other entries, unless the author
+ * of the op had already skipped them (see {@link Skips}). An index therefore refers to the state
+ * that its author saw. Elements that skipped entries inserted still anchor the positions of their
+ * neighbours.
  *
- * <p>Element ids are numbers in order of arrival; those of the start come first.
+ * <p>Element ids are assigned in order of arrival, starting with the elements of the initial text.
  */
 public final class SequenceWalker {
-  /** The place behind everything, as a right origin. */
+  /** The right origin that represents the end of the sequence. */
   private static final int END = -1;
 
-  /** So many lines are all looked at sooner than it is found out which have to be. */
+  /**
+   * The number of chains up to which checking every chain is faster than computing which chains
+   * differ.
+   */
   private static final int FEW = 8;
 
-  /** What an op does to the merged sequence. */
+  /** Receives the changes that an op makes to the merged sequence. */
   public interface Effect {
-    /** For ops whose effect is there already. */
+    /** The listener for ops whose effect has already been applied. */
     Effect NONE =
         new Effect() {
           @Override
@@ -54,10 +59,16 @@ public final class SequenceWalker {
           public void deleted(int index, int id, int length) {}
         };
 
-    /** Elements with ids from {@code id} on stand at {@code index} now. */
+    /**
+     * Reports that elements with consecutive ids starting at {@code id} were inserted at {@code
+     * index}.
+     */
     void inserted(int index, int id, int length);
 
-    /** Elements with ids from {@code id} on, which stood at {@code index}, are gone. */
+    /**
+     * Reports that elements with consecutive ids starting at {@code id} were deleted at {@code
+     * index}.
+     */
     void deleted(int index, int id, int length);
   }
 
@@ -67,20 +78,31 @@ public final class SequenceWalker {
   private final RecordIndex records;
   private int[] rightOrigins = new int[16];
 
-  /** By record: the oldest of its children on that side, which is the top of their search tree. */
+  /**
+   * For each record, its oldest child on each side, which is the root of the search tree of the
+   * children on that side.
+   */
   private int[] rightChildren = new int[16];
 
   private int[] leftChildren = new int[16];
 
-  /** The search trees of siblings: a crowd may write at one place. */
+  /**
+   * The child links of the search trees of siblings. Search trees are needed because many authors
+   * may insert at one position.
+   */
   private int[] earlier = new int[16];
 
   private int[] later = new int[16];
 
-  /** The siblings from the oldest on, in no order. */
+  /**
+   * A linked list of the siblings, which starts at the oldest sibling and is otherwise unordered.
+   */
   private int[] nextSibling = new int[16];
 
-  /** The ops that inserted the first elements of records, and 1; 0 until somebody asks. */
+  /**
+   * For each record, the op that inserted its first element plus 1, or 0 if the op has not been
+   * looked up yet.
+   */
   private long[] firstOps = new long[16];
 
   private final Applied applied;
@@ -90,30 +112,32 @@ public final class SequenceWalker {
   /** The first op of the run that is being inserted. */
   private long placing;
 
-  /** For the time of one call. */
+  /** A temporary list whose content is valid only during one call. */
   private final Ints scratch = new Ints();
 
   /**
-   * Where somebody is typing: the record that the last op inserted into, and the index of its end
-   * at P and in E. Whoever goes on there needs no look at the neighbours. 0 after anything else.
+   * The record that the last op inserted into, or 0 after any other operation. The next two fields
+   * contain the index of its end in P and in E. An insertion that continues at that index needs no
+   * lookup of its neighbours.
    */
   private int typed;
 
   private int typedPresent;
   private int typedVisible;
 
-  /** Elements whose state is to be shifted. */
+  /** The pending range of element ids whose state must be adjusted, and the delta to add. */
   private int gatheredFrom;
 
   private int gatheredTo;
   private int gatheredBy;
 
   /**
-   * Starts at a critical version.
+   * Creates a walker that starts at a critical version.
    *
    * @param log the runs of the sequence
-   * @param firstEntry the first entry that is not in the critical version; all before it are
-   * @param startLength length of the sequence at that version
+   * @param firstEntry the first entry that is not in the critical version; all earlier entries are
+   *     in that version
+   * @param startLength the length of the sequence at that version
    */
   public SequenceWalker(SequenceLog log, Causality causality, int firstEntry, int startLength) {
     this.log = log;
@@ -134,7 +158,7 @@ public final class SequenceWalker {
     }
   }
 
-  /** Copies a walker onto a copy of its log. */
+  /** Creates a copy of a walker that uses a copy of its log. */
   public SequenceWalker(SequenceWalker original, SequenceLog log, Causality causality) {
     this.log = log;
     this.causality = causality;
@@ -163,12 +187,14 @@ public final class SequenceWalker {
     return firstEntry;
   }
 
-  /** The entry that is to be applied next. */
+  /** Returns the next entry to apply. */
   public int nextEntry() {
     return applied.nextEntry();
   }
 
-  /** Applies the next entries of the log, streak by streak, up to before this one. */
+  /**
+   * Applies the next entries of the log, group by group, up to but excluding the entry {@code end}.
+   */
   public void applyUntil(int end, Effect effect) {
     for (int from = nextEntry(); from < end; from = nextEntry()) {
       int to = Math.min(end, log.streakEnd(from));
@@ -185,7 +211,10 @@ public final class SequenceWalker {
     }
   }
 
-  /** The id of the element that the author of the op saw at this index; -1 if there was none. */
+  /**
+   * Returns the id of the element that the author of the op saw at the index, or -1 if there was
+   * none.
+   */
   public int idAt(long op, int index) {
     moveTo(op);
     if (index >= tree.presentCount()) {
@@ -195,46 +224,49 @@ public final class SequenceWalker {
     return tree.id(record) + tree.offset();
   }
 
-  /** How many elements the author of the op saw. */
+  /** Returns the number of elements that the author of the op saw. */
   int lengthAt(long op) {
     moveTo(op);
     return tree.presentCount();
   }
 
-  /** How many visible elements stand before the one with this id, or up to and with it. */
+  /**
+   * Returns the number of visible elements before the element with the given id, optionally
+   * including that element.
+   */
   int visibleBefore(int id, boolean andItself) {
     int record = records.holding(id);
     int inside = tree.isVisible(record) ? id - tree.id(record) + (andItself ? 1 : 0) : 0;
     return tree.visibleBefore(record) + inside;
   }
 
-  /** The op that inserted an element since the start. */
+  /** Returns the op that inserted an element. The element must not be part of the initial text. */
   public long opOf(int id) {
     return applied.opOf(id);
   }
 
-  /** The id of the element that the entry's k-th op inserted. */
+  /** Returns the id of the element that the k-th op of the entry inserted. */
   public int idOf(int entry, int k) {
     return applied.firstId(entry) + k;
   }
 
-  /** What the entry deletes, pair by pair: a first id and how many there are. */
+  /** Returns the elements that the entry deletes, as pairs of a first id and a count. */
   public int[] targetsOf(int entry) {
     return applied.targetsOf(entry);
   }
 
-  /** Ids of the visible elements in order. */
+  /** Returns the ids of the visible elements in order. */
   public Ints visibleIds() {
     return tree.ids(true);
   }
 
-  /** Ids of all elements in order, deleted ones too. */
+  /** Returns the ids of all elements in order, including deleted elements. */
   int[] allIds() {
     return tree.ids(false).toArray();
   }
 
-  // Moving P. Versions are closed, so P holds a prefix of every line; ops take effect on the state
-  // of an element by adding and subtracting, so the order of moves does not matter.
+  // Moving P. Versions are causally closed, so P contains a prefix of every chain. Ops change the
+  // state of an element by addition and subtraction, so the order of the moves does not matter.
 
   private void moveTo(long op) {
     int event = Causality.event(op);
@@ -271,7 +303,10 @@ public final class SequenceWalker {
     shiftGathered();
   }
 
-  /** Makes P hold as much of a line, if it is one, as is in the past of the op. */
+  /**
+   * Moves P so that it contains exactly the entries of a chain that are in the causal past of the
+   * op. Does nothing if the chain index is negative.
+   */
   private void moveLine(int line, long op) {
     if (line < 0) {
       return;
@@ -296,10 +331,11 @@ public final class SequenceWalker {
   }
 
   /**
-   * Takes an entry out of P that others in P may stand on, or puts it back. What it inserted counts
-   * as deleted once more: so it stays known, and deleted if it was.
+   * Excludes an entry from P even though other entries in P may depend on it, or includes the entry
+   * again. The elements that the entry inserted are treated as deleted one more time, so they
+   * remain as anchors, and already deleted elements stay deleted.
    *
-   * @param by 1 to take it out, -1 to put it back
+   * @param by 1 to exclude the entry, -1 to include it again
    */
   private void leave(int entry, int by) {
     if (entry == SequenceLog.START) {
@@ -317,7 +353,7 @@ public final class SequenceWalker {
     return entry < nextEntry();
   }
 
-  /** Puts entries of one streak into P, or takes them out. */
+  /** Adds entries of one group to P, or removes them from P. */
   private void shift(int from, int to, int by) {
     if (log.kind(from).inserts()) {
       gather(applied.firstId(from), applied.firstId(to) - applied.firstId(from), by);
@@ -327,7 +363,10 @@ public final class SequenceWalker {
     }
   }
 
-  /** What was typed or deleted letter by letter is shifted at once. */
+  /**
+   * Queues a state change and coalesces adjacent ranges, so that characters that were typed or
+   * deleted one at a time are updated together.
+   */
   private void gather(int id, int length, int by) {
     if (by == gatheredBy && id + length == gatheredFrom) {
       gatheredFrom = id;
@@ -361,7 +400,10 @@ public final class SequenceWalker {
 
   // Deleting.
 
-  /** Applies entries of one streak, as far as they stay inside the sequence, and one at least. */
+  /**
+   * Applies the deletions of one group as far as they stay within the sequence, and always applies
+   * at least one entry.
+   */
   private void delete(int from, int end, Effect effect) {
     int to = log.insideUntil(from, end, tree.presentCount());
     scratch.clear();
@@ -369,7 +411,10 @@ public final class SequenceWalker {
     applied.deleted(to, scratch);
   }
 
-  /** Deletes what the author saw, and what they did not see for what is or was skipped alone. */
+  /**
+   * Deletes the elements that the author saw, and also the elements that the author did not see
+   * only because entries are or were skipped.
+   */
   private void clear(int entry, Effect effect) {
     Ints targets = new Ints();
     boolean counts = log.counts(entry);
@@ -443,7 +488,7 @@ public final class SequenceWalker {
     typedPresent = position + length;
   }
 
-  /** Puts a run into its place and returns the record that it is the end of. */
+  /** Inserts a run at its position, and returns the record that ends with the run. */
   private int place(int position, int id, int length, boolean counts) {
     int left = leftOrigin(position);
     int right = tree.nextKnown(left);
@@ -458,7 +503,7 @@ public final class SequenceWalker {
     return placeChild(left, false, id, length, rightOrigin);
   }
 
-  /** The record that ends with the element before the index; 0 at the start. */
+  /** Returns the record that ends with the element before the index, or 0 at the start. */
   private int leftOrigin(int index) {
     if (index == 0) {
       return 0;
@@ -480,7 +525,10 @@ public final class SequenceWalker {
     return false;
   }
 
-  /** True if the new run can be part of the record: the next ids, nothing known in between. */
+  /**
+   * Returns true if the new run can extend the record, because it has the next ids and no element
+   * lies between them.
+   */
   private boolean continues(int record, int id, int rightOrigin) {
     return record != 0
         && tree.id(record) + tree.length(record) == id
@@ -520,7 +568,7 @@ public final class SequenceWalker {
     return record;
   }
 
-  /** The order of right siblings. */
+  /** Returns true if an existing right sibling sorts before the run that is being inserted. */
   private boolean standsBefore(int sibling, int rightOrigin) {
     int other = rightOrigins[sibling];
     if (other != rightOrigin) {
@@ -530,12 +578,12 @@ public final class SequenceWalker {
   }
 
   private int placeOf(int origin) {
-    // A right origin is the first element of its record and stays so: records are cut, never
+    // A right origin is always the first element of its record, because records are split but never
     // joined.
     return origin == END ? Integer.MAX_VALUE : tree.placeOf(startingAt(origin));
   }
 
-  /** Compares with the run that is being inserted. */
+  /** Returns true if the record has a smaller order key than the run that is being inserted. */
   private boolean hasLesserKey(int record) {
     if (firstOps[record] == 0) {
       firstOps[record] = opOf(tree.id(record)) + 1;
@@ -543,7 +591,7 @@ public final class SequenceWalker {
     return causality.compareNumbers(firstOps[record] - 1, placing) < 0;
   }
 
-  /** The last record of the subtree, in order. */
+  /** Returns the last record of the subtree in sequence order. */
   private int lastBelow(int record) {
     int at = record;
     while (rightChildren[at] != 0) {
@@ -555,7 +603,7 @@ public final class SequenceWalker {
     return at;
   }
 
-  /** The first record of the subtree, in order. */
+  /** Returns the first record of the subtree in sequence order. */
   private int firstBelow(int record) {
     int at = record;
     while (leftChildren[at] != 0) {
@@ -567,7 +615,9 @@ public final class SequenceWalker {
     return at;
   }
 
-  /** Cuts a record and returns its second half, which becomes the right child of the first. */
+  /**
+   * Splits a record and returns its second half, which becomes the right child of the first half.
+   */
   private int split(int record, int at) {
     int second = enter(tree.cut(record, at), rightOrigins[record]);
     rightChildren[second] = rightChildren[record];

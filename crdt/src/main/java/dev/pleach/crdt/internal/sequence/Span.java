@@ -9,25 +9,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Neighbouring letters with equal marks.
+ * A run of adjacent characters that have equal marks.
  *
  * @param length the number of code points
- * @param marks values by name
+ * @param marks the values of the marks, by name
  */
 public record Span(int length, SortedMap<String, Value> marks) {
   static final SortedMap<String, Value> NONE =
       Collections.unmodifiableSortedMap(new TreeMap<>(Value.KEY_ORDER));
 
-  /** True for marks that what is typed at their end takes on. */
+  /**
+   * Returns true if a mark with this name expands, which means that characters typed at its end
+   * inherit the mark.
+   */
   public static boolean grows(String name) {
     return !name.equals("link") && !LINES.contains(name) && name.indexOf(':') < 0;
   }
 
-  /** Marks that stand on a line break and are about its line. */
+  /** The marks that are attached to a line break and apply to its line. */
   private static final List<String> LINES =
       List.of("align", "blockquote", "code-block", "direction", "header", "indent", "list");
 
-  /** The same letters with this mark; null takes it off. */
+  /** Returns a span of the same length with the given mark. The null value removes the mark. */
   Span with(String name, Value value) {
     SortedMap<String, Value> all = new TreeMap<>(marks);
     all.put(name, value);
@@ -35,7 +38,9 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return new Span(length, all);
   }
 
-  /** The marks over the letter at an index; none beyond either end. */
+  /**
+   * Returns the marks of the character at an index, or an empty map if the index is out of range.
+   */
   public static SortedMap<String, Value> at(List<Span> spans, int index) {
     int start = 0;
     for (Span span : spans) {
@@ -47,7 +52,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return NONE;
   }
 
-  /** What is marked in a part of a text. */
+  /** Returns the spans of a range of a text. */
   static List<Span> part(List<Span> spans, int length, int from, int to) {
     List<Span> part = new ArrayList<>();
     int start = 0;
@@ -61,7 +66,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return part;
   }
 
-  /** What is marked where a part of a text was replaced. */
+  /** Returns the spans after a range of the text is replaced by the spans {@code by}. */
   public static List<Span> replaced(List<Span> spans, int length, int from, int to, List<Span> by) {
     if (spans.isEmpty() && by.stream().allMatch(span -> span.marks.isEmpty())) {
       return spans;
@@ -72,7 +77,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return joined(all);
   }
 
-  /** What is marked where a part of a text was marked. */
+  /** Returns the spans after a mark is applied to a range of the text. */
   public static List<Span> marked(
       List<Span> spans, int length, int from, int to, String name, Value value) {
     List<Span> part =
@@ -80,7 +85,9 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return replaced(spans, length, from, to, part);
   }
 
-  /** Joins neighbours that are alike; a text without marks has no spans. */
+  /**
+   * Merges adjacent spans that have equal marks. Returns an empty list for a text without marks.
+   */
   static List<Span> joined(List<Span> spans) {
     List<Span> joined = new ArrayList<>();
     for (Span span : spans) {
@@ -95,7 +102,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return isMarked ? List.copyOf(joined) : List.of();
   }
 
-  /** Each piece of a text with its marks. */
+  /** Returns each span of a text as a map of its substring and its marks. */
   public static List<Value> shown(String text, List<Span> spans) {
     List<Value> shown = new ArrayList<>();
     int from = 0;
@@ -112,7 +119,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
     return shown;
   }
 
-  /** The canonical form of spans: a list of [length, marks]. */
+  /** Returns the canonical form of spans, which is a list of [length, marks] pairs. */
   public static Value canonical(List<Span> spans) {
     return Value.of(
         spans.stream()

@@ -6,8 +6,8 @@ import java.util.OptionalInt;
 import java.util.function.LongPredicate;
 
 /**
- * The identities of a text's letters, for what has to stay at a letter while others type. A text
- * does without them until somebody needs one.
+ * Assigns stable ids to the characters of a text, for marks and cursors that must stay at a
+ * character while other authors type. A text creates the ids only when they are first needed.
  */
 public final class TextIds {
   private final SequenceLog log;
@@ -15,9 +15,9 @@ public final class TextIds {
   private final int startLength;
 
   /**
-   * Begins with the first run of a text.
+   * Creates the ids, starting from the first run of a text.
    *
-   * @param startLength how long the text was before that
+   * @param startLength the length of the text before the first run
    */
   public TextIds(SequenceLog log, Causality causality, int startLength) {
     this.log = log;
@@ -31,23 +31,29 @@ public final class TextIds {
     walker = new SequenceWalker(original.walker, log, causality);
   }
 
-  /** The walker, which knows all runs so far. */
+  /** Returns the walker, after applying all runs so far. */
   private SequenceWalker walker() {
     walker.applyUntil(log.size(), SequenceWalker.Effect.NONE);
     return walker;
   }
 
-  /** How many letters the text had before its first run; their ids are their indexes then. */
+  /**
+   * Returns the number of characters that the text had before its first run. The ids of these
+   * characters are their initial indexes.
+   */
   public int startLength() {
     return startLength;
   }
 
-  /** The letter that is shown at an index. */
+  /** Returns the id of the visible character at an index. */
   public int idAt(int index) {
     return walker().visibleIds().get(index);
   }
 
-  /** The letters that the text has with some of its runs alone, in order. */
+  /**
+   * Returns, in text order, the ids of the characters that remain if only the matching runs are
+   * applied.
+   */
   public int[] leftBy(LongPredicate ops) {
     int[] all = walker().allIds();
     boolean[] isThere = new boolean[Arrays.stream(all).max().orElse(-1) + 1];
@@ -69,12 +75,14 @@ public final class TextIds {
     return Arrays.stream(all).filter(id -> isThere[id]).toArray();
   }
 
-  /** The op that inserted a letter, which is not one of the start. */
+  /**
+   * Returns the op that inserted a character. The character must not be part of the initial text.
+   */
   public long opOf(int id) {
     return walker().opOf(id);
   }
 
-  /** The letter that an op inserted in this text. */
+  /** Returns the id of the character that an op inserted into this text. */
   public OptionalInt idOf(long op) {
     int entry = log.atOrBefore(op);
     boolean isInserted =
@@ -86,22 +94,28 @@ public final class TextIds {
         : OptionalInt.empty();
   }
 
-  /** How long the text was for the author of the op. */
+  /** Returns the length of the text that the author of the op saw. */
   int lengthAt(long op) {
     return walker().lengthAt(op);
   }
 
-  /** The letter that stood at an index for the author of the op. */
+  /** Returns the id of the character that the author of the op saw at an index. */
   public int idAt(long op, int index) {
     return walker().idAt(op, index);
   }
 
-  /** The index of a letter now; of one that was deleted, that of what follows it. */
+  /**
+   * Returns the current index of a character. For a deleted character, returns the index of the
+   * next visible character.
+   */
   int indexOf(int id) {
     return walker().visibleBefore(id, false);
   }
 
-  /** The index behind a letter now; of one that was deleted, that of what follows it. */
+  /**
+   * Returns the current index after a character. For a deleted character, returns the index of the
+   * next visible character.
+   */
   public int indexBehind(int id) {
     return walker().visibleBefore(id, true);
   }

@@ -1,5 +1,6 @@
 /**
- * The order of lists and texts: {@code SequenceWalker} finds the place of each element, whatever
- * was inserted beside it; {@code Rope} holds the letters and {@code Marks} what lies over them.
+ * Orders the elements of lists and texts. {@code SequenceWalker} determines the position of each
+ * element among concurrent insertions, {@code Rope} stores the characters, and {@code Marks} stores
+ * their formatting.
  */
 package dev.pleach.crdt.internal.sequence;
