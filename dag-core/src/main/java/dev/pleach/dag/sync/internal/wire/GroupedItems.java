@@ -5,9 +5,10 @@ import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.sync.PackedItems;
 
 /**
- * Doc items of a large scope, grouped by the first two bytes of doc8: for the first group and each
- * one after it up to the last that has items, a uvarint count, then so many times the other 6 bytes
- * of doc8 and the 8 of state8. A group may go on in the next part, which then begins with it.
+ * Encodes and decodes the doc items of a large scope, grouped by the first two bytes of doc8. Each
+ * group, from the first one to the last one that has items, consists of a uvarint count followed by
+ * that many items. An item is the other 6 bytes of doc8 and the 8 bytes of state8. A group may
+ * continue in the next part, which then starts with that group.
  */
 public final class GroupedItems {
   private static final int GROUPS = 65_536;
@@ -43,7 +44,7 @@ public final class GroupedItems {
 
   public static PackedItems unpack(int firstGroup, byte[] packed) {
     Column in = new Column(packed, 0, packed.length);
-    // An item of 14 bytes becomes one of 16; a group costs a byte at least.
+    // An item of 14 bytes expands to 16 bytes, and a group takes at least one byte.
     Column out = new Column(new byte[packed.length / 7 * 8 + 16], 0, 0);
     for (int group = firstGroup; !in.isRead(); group++) {
       if (group >= GROUPS) {

@@ -15,16 +15,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads the fields of each message, in their order; every count and length has a bound. */
+/**
+ * Reads the fields of each message in wire order, and checks every count and length against a
+ * limit.
+ */
 public final class MessageReader {
-  /** Deepest nesting of a message; its fields have depth 1. */
+  /** The maximum nesting depth of a message. The fields of a message have depth 1. */
   public static final int NESTING_MAX = 8;
 
   private static final long UINT32_MAX = 0xffff_ffffL;
   private static final long COUNT_MAX = Long.MAX_VALUE;
   private static final int FIRST_LATER_TYPE = 64;
 
-  /** An earlier release told of forked chains by it. */
+  /** The message type with which an earlier release reported forked chains. */
   private static final int EQUIV = 33;
 
   private MessageReader() {}
@@ -77,7 +80,7 @@ public final class MessageReader {
     in.endList();
   }
 
-  /** Takes a list, item by item. */
+  /** Reads a list, one item at a time. */
   static <T> List<T> list(CborReader in, Function<CborReader, T> item) {
     List<T> items = new ArrayList<>();
     in.startList();
@@ -88,7 +91,7 @@ public final class MessageReader {
     return items;
   }
 
-  /** Takes null as nothing. */
+  /** Reads an optional value, for which null means empty. */
   static <T> Optional<T> orNull(CborReader in, Function<CborReader, T> item) {
     if (in.atNull()) {
       in.nil();

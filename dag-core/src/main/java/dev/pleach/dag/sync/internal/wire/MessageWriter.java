@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes the fields of each message, in their order. */
+/** Writes the fields of each message in wire order. */
 public final class MessageWriter {
   private MessageWriter() {}
 
@@ -45,7 +45,8 @@ public final class MessageWriter {
       case 23 -> ack(out, (Message.Ack) message);
       case 24 -> done(out, (Message.Done) message);
       case 32 -> push(out, (Message.Push) message);
-      default -> throw new IllegalArgumentException("only ever received: " + message);
+      default ->
+          throw new IllegalArgumentException("this message can only be received: " + message);
     }
   }
 
@@ -61,7 +62,7 @@ public final class MessageWriter {
     out.endList();
   }
 
-  /** Returns the form of claims that are masked without their being so. */
+  /** Returns the form of claims without the offset that indicates masking. */
   static long plain(long form) {
     boolean isMasked =
         form >= Message.FORMS_MASKED && form <= Message.FORMS_MASKED + Message.FORM_SKETCH;
@@ -160,7 +161,7 @@ public final class MessageWriter {
     } else if (body instanceof OpenBody.Since since) {
       out.startList(2).bytes(name(since.state8())).bytes(since.tips().raw()).endList();
     } else {
-      throw new IllegalArgumentException("only ever received: " + body);
+      throw new IllegalArgumentException("this form can only be received: " + body);
     }
   }
 

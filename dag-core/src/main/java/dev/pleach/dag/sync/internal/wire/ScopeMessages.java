@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads and writes the messages that compare scopes by sketches, and by the tries of earlier
+ * Reads and writes the messages that compare scopes by sketches, and the trie messages of earlier
  * releases.
  */
 public final class ScopeMessages {
-  /** Kind of a trie's node: count and digest of each child that is not empty. */
+  /** The kind of a trie node that contains the count and digest of each non-empty child. */
   private static final int TRIE_CHILDREN = 0;
 
   private static final int PREFIX_BYTES_MAX = 8;
@@ -92,7 +92,7 @@ public final class ScopeMessages {
     out.endList().endList();
   }
 
-  /** Reads the body of form 1 of HELLO and DIGEST; skips a form that is not known. */
+  /** Reads the body of form 1 of HELLO and DIGEST, and skips an unknown form. */
   static Optional<Message.ClaimSketch> readClaims(CborReader in, long form) {
     if (form == Message.FORM_LIST) {
       return Optional.empty();
