@@ -8,6 +8,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests the sequence matching and word splitting of {@link Alignment}. */
 class AlignmentTest {
   @Property(tries = 100)
   void partnersAreEqualAndAscend(@ForAll long seed) {

@@ -12,6 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link BranchOrder} orders events causally and processes one branch at a time. */
 class BranchOrderTest {
   @Property(tries = 60)
   void order_ofAnyGraph_hasEachEventOnceBehindItsPast(@ForAll long seed) {

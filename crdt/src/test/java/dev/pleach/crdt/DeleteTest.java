@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Deletes of whole documents beside what others write. */
+/** Tests how the deletion of an entire document merges with concurrent edits. */
 class DeleteTest {
   private static final Value ONE = Value.of(1);
 
@@ -44,7 +44,10 @@ class DeleteTest {
     meet();
   }
 
-  /** All see all, and any order of arrival comes to the same. */
+  /**
+   * Syncs all replicas, asserts that every delivery order gives the same state, and returns the
+   * merged value.
+   */
   private Value meet() {
     alice.pull(bob, carol, dave);
     List.of(bob, carol, dave).forEach(replica -> replica.pull(alice));
@@ -103,7 +106,10 @@ class DeleteTest {
     assertThat(meet()).isEqualTo(map("title", Value.of("tea")));
   }
 
-  /** Dave's delete ends what had overruled Alice's, but not what Carol built on the whole. */
+  /**
+   * Dave's delete has seen the edit that overrode Alice's delete, but not Carol's edit of the
+   * intact document.
+   */
   @Test
   void whoeverBuiltOnTheWholeDocument_keepsItWhole() {
     alice.edit(DocumentEditor::clear);
@@ -123,7 +129,10 @@ class DeleteTest {
                 list(Value.of("a"), ONE, Value.of("c"))));
   }
 
-  /** Alice counts from an empty list, which is none once her delete is overruled. */
+  /**
+   * Alice's indexes refer to an empty list, but the list is not empty once her delete is
+   * overridden.
+   */
   @Test
   void indexesAfterAnOverruledDelete_meanWhatTheirAuthorSaw() {
     alice.edit(DocumentEditor::clear);
@@ -143,7 +152,7 @@ class DeleteTest {
         .containsExactlyInAnyOrder(ONE, Value.of("x"));
   }
 
-  /** Putting another document in the place of one is no delete of it. */
+  /** Replacing the content of a document is not a delete of the document. */
   @Test
   void replacedRoots_join() {
     alice.edit(e -> e.set(Path.ROOT, map("a", ONE)));
@@ -151,7 +160,10 @@ class DeleteTest {
     assertThat(meet()).isEqualTo(map("a", ONE, "b", ONE));
   }
 
-  /** What the deleting block took out by itself is gone, for indexes as for readers. */
+  /**
+   * Elements that the deleting block removed individually stay removed, both for indexes and for
+   * readers.
+   */
   @Test
   void elementsRemovedWithAnOverruledDelete_stayRemoved() {
     alice.edit(e -> e.removeAt(at("tags"), 0, 1).clear());
@@ -162,7 +174,9 @@ class DeleteTest {
     assertThat(alice.get("tags")).isEqualTo(list(Value.of("b")));
   }
 
-  /** Where there are more heads than a block can name, blocks without ops join them first. */
+  /**
+   * If there are more heads than one block can link to, blocks without ops merge the heads first.
+   */
   @Test
   void blockThatOnlyJoinsDeletes_isNoWrite() {
     alice.edit(DocumentEditor::clear);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the editing and merging of maps, registers, numbers, counters and sets in a document. */
 class DocumentTest {
   private static final Value ONE = Value.of(1);
 

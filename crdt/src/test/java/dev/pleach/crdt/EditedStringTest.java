@@ -15,7 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Strings that were set as values and are edited as texts. */
+/** Tests text edits of strings that were set as plain values. */
 class EditedStringTest {
   private static final Path NOTE = Path.of("note");
 
@@ -110,7 +110,7 @@ class EditedStringTest {
     TextCursor typed = alice.ask(editor -> editor.cursor(NOTE, 12));
     bob.edit(editor -> editor.insertText(NOTE, 0, "please "));
     bob.edit(editor -> editor.insertText(NOTE, 10, "!"));
-    assertThat(indexOf(bob, "note", typed)).isEqualTo(-1); // he does not have the letter yet
+    assertThat(indexOf(bob, "note", typed)).isEqualTo(-1); // Bob does not have the character yet
     meet();
     for (Replica one : List.of(alice, bob)) {
       assertThat(indexOf(one, "note", old)).isEqualTo("please buy".length());
@@ -172,7 +172,9 @@ class EditedStringTest {
   private static final dev.pleach.dag.Digest NO_BLOCK =
       dev.pleach.dag.Digest.sha256(new byte[] {1});
 
-  /** Three people who type, delete and set, and hear of each other now and then. */
+  /**
+   * A random scenario in which three authors type, delete and set a string, and sync occasionally.
+   */
   private static final class Story {
     private final List<Replica> people = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
     private final TreeSet<Integer> typed = new TreeSet<>();
@@ -187,7 +189,7 @@ class EditedStringTest {
       people.forEach(one -> one.pull(first));
     }
 
-    /** Letters of which each is typed once in all. */
+    /** Returns new characters, each of which is typed only once in the scenario. */
     private String letters(int count) {
       StringBuilder text = new StringBuilder();
       for (int i = 0; i < count; i++) {

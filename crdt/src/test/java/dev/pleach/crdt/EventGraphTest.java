@@ -15,6 +15,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests appending blocks to an {@link EventGraph} and querying their ancestry. */
 class EventGraphTest {
   private static Block block(int author, Block back, List<Block> parents, int salt) {
     byte[] key = new byte[32];
@@ -25,7 +26,10 @@ class EventGraphTest {
         AuthorId.of(key), Replica.DOCUMENT, Optional.ofNullable(back), parents, 1, payload);
   }
 
-  /** Many authors, forks of authors, merges of up to three branches. */
+  /**
+   * Returns a random history with many authors, forks of author chains, and merges of up to three
+   * branches.
+   */
   static List<Block> randomBlocks(Random random, int count, int authors) {
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -131,7 +135,7 @@ class EventGraphTest {
         .hasMessageContaining(first.cid().toString());
   }
 
-  /** Ten times as long as any stack is deep. */
+  /** The chain is ten times longer than any call stack is deep. */
   @Test
   void chainOfAHundredThousandBlocks_isWalkedWithoutAStack() {
     walkChain(100_000);

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the editing and merging of lists and texts that are nested in a document. */
 class ListDocumentTest {
   private static final Value ONE = Value.of(1);
   private static final Value TWO = Value.of(2);
@@ -48,7 +49,10 @@ class ListDocumentTest {
         .isEqualTo(list(map("t", Value.of("a")), TWO, map("t", Value.of("c"))));
   }
 
-  /** Each level has a register and a list; asking both twice took half a minute for 28 levels. */
+  /**
+   * Each level has a register and a list. Querying both twice per level once took half a minute for
+   * 28 levels.
+   */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void listsInLists_areMergedAndHashedHoweverDeep() {
@@ -65,7 +69,10 @@ class ListDocumentTest {
     assertThat(alice.snapshot().contentHash()).isEqualTo(bob.snapshot().contentHash());
   }
 
-  /** Whoever writes into an element of two arrays has joined them, even if it is not there. */
+  /**
+   * A write into an element of two concurrent arrays combines the arrays, even if the element does
+   * not exist.
+   */
   @Test
   void arraysJoinedByAnOpThatFindsNothing_showTheSameStepByStep() {
     alice.edit(e -> e.set(at("l"), list(ONE)));
@@ -245,7 +252,8 @@ class ListDocumentTest {
     OpRef unseen = OpRef.of(bob.heads().get(0).cid().digest(), 0);
     ContainerRef list = ContainerRef.ROOT.child("l", ContainerType.LIST);
     ContainerRef child = list.child(unseen, ContainerType.MAP.number());
-    // Alice names an element that she has not seen: the order of arrival must not decide.
+    // Alice refers to an element that she has not seen. The result must not depend on the order of
+    // arrival.
     alice.commit(Op.value(OpKind.SET, child.child("z", ContainerType.NUMBER), ONE));
     meet();
     assertThat(alice.get("l")).isEqualTo(list(map("x", ONE), map("y", ONE)));

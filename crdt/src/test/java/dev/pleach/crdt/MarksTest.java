@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Marks over texts: the scenarios of the paper on Peritext, and laws. */
+/** Tests text marks with the scenarios of the Peritext paper and with random histories. */
 class MarksTest {
   private static final Path NOTE = Path.of("note");
   private static final Value YES = Value.of(true);
@@ -49,7 +49,7 @@ class MarksTest {
     return ((Value.Text) ((Value.MapValue) span).entries().get("insert")).value();
   }
 
-  /** The text with the names of its marks: {@code the [fox|b,i] jumped}. */
+  /** Renders the text with the names of its marks, such as {@code the [fox|b,i] jumped}. */
   private static String shown(Replica replica) {
     return replica.snapshot().spans(NOTE).orElseThrow().stream()
         .map(
@@ -150,7 +150,10 @@ class MarksTest {
     assertThat(shown(alice)).isEqualTo("The red " + expected + " jumped.");
   }
 
-  /** The deleted letter is under the link still, and so would be what is typed before it. */
+  /**
+   * The deleted character is still covered by the link, so text typed before that character would
+   * be covered too.
+   */
   @Test
   void whatIsTypedBehindALinkWhoseEndWasDeleted_isNoLink() {
     begin("See foxes here.");
@@ -200,7 +203,10 @@ class MarksTest {
     assertThat(marks(spans.get(0))).hasSize(Marks.SHOWN_MAX).containsKey("m0");
   }
 
-  /** Three people who type, delete and mark; each sees at once exactly what was meant. */
+  /**
+   * A random scenario in which three authors type, delete and mark. Each edit must immediately have
+   * exactly the intended effect for its author.
+   */
   private static final class Story {
     private static final List<String> NAMES = List.of("b", "i", "link", "c:1");
 
@@ -218,7 +224,7 @@ class MarksTest {
       people.forEach(one -> one.pull(first));
     }
 
-    /** One letter with its marks. */
+    /** One character with its marks. */
     private record Letter(int letter, Map<String, Value> marks) {
       Letter with(String name, Value value) {
         Map<String, Value> all = new HashMap<>(marks);
@@ -312,7 +318,9 @@ class MarksTest {
       checkCopy(first, state);
     }
 
-    /** A copy made on the way goes on by itself and leaves the original as it is. */
+    /**
+     * Asserts that a copy of an intermediate state can be advanced without changing the original.
+     */
     private void checkCopy(Replica all, byte[] end) {
       List<Block> blocks = List.copyOf(all.blocks.values());
       int half = random.nextInt(blocks.size());

@@ -9,8 +9,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * FugueMax straight from its definition, element by element and without any index: slow, and so
- * short that it can be compared with the paper. Root container only.
+ * A reference implementation of FugueMax that follows the definition element by element, without
+ * any index. It is slow, but short enough to be compared with the paper. Only the root container is
+ * supported.
  */
 final class NaiveSequence {
   private static final class Element {

@@ -23,6 +23,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the encoding and decoding of {@link Payload}, including golden vectors and malformed input.
+ */
 class PayloadTest {
   private static final ContainerRef ROOT = ContainerRef.ROOT;
   private static final BaseEncoding HEX = BaseEncoding.base16().lowerCase();
@@ -33,7 +36,7 @@ class PayloadTest {
     return Value.of(text);
   }
 
-  /** What the golden vectors say, in terms of ops. */
+  /** Returns the ops that each golden vector encodes. */
   private static Map<String, List<Op>> golden() {
     ContainerRef title = ROOT.child("title", ContainerType.REGISTER);
     ContainerRef age = ROOT.child("age", ContainerType.NUMBER);
@@ -201,8 +204,8 @@ class PayloadTest {
   }
 
   /**
-   * Two runs over three code points of two UTF-16 units each, of which the second claims one too
-   * many.
+   * The payload has two runs with a total of three code points of two UTF-16 units each. A mutation
+   * makes the second run claim one code point too many.
    */
   @Test
   void decode_ofLengthsBeyondTheCodePoints_isVoid() {
@@ -244,7 +247,7 @@ class PayloadTest {
     Payload.decode(columns, n);
   }
 
-  /** yjs #687: a huge run length looped for ever. */
+  /** yjs #687: a huge run length caused an endless loop. */
   @Test
   void yjs687_countsAreBounded() {
     byte[] hugeRuns = HEX.decode("00ffffffffffffffff7f");
@@ -269,7 +272,7 @@ class PayloadTest {
     assertThatThrownBy(() -> Op.value(OpKind.SET, ROOT, Value.of(List.of(atLimit))))
         .isInstanceOf(IllegalArgumentException.class);
     String hex = HEX.encode(payload.bytes());
-    // One more list around the value: column val grows from 65 to 66 bytes.
+    // Wrap the value in one more list, so that the column val grows from 65 to 66 bytes.
     byte[] tooDeep = HEX.decode(hex.replace("4181", "428181"));
     assertThat(tooDeep).hasSize(payload.bytes().length + 1);
     assertThat(Payload.decode(tooDeep, 1)).isInstanceOf(Decoded.Bad.class);

@@ -14,7 +14,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What went wrong in the merging of other databases; the comment names where. */
+/**
+ * Tests that merge bugs known from other databases do not occur in Pleach. The comment of each test
+ * names the source of the bug.
+ */
 class PeerBugsTest {
   private static final Path K = Path.of("k");
 
@@ -32,7 +35,7 @@ class PeerBugsTest {
     assertThat(carol.replayed().canonicalBytes()).isEqualTo(state);
   }
 
-  /** Receives the blocks in a random order, each as soon as its links are there. */
+  /** Returns a new replica that has received the blocks in a random causal order. */
   private static Replica late(List<Block> blocks, Random random) {
     Replica late = Replica.map(9);
     List<Block> waiting = new ArrayList<>(blocks);
@@ -88,7 +91,8 @@ class PeerBugsTest {
   }
 
   /**
-   * defradb #2179, #2186: two nodes adding the same amount made one block; one increment vanished.
+   * defradb #2179, #2186: two nodes that added the same amount produced the same block, so one
+   * increment was lost.
    */
   @Test
   void defra2179_sameIncrementTwoAuthors() {
@@ -136,8 +140,8 @@ class PeerBugsTest {
   }
 
   /**
-   * defradb.rs #847, #1021, #1041: implementations disagreed about a counter step; ours has no
-   * nonce.
+   * defradb.rs #847, #1021, #1041: implementations disagreed about the encoding of a counter
+   * increment. The encoding in Pleach has no nonce.
    */
   @Test
   void defraRs847_counterVectors() {
@@ -156,7 +160,7 @@ class PeerBugsTest {
     assertThat(carol.snapshot().counter(K)).contains(BigInteger.valueOf(-2));
   }
 
-  /** go-ds-crdt #238, #241: equal graphs, different values. */
+  /** go-ds-crdt #238, #241: replicas with equal graphs had different values. */
   @Test
   void gods238_putPutDeleteAgainstPut() {
     alice.edit(e -> e.set(K, Value.of("first")));
@@ -201,7 +205,8 @@ class PeerBugsTest {
   }
 
   /**
-   * defradb, by reading: more writes made a greater height, and so won over a later single edit.
+   * defradb, found by reading its code: more writes produced a greater height, and so won over a
+   * later single edit.
    */
   @Test
   void defra_heightDoesNotDecide() {
@@ -215,7 +220,10 @@ class PeerBugsTest {
         .containsExactly(Value.of("many 2"), Value.of("single"));
   }
 
-  /** RxDB, by reading: the master is elected per pair, which can form a cycle. */
+  /**
+   * RxDB, found by reading its code: the master is elected per pair of peers, which can form a
+   * cycle.
+   */
   @Test
   void rx_noPairwiseMaster() {
     alice.edit(e -> e.set(K, Value.of("a")));
@@ -229,7 +237,10 @@ class PeerBugsTest {
     assertThat(alice.get("k")).isEqualTo(Value.of("c"));
   }
 
-  /** AvionDB, by reading: replicated operations apply in arrival order and do not commute. */
+  /**
+   * AvionDB, found by reading its code: replicated operations are applied in arrival order and do
+   * not commute.
+   */
   @Test
   void avion_orderOfArrival() {
     alice.edit(e -> e.set(K, Value.of(5)));

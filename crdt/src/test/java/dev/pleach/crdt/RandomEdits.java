@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Edits as people make them, of containers of all types at any depth. */
+/** Generates realistic random edits of containers of all types, at any depth. */
 final class RandomEdits {
   private static final List<String> WORDS = List.of("a", " b", "cat ", " the", "😀", "\n", "é x");
   private static final List<String> MARKS = List.of("bold", "link", "comment:1");
@@ -24,7 +24,7 @@ final class RandomEdits {
     return from.get(random.nextInt(from.size()));
   }
 
-  /** A document that two have edited, in part apart from each other. */
+  /** Returns a document that two authors have edited, partly concurrently. */
   Replica document(ContainerType root) {
     Replica one = new Replica(1, root);
     Replica other = new Replica(2, root);
@@ -54,12 +54,15 @@ final class RandomEdits {
               }
             });
       } catch (EditException refused) {
-        // such as a node that is moved into itself
+        // Invalid edits, such as moving a node into itself, are ignored.
       }
     }
   }
 
-  /** The type and the marks of what is shown at each path; that is more than the value says. */
+  /**
+   * Returns the type and the marks of the visible container at each path, which the JSON value does
+   * not include.
+   */
   static Map<String, String> shape(DocumentSnapshot state) {
     Map<String, String> shape = new TreeMap<>();
     shape(shape, "", state.root());

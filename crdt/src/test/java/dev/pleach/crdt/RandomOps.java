@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Ops of any kind on containers of any type, known or not: everything that a payload can hold. */
+/**
+ * Generates random ops of any kind on containers of any type, including unknown ones, to cover
+ * everything that a payload can contain.
+ */
 final class RandomOps {
   private final Random random;
   private final List<ContainerRef> containers = new ArrayList<>(List.of(ContainerRef.ROOT));

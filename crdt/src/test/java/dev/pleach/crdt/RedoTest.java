@@ -18,7 +18,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Edits of a former document are written into its transcript. */
+/**
+ * Tests that {@link Transcript#redo} reapplies the edits of an original document to a copy of its
+ * state.
+ */
 class RedoTest {
   private static final Path A = Path.of("a");
   private static final Path LIST = Path.of("list");
@@ -29,7 +32,10 @@ class RedoTest {
     return next.editInBlocks(editor -> Transcript.redo(without, with, next.snapshot(), editor));
   }
 
-  /** The transcript of a document after edits of others, and own ones of the former document. */
+  /**
+   * Returns a copy of a document that other authors have edited, after reapplying the local edits
+   * of the original document.
+   */
   private static Replica merged(
       Consumer<DocumentEditor> base,
       Consumer<DocumentEditor> own,
@@ -79,7 +85,8 @@ class RedoTest {
     RandomEdits edits = new RandomEdits(new Random(seed));
     Replica old = edits.document(ContainerType.MAP);
     DocumentSnapshot without = old.snapshot();
-    // A counter goes on beyond what it shows, and the number that it becomes does not.
+    // A counter keeps counting beyond the saturated value that readers see, but the number that it
+    // is copied to does not.
     Assume.that(!RandomEdits.shape(without).toString().contains("COUNTER"));
     edits.edit(old, 25);
     Replica next = once(5, without).pull(once(6, without));
@@ -156,7 +163,10 @@ class RedoTest {
     return edits.get(random.nextInt(edits.size()));
   }
 
-  /** Each field; of what is put at one place apart, either may come first. */
+  /**
+   * Returns the sorted parts of each field, because concurrent insertions at one position may
+   * appear in either order.
+   */
   private static Map<String, List<String>> unordered(Replica replica) {
     return ((Value.MapValue) replica.value())
         .entries().entrySet().stream()

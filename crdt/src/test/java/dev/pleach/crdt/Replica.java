@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One writer with everything it has seen: the least that merging needs of an engine. */
+/**
+ * A minimal in-memory replica for tests, which consists of one author and all blocks that the
+ * author has received.
+ */
 final class Replica {
   static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
@@ -26,10 +29,12 @@ final class Replica {
   final Map<Cid, Block> blocks = new LinkedHashMap<>();
   private final DocumentState state;
 
-  /** Blocks of these authors do not count here, but for the first ones of each. */
+  /**
+   * For each listed author, the sequence number from which this replica skips the author's blocks.
+   */
   final Map<AuthorId, Integer> skipped = new HashMap<>();
 
-  /** What its clock says, in seconds; 0 if it says no times. */
+  /** The time of the replica's clock in seconds, or 0 if the replica writes no timestamps. */
   long clock;
 
   private Optional<Block> tip = Optional.empty();
@@ -52,7 +57,7 @@ final class Replica {
     return commit(editor.finish());
   }
 
-  /** Makes an edit of as many blocks as it takes, and returns their number. */
+  /** Performs an edit that may span several blocks, and returns the number of blocks. */
   int editInBlocks(Consumer<DocumentEditor> edit) {
     int before = blocks.size();
     DocumentEditor editor = DocumentEditor.on(state, full -> commit(full.finish()));
@@ -63,7 +68,7 @@ final class Replica {
     return blocks.size() - before;
   }
 
-  /** Asks an editor without editing. */
+  /** Runs a query on an editor without writing anything. */
   <T> T ask(Function<DocumentEditor, T> question) {
     return question.apply(DocumentEditor.on(state));
   }
@@ -118,7 +123,7 @@ final class Replica {
     return state.snapshot().get(Path.parse(path)).orElseThrow();
   }
 
-  /** What is shown if nothing counts that these have written. */
+  /** Returns the state that results if all blocks of the given replicas are skipped. */
   DocumentSnapshot without(Replica... skipped) {
     Set<AuthorId> authors = new HashSet<>();
     List.of(skipped).forEach(replica -> authors.add(replica.author));
@@ -129,7 +134,7 @@ final class Replica {
     return crdt.replay(some).snapshot();
   }
 
-  /** The state of a fresh replica that merges everything in one go. */
+  /** Returns the state of a new replica that merges all blocks in one batch. */
   DocumentSnapshot replayed() {
     return crdt.replay(graph).snapshot();
   }

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Objects that are scalars to an application. */
+/**
+ * Tests objects that an application stores as scalars with {@link DocumentEditor#treatAsScalar}.
+ */
 class ScalarObjectsTest {
   private static final Path PLACE = Path.of("a");
 

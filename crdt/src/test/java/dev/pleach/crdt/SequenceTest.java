@@ -10,7 +10,10 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Text and list against the definition of their order, on random histories. */
+/**
+ * Tests the element order of texts and lists against the reference implementation, on random
+ * histories.
+ */
 class SequenceTest {
 
   private static Op randomOp(Random random, String letters) {
@@ -80,7 +83,7 @@ class SequenceTest {
     assertThat(last.snapshot().text(Path.ROOT)).contains(expected);
   }
 
-  /** What does not count keeps the places of what does, and shows nowhere. */
+  /** Skipped characters anchor the positions of the other characters, but are never visible. */
   @Property(tries = 400)
   void textWithSkippedEvents_hasTheOrderOfTheDefinition(@ForAll long seed) {
     Random random = new Random(seed);
@@ -107,7 +110,7 @@ class SequenceTest {
       StringBuilder joined = new StringBuilder();
       Value.ListValue list = (Value.ListValue) lists.get(i).value();
       list.values().forEach(value -> joined.append(((Value.Text) value).value()));
-      // The digests differ, so ties may be broken otherwise; without ties the texts are equal.
+      // The digests differ, so ties may be broken differently. Without ties, the texts are equal.
       assertThat(joined.length()).isEqualTo(texts.get(i).snapshot().text(Path.ROOT).get().length());
       assertThat(lists.get(i).replayed().toValue()).isEqualTo(list);
     }
@@ -131,7 +134,10 @@ class SequenceTest {
     assertThat(other.snapshot().text(Path.ROOT)).isEqualTo(all.snapshot().text(Path.ROOT));
   }
 
-  /** More writers than a walker keeps versions for; now and then one sees what others wrote. */
+  /**
+   * There may be more writers than a walker retains prepare versions for, and the writers sync
+   * occasionally.
+   */
   @Property(tries = 15)
   void branchesThatArriveInTurns_areMergedAsInOneGo(@ForAll long seed) {
     Random random = new Random(seed);

@@ -16,7 +16,10 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nothing counts that Mallory has written; Alice and Bob may have built on it. */
+/**
+ * Tests merging when all blocks of one author, Mallory, are skipped, although blocks of Alice and
+ * Bob may depend on them.
+ */
 class SkippedTest {
   private static final Value ONE = Value.of(1L);
 
@@ -46,7 +49,7 @@ class SkippedTest {
     mallory.pull(alice);
   }
 
-  /** What is shown where nothing of Mallory's counts. */
+  /** Returns the visible value if all blocks of Mallory are skipped. */
   private Value shown() {
     alice.pull(bob, mallory);
     return alice.without(mallory).toValue();
@@ -140,7 +143,10 @@ class SkippedTest {
     assertThat(alice.without(mallory).exists()).isFalse();
   }
 
-  /** Bob did not see what Mallory had deleted, and deleted it all the same. */
+  /**
+   * Bob could not see the content that Mallory had deleted, but his delete of the document still
+   * removes it.
+   */
   @Test
   void whatWasDeletedBefore_doesNotOutliveTheDocument() {
     mallory.edit(e -> e.deleteText(at("note"), 0, 3).removeAt(at("tags"), 0, 2));
@@ -150,7 +156,10 @@ class SkippedTest {
     assertThat(alice.without(mallory).exists()).isFalse();
   }
 
-  /** Whoever knows what does not count edits what they see, and whoever does not know goes on. */
+  /**
+   * Authors who skip blocks edit the state that they see, while the other authors keep editing the
+   * full state.
+   */
   @Property(tries = 100)
   void edits_meanWhatTheirAuthorsSaw(@ForAll long seed) {
     Random random = new Random(seed);
@@ -184,7 +193,10 @@ class SkippedTest {
     expectOneState(List.copyOf(all.get(0).blocks.values()), random);
   }
 
-  /** Whatever is skipped and whatever authors had skipped, the order of arrival does not matter. */
+  /**
+   * Asserts that the order of arrival does not matter, whichever blocks are skipped now or were
+   * skipped by their authors.
+   */
   private static void expectOneState(List<Block> blocks, Random random) {
     Set<Cid> skipped = new HashSet<>();
     blocks.stream().filter(block -> random.nextInt(5) == 0).forEach(b -> skipped.add(b.cid()));

@@ -12,12 +12,18 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** What is typed letter by letter and merged at once is what it is block by block. */
+/**
+ * Tests that merging consecutive keystrokes as one group gives the same result as merging them
+ * block by block.
+ */
 class StreakTest {
   private static final ContainerRef FIELD = ContainerRef.ROOT.child("body", ContainerType.TEXT);
   private static final List<String> LETTERS = List.of("a", "b", "c", "d", "e", "é", "😀", "xy");
 
-  /** People who type, and hear of each other up to any letter, also in the middle of a word. */
+  /**
+   * Returns the blocks of authors who type and who sync up to any character, including the middle
+   * of a word.
+   */
   private static List<Block> typed(Random random, ContainerRef text, int bursts, boolean marks) {
     ContainerType type = text.equals(FIELD) ? ContainerType.MAP : ContainerType.TEXT;
     List<Replica> writers = new ArrayList<>();
@@ -38,7 +44,10 @@ class StreakTest {
     return List.copyOf(all.blocks.values());
   }
 
-  /** Positions may lie beyond the end, and deletions may change their direction. */
+  /**
+   * Types a burst of keystrokes. Positions may be beyond the end of the text, and deletions may
+   * change direction.
+   */
   private static void type(Random random, Replica writer, ContainerRef text, int start) {
     int cursor = start;
     int key = random.nextInt(5);
@@ -58,7 +67,10 @@ class StreakTest {
     }
   }
 
-  /** Merges so many blocks at a time, at most; now and then it looks, or goes on with a copy. */
+  /**
+   * Merges the blocks in random batches with an average size of {@code batchSize}. Occasionally
+   * takes a snapshot or continues with a copy.
+   */
   private static DocumentSnapshot merged(
       ContainerType type, List<Block> blocks, Random random, int atOnce) {
     DocumentCrdt crdt = new DocumentCrdt(type);

@@ -12,6 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** Tests how blocks record timestamps, and how timestamps decide between concurrent writes. */
 class TimesTest {
   private static final long MONDAY = 1_798_000_000;
   private static final long WEDNESDAY = MONDAY + 2 * 86_400;
@@ -50,7 +51,7 @@ class TimesTest {
     bob.clock = MONDAY;
     Path amount = Path.parse("amount");
     Path currency = Path.parse("currency");
-    type(bob, "b"); // so that Bob's next ops have greater numbers
+    type(bob, "b"); // so that Bob's next ops have greater Lamport numbers
     alice.edit(
         e -> {
           for (int i = 0; i < 5; i++) {
@@ -111,7 +112,7 @@ class TimesTest {
         .isInstanceOf(IllegalStateException.class);
   }
 
-  /** Wrong clocks, and devices that state no times, among others. */
+  /** Some devices have wrong clocks, and some write no timestamps. */
   @Property(tries = 300)
   void everybodyComesToTheSame_whateverTheClocksSay(@ForAll long seed) {
     Random random = new Random(seed);

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whole recorded histories end with the text they are known to end with. */
+/** Tests that replaying complete recorded editing traces produces their known final texts. */
 class TraceTest {
   private static final int OPS_PER_BLOCK = 64;
 

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Recorded editing traces of josephg/editing-traces. They are found by the property {@code
- * pleach.traces} or the variable {@code PLEACH_TRACES}; tests skip where they are not.
+ * Loads the recorded editing traces of josephg/editing-traces. The system property {@code
+ * pleach.traces} or the environment variable {@code PLEACH_TRACES} specifies their directory. A
+ * test is skipped if its trace is missing.
  */
 final class Traces {
   record Patch(int position, int deleted, String inserted) {}

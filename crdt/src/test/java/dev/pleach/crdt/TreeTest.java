@@ -19,6 +19,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** Tests adding, moving and removing the nodes of a tree, including concurrent edits. */
 class TreeTest {
   private static final Path TREE = Path.of("t");
 
@@ -45,7 +46,7 @@ class TreeTest {
     who.edit(editor -> editor.removeNode(TREE, id));
   }
 
-  /** The tree as {@code a(b c(d))}. */
+  /** Renders the tree in the form {@code a(b c(d))}. */
   private static String outline(Replica who) {
     return who.snapshot().get(TREE).map(TreeTest::outline).orElse("");
   }
@@ -183,7 +184,10 @@ class TreeTest {
     assertThat(ids(bob)).hasSize(TreeItem.LEVELS_MAX + 1);
   }
 
-  /** Chains are put below each other: deeper than a stack, had they been walked by calls. */
+  /**
+   * Nests chains of nodes inside each other, to a depth at which a recursive traversal would
+   * overflow the stack.
+   */
   @Test
   void treeDeeperThanItIsShown_losesNothing() {
     List<Op> ops = new ArrayList<>();

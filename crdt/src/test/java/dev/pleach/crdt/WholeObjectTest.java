@@ -13,7 +13,10 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Objects that are set whole, apart from each other: one shows, as its writer wrote it. */
+/**
+ * Tests that objects that are set atomically and concurrently are not mixed, so that one object is
+ * visible exactly as its author wrote it.
+ */
 class WholeObjectTest {
   private static final Path ADDRESS = Path.parse("address");
   private static final Path TOWN = Path.parse("address.town");
@@ -94,7 +97,10 @@ class WholeObjectTest {
     assertThat(alice.get("address")).isEqualTo(Value.of(Map.of("at", OHIO)));
   }
 
-  /** What shows of an object is what one of its writers wrote, with what was set by its path. */
+  /**
+   * The visible object must be the object that one author wrote, plus any fields that were set
+   * individually by path.
+   */
   @Property(tries = 300)
   void nobodySeesAMixture(@ForAll long seed) {
     Random random = new Random(seed);

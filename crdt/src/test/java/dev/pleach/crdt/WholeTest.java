@@ -8,7 +8,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Arrays in blocks that were stored when two of them showed one after the other. */
+/**
+ * Tests concurrently replaced arrays in blocks from earlier releases, which concatenated such
+ * arrays.
+ */
 class WholeTest {
   private static final Path LIST = Path.of("l");
   private static final ContainerRef REF = ContainerRef.ROOT.child("l", ContainerType.LIST);

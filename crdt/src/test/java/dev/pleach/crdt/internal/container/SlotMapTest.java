@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests {@link SlotMap} against a {@link TreeMap} with random changes. */
 class SlotMapTest {
   private static Node.Slot slot(int number) {
     return new Node.Slot(List.of(new Node.OfRegister(List.of(Value.of(number)), -1, Map.of())));

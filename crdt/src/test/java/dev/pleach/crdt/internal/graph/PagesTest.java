@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a copy of a {@link Pages} list is independent of the original. */
 class PagesTest {
   @Test
   void copy_atAndBesideTheEndsOfPages_growsByItself() {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests the lookups of {@link RecordIndex} against a sorted map. */
 class RecordIndexTest {
   @Property(tries = 20)
   void holding_afterAnyAdditions_isTheFloorOfASortedMap(@ForAll long seed) {
