@@ -12,7 +12,7 @@
 
   <artifactId>pleach-ports</artifactId>
   <name>Pleach ports</name>
-  <description>What the outside must provide: stores, transports, clocks, entropy, keys.</description>
+  <description>The interfaces that adapters implement: stores, transports, clocks, entropy, keys.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

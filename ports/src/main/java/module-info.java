@@ -1,6 +1,9 @@
 import org.jspecify.annotations.NullMarked;
 
-/** What the outside must provide: stores, transports, clocks, entropy, keys. */
+/**
+ * Defines the ports, which are the interfaces that the environment must implement: stores,
+ * transports, clocks, entropy and keys.
+ */
 @NullMarked
 module dev.pleach.port {
   requires static transitive org.jspecify;

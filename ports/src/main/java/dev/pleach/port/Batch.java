@@ -10,14 +10,17 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What one {@link Store#commit} writes, all or nothing.
+ * The changes that one {@link Store#commit} writes atomically.
  *
- * @param blocks blocks with the signatures that are to be kept, in any order
- * @param headMoves heads, compared and replaced; at most one per document
- * @param indexRows index rows to put or delete; of two for one key the later counts
- * @param states state records to put or delete; of two of one name the later counts
- * @param dropped blocks to delete: their contents are in the index rows of this batch, or their
- *     document is removed. A store that keeps them stays right, but erases nothing
+ * @param blocks the blocks to store, with the signatures to retain, in any order
+ * @param headMoves the compare-and-set updates of heads, at most one per document
+ * @param indexRows the index rows to put or delete; if two rows have the same key, the later row
+ *     wins
+ * @param states the state records to put or delete; if two records have the same name, the later
+ *     record wins
+ * @param dropped the blocks to delete, because their content is in the index rows of this batch or
+ *     their document is being removed. A store that retains these blocks is still correct, but does
+ *     not erase any data.
  */
 public record Batch(
     List<SignedBlock> blocks,
@@ -25,7 +28,7 @@ public record Batch(
     List<IndexRow> indexRows,
     List<StateRecord> states,
     List<Cid> dropped) {
-  /** Copies the lists and checks that no document moves twice. */
+  /** Copies the lists and validates that no document has more than one head update. */
   public Batch {
     dropped = List.copyOf(dropped);
     blocks = List.copyOf(blocks);
@@ -35,12 +38,12 @@ public record Batch(
     Set<DocumentId> moved = new HashSet<>();
     for (HeadMove move : headMoves) {
       if (!moved.add(move.document())) {
-        throw new IllegalArgumentException("a document's heads move twice in one batch");
+        throw new IllegalArgumentException("a batch must not update the heads of a document twice");
       }
     }
   }
 
-  /** A batch that drops no block. */
+  /** Creates a batch that deletes no blocks. */
   public Batch(
       List<SignedBlock> blocks,
       List<HeadMove> headMoves,
@@ -49,7 +52,7 @@ public record Batch(
     this(blocks, headMoves, indexRows, states, List.of());
   }
 
-  /** Returns one batch of all that these write, in their order. */
+  /** Combines the given batches, in order, into one batch. */
   public static Batch of(List<Batch> parts) {
     return parts.size() == 1
         ? parts.get(0)
@@ -67,7 +70,7 @@ public record Batch(
     return all;
   }
 
-  /** Returns a batch of state records alone. */
+  /** Returns a batch that contains only state records. */
   public static Batch ofStates(List<StateRecord> states) {
     return new Batch(List.of(), List.of(), List.of(), states);
   }

@@ -5,21 +5,22 @@ import dev.pleach.dag.block.SignedBlock;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The read side of the blocks. May be called by several threads at once. */
+/** Reads blocks from a store. Thread-safe. */
 public interface BlockStore {
   /**
-   * Returns a block with the signature that is kept for it, or empty if it is not here.
+   * Returns a block with its stored signature, or an empty optional if the store does not contain
+   * the block.
    *
-   * @throws CorruptDataException if what is stored under the name does not hash to it
+   * @throws CorruptDataException if the stored bytes do not hash to the CID
    */
   Optional<SignedBlock> get(Cid cid);
 
-  /** Returns true if the block is here; its bytes are not checked. */
+  /** Returns true if the store contains the block. The bytes of the block are not verified. */
   boolean contains(Cid cid);
 
   /**
-   * Visits the raw records of all blocks, in any order: for verification. A block committed
-   * meanwhile may be visited or not.
+   * Visits the raw records of all blocks in any order, for verification. A block that is committed
+   * during the iteration may or may not be visited.
    */
   void forEach(Consumer<? super StoredBlock> visitor);
 }

@@ -1,57 +1,60 @@
 package dev.pleach.port;
 
 /**
- * Carries short messages to everybody who listens under a topic at that moment. Nothing is stored
- * and nothing is sent again: what must not be lost belongs into a document.
+ * Delivers short messages to all peers that are currently subscribed to a topic. Messages are
+ * neither stored nor retransmitted, so data that must not be lost belongs in a document.
  *
- * <p>Contract. An implementation promises:
+ * <p>Contract. An implementation guarantees:
  *
  * <ol>
- *   <li>A message reaches each {@link Listener} at most once, whole, and names the peer who sent
- *       it, which is proven. It may come over others, who need not be trusted, and may get lost.
- *   <li>Our own messages do not come back to us.
- *   <li>Calls to one {@link Listener} are serial, and none comes after {@link Subscription#close}
- *       returned, but for one that runs at that moment.
- *   <li>Strangers' messages cost bounded memory and time, and never an exception to the caller.
+ *   <li>A message reaches each {@link Listener} at most once and intact, with the authenticated id
+ *       of the sending peer. A message may be forwarded by other peers, which need not be trusted,
+ *       and may be lost.
+ *   <li>A peer does not receive its own messages.
+ *   <li>Calls to one {@link Listener} are serial. No call starts after {@link Subscription#close}
+ *       has returned, but a call that is already running may finish.
+ *   <li>Messages from untrusted peers cost bounded memory and time, and never cause an exception
+ *       for the caller.
  * </ol>
  *
- * <p>The text of a {@link Topic} goes over the network as it is. All methods may be called by
- * several threads at once and return at once.
+ * <p>The string of a {@link Topic} is sent over the network unchanged. All methods are thread-safe
+ * and do not block.
  */
 public interface Broadcaster {
-  /** Longest message. */
+  /** The maximum length of a message, in bytes. */
   int MESSAGE_BYTES_MAX = 65_536;
 
-  /** Listens under a topic from now on. Listening twice gives two subscriptions. */
+  /** Subscribes to a topic. Subscribing twice creates two subscriptions. */
   Subscription subscribe(Topic topic, Listener listener);
 
   /**
-   * As {@link #subscribe}, for a topic whose senders all listen too, and whose messages are hints
-   * that are said again and again. Whoever has many peers may then keep the topic from those who do
-   * not listen, and pass on only some of its messages to each.
+   * Subscribes like {@link #subscribe} to a topic whose senders are all subscribers too, and whose
+   * messages are hints that are repeated regularly. A node with many peers may then withhold the
+   * topic from peers that are not subscribed, and may forward only some of its messages to each
+   * peer.
    */
   default Subscription subscribeToHints(Topic topic, Listener listener) {
     return subscribe(topic, listener);
   }
 
   /**
-   * Sends a message to those who listen now; to nobody if nobody does. We need not listen
-   * ourselves.
+   * Sends a message to the current subscribers, if there are any. The sender does not have to be
+   * subscribed.
    *
-   * @throws IllegalArgumentException if it is longer than {@link #MESSAGE_BYTES_MAX}
+   * @throws IllegalArgumentException if the message is longer than {@link #MESSAGE_BYTES_MAX}
    */
   void publish(Topic topic, byte[] message);
 
-  /** Our listening. */
+  /** An active subscription to a topic. */
   interface Subscription extends AutoCloseable {
-    /** Stops listening; repeating does nothing. */
+    /** Cancels the subscription. The method is idempotent. */
     @Override
     void close();
   }
 
   /** Receives messages. */
   interface Listener {
-    /** A message has come; the array belongs to the listener. */
+    /** Receives a message. The listener takes ownership of the array. */
     void message(PeerId from, byte[] message);
   }
 }

@@ -1,41 +1,50 @@
 package dev.pleach.port;
 
 /**
- * An open way to one proven peer. All methods may be called by several threads at once and never
- * block; after the end of the connection they do nothing.
+ * An open connection to one authenticated peer. All methods are thread-safe and never block. After
+ * the connection has ended, they do nothing.
  */
 public interface Connection {
-  /** Returns the other end. */
+  /** Returns the peer at the other end. */
   PeerId remote();
 
-  /** Returns true if this side dialled. Exactly one of the two ends says so. */
+  /**
+   * Returns true if this side dialled the connection. The result is true at exactly one of the two
+   * ends.
+   */
   boolean isDialler();
 
-  /** Returns who carries the frames at present; a connection may find a better way while open. */
+  /**
+   * Returns the route that the frames currently take. A connection may switch to a better route
+   * while it is open.
+   */
   default Route route() {
     return Route.UNKNOWN;
   }
 
-  /** Returns the length of the longest frame that can be sent, at most 65,536 bytes. */
+  /** Returns the length of the longest frame that can be sent, which is at most 65,536 bytes. */
   int frameBytesMax();
 
   /**
-   * Takes a frame for sending, whole. The array belongs to the connection from here on.
+   * Queues a complete frame for sending. The connection takes ownership of the array.
    *
-   * @return false if the connection is blocked from now on; the frame is taken all the same. Wait
-   *     for {@link ConnectionListener#writable} before sending more than a few control frames: a
-   *     caller who does not wait is cut off at a bound of the transport's
+   * @return false if the connection is now blocked, in which case the frame is still accepted. The
+   *     caller must then wait for {@link ConnectionListener#writable} before sending more than a
+   *     few control frames. If the caller does not wait, the transport closes the connection when
+   *     its buffer limit is reached.
    * @throws IllegalArgumentException if the frame is empty or longer than {@link #frameBytesMax()}
    */
   boolean send(byte[] frame);
 
   /**
-   * Says that so many bytes of received frames have been dealt with, so that the other end may send
-   * as many again. A receiver that does not say so slows the sender down: that is its
-   * back-pressure.
+   * Acknowledges that the given number of bytes of received frames have been processed, which
+   * allows the other end to send that many more bytes. A receiver applies back-pressure to the
+   * sender by delaying this call.
    */
   void consumed(int frameBytes);
 
-  /** Closes, giving the other end no more than the fact; the reason is for our own log. */
+  /**
+   * Closes the connection. The reason is only for the local log and is not sent to the other end.
+   */
   void close(String reason);
 }

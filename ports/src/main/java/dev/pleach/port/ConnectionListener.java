@@ -1,15 +1,19 @@
 package dev.pleach.port;
 
-/** Told what happens on one connection. Calls are serial and must return soon. */
+/** Receives the events of one connection. Calls are serial and must return quickly. */
 public interface ConnectionListener {
   /**
-   * A frame arrived; the array belongs to the listener. Answer with {@link Connection#consumed}.
+   * Receives a frame. The listener takes ownership of the array, and must call {@link
+   * Connection#consumed} after processing the frame.
    */
   void frame(byte[] frame);
 
-  /** A blocked connection takes frames again. */
+  /** Reports that a blocked connection accepts frames again. */
   void writable();
 
-  /** The connection has ended, for a reason fit for a log line. Nothing is called after this. */
+  /**
+   * Reports that the connection has ended, with a reason that is suitable for a log line. No method
+   * is called afterwards.
+   */
   void closed(String reason);
 }

@@ -4,39 +4,48 @@ import dev.pleach.dag.Digest;
 import java.util.Optional;
 
 /**
- * Keeps pieces of content under their SHA-256, for devices that are never there at the same time: a
- * folder, a bucket, an IPFS node. Nobody has to trust it, since content proves itself by its name.
+ * Stores content under its SHA-256 hash, so that devices that are never online at the same time can
+ * exchange data. Examples are a folder, a bucket and an IPFS node. The storage need not be trusted,
+ * because content is verified against its hash.
  *
- * <p>Calls block, may come from any thread, may be repeated, and throw {@link StorageException} if
- * nothing can be said: it cannot be reached, refuses, or is closed. The contract, rule by rule, is
- * in docs/spec/ports.md and tested by {@code ContentStoreTck}.
+ * <p>All methods block, are thread-safe and may be retried. They throw {@link StorageException} if
+ * the storage is unreachable, rejects the request or is closed. The rules of the contract are
+ * listed in docs/spec/ports.md and tested by {@code ContentStoreTck}.
  */
 public interface ContentStore extends AutoCloseable {
-  /** Longest content: what IPFS nodes hand to each other. */
+  /**
+   * The maximum length of content, in bytes, which is the limit for the blocks that IPFS nodes
+   * exchange.
+   */
   int BYTES_MAX = 1 << 20;
 
   /**
-   * Keeps content; when this returns it will be found, as far as the storage can promise that.
+   * Stores content. After this method returns, the content can be read, as far as the storage can
+   * guarantee that.
    *
    * @param content up to {@link #BYTES_MAX} bytes
-   * @return its SHA-256
-   * @throws IllegalArgumentException if it is longer
+   * @return the SHA-256 hash of the content
+   * @throws IllegalArgumentException if the content is too long
    */
   Digest put(byte[] content);
 
   /**
-   * Returns content, whole and as its name says, or empty: it may still come, since whatever copies
-   * the storage from device to device does so in no order. What is there and damaged is not there.
+   * Returns the complete content with the given hash, or an empty optional if the content is
+   * missing or corrupt. Missing content may still arrive, because tools that replicate the storage
+   * between devices copy files in any order.
    */
   Optional<byte[]> get(Digest name);
 
   /**
-   * Returns true if there is something of this name and as long, without looking at it: what was
-   * cut off on its way is found so.
+   * Returns true if content with the given hash and length exists, without reading the content. The
+   * length check detects truncated transfers.
    */
   boolean has(Digest name, int length);
 
-  /** Says that content is of no use any more; it may go at once, later or never. */
+  /**
+   * Marks content as no longer needed. The storage may delete the content immediately, later or
+   * never.
+   */
   void drop(Digest name);
 
   @Override

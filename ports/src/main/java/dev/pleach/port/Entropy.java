@@ -2,13 +2,13 @@ package dev.pleach.port;
 
 import java.security.SecureRandom;
 
-/** Gives unpredictable bytes; a simulation gives the bytes of its seed. */
+/** Supplies unpredictable random bytes. In a simulation, the bytes are derived from the seed. */
 @FunctionalInterface
 public interface Entropy {
-  /** Fills the array. May be called by several threads at once. */
+  /** Fills the array with random bytes. Thread-safe. */
   void fill(byte[] bytes);
 
-  /** Returns the machine's cryptographic generator. */
+  /** Returns the cryptographically secure random generator of the system. */
   static Entropy system() {
     return new SecureRandom()::nextBytes;
   }

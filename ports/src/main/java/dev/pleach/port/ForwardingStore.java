@@ -4,9 +4,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** A store that passes all on to another one, but for what it does itself. */
+/**
+ * Forwards every method of {@link Store} to another store. Implement this interface to decorate a
+ * store, and override only the methods that differ.
+ */
 public interface ForwardingStore extends Store {
-  /** Returns the store underneath, always the same. */
+  /** Returns the decorated store, which is the same for every call. */
   Store inner();
 
   @Override

@@ -4,10 +4,11 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 
 /**
- * A document's heads, compared and replaced.
+ * A compare-and-set update of the heads of a document.
  *
- * @param document whose heads
- * @param expected what they must be now; {@link Frontier#EMPTY} for a document that is not here
- * @param next what they become
+ * @param document the document to update
+ * @param expected the heads that the document must currently have, or {@link Frontier#EMPTY} for a
+ *     document that is not in the store
+ * @param next the new heads
  */
 public record HeadMove(DocumentId document, Frontier expected, Frontier next) {}

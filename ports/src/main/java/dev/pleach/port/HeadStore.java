@@ -4,11 +4,11 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import java.util.function.BiConsumer;
 
-/** The read side of the heads. May be called by several threads at once. */
+/** Reads the heads of documents from a store. Thread-safe. */
 public interface HeadStore {
-  /** Returns a document's heads; {@link Frontier#EMPTY} if there are none. */
+  /** Returns the heads of a document, or {@link Frontier#EMPTY} if the document has none. */
   Frontier heads(DocumentId document);
 
-  /** Visits every document that has heads, in the order of the ids. */
+  /** Visits every document that has heads, in the order of the document ids. */
   void forEach(BiConsumer<? super DocumentId, ? super Frontier> visitor);
 }

@@ -3,29 +3,29 @@ package dev.pleach.port;
 import java.util.Optional;
 
 /**
- * An index row to put, or to delete.
+ * An index row to put or to delete.
  *
- * @param index name of the index: 1 to 32 characters a-z, 0-9, '-'
- * @param key at most 1,024 bytes
- * @param value at most 65,536 bytes; empty deletes the row
+ * @param index the name of the index, which has 1 to 32 characters from a-z, 0-9 and '-'
+ * @param key the key, at most 1,024 bytes
+ * @param value the value, at most 65,536 bytes, or an empty optional to delete the row
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on to the store, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed to the store, never compared
 public record IndexRow(String index, byte[] key, Optional<byte[]> value) {
   private static final int NAME_CHARS_MAX = 32;
 
-  /** Longest key. */
+  /** The maximum length of a key, in bytes. */
   public static final int KEY_BYTES_MAX = 1_024;
 
-  /** Longest value. */
+  /** The maximum length of a value, in bytes. */
   public static final int VALUE_BYTES_MAX = 65_536;
 
-  /** Checks the bounds. */
+  /** Validates the index name and the size limits. */
   public IndexRow {
     if (!isName(index)) {
-      throw new IllegalArgumentException("index name '" + index + "'");
+      throw new IllegalArgumentException("invalid index name '" + index + "'");
     }
     if (key.length > KEY_BYTES_MAX || (value.isPresent() && value.get().length > VALUE_BYTES_MAX)) {
-      throw new IllegalArgumentException("index row of " + index + " too long");
+      throw new IllegalArgumentException("a row of index " + index + " is too long");
     }
   }
 

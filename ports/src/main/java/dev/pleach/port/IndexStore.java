@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The read side of the index rows: for each index a map from byte string to byte string, ordered by
- * key, unsigned. What the rows mean is the caller's affair. May be called by several threads at
- * once.
+ * Reads index rows from a store. Each index is a map from byte strings to byte strings, sorted by
+ * key as unsigned bytes. The store does not interpret the rows. Thread-safe.
  */
 public interface IndexStore {
-  /** Returns a row's value, a fresh copy, or empty. */
+  /** Returns a copy of the value of a row, or an empty optional if the row does not exist. */
   Optional<byte[]> get(String index, byte[] key);
 
   /**
-   * Visits rows in ascending order of their keys, those whose keys begin with {@code prefix} and
-   * are not less than {@code from}, until the visitor returns false. The arrays are the visitor's
-   * to keep.
+   * Visits the rows whose keys begin with {@code prefix} and are not less than {@code from}, in
+   * ascending key order, until the visitor returns false. The visitor takes ownership of the
+   * arrays.
    *
-   * @param from where to begin, included; {@code prefix} itself or shorter means at the first row
+   * @param from the inclusive start key; pass {@code prefix} or a shorter prefix of it to start at
+   *     the first row
    */
   void scan(
       String index,
@@ -31,10 +31,10 @@ public interface IndexStore {
       BiPredicate<? super byte[], ? super byte[]> visitor);
 
   /**
-   * Visits rows in descending order of their keys, those whose keys are less than {@code before},
-   * until the visitor returns false. The arrays are the visitor's to keep.
+   * Visits the rows whose keys are less than {@code before}, in descending key order, until the
+   * visitor returns false. The visitor takes ownership of the arrays.
    *
-   * <p>Without a way of its own a store looks at all these rows, however few are visited.
+   * <p>The default implementation reads all these rows, even if only a few are visited.
    */
   default void scanDown(
       String index, byte[] before, BiPredicate<? super byte[], ? super byte[]> visitor) {
@@ -50,8 +50,8 @@ public interface IndexStore {
   }
 
   /**
-   * As {@link #scanDown(String, byte[], BiPredicate)}, for those whose keys begin with {@code
-   * prefix} as well.
+   * Visits rows like {@link #scanDown(String, byte[], BiPredicate)}, but only the rows whose keys
+   * also begin with {@code prefix}.
    */
   default void scanDown(
       String index,

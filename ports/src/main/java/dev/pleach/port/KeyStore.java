@@ -3,32 +3,35 @@ package dev.pleach.port;
 import dev.pleach.dag.SigningKey;
 
 /**
- * Keeps a device's two keys. The first call ever makes them, later calls return the same. May be
- * called by several threads at once.
+ * Stores the peer key and the author key of a device. The keys are generated on first use, and
+ * later calls return the same keys. Thread-safe.
  */
 public interface KeyStore {
   /**
-   * Returns the peer key: who we are on the network.
+   * Returns the peer key, which identifies this device on the network.
    *
-   * @throws StoreException if it cannot be read or made
+   * @throws StoreException if the key cannot be read or generated
    */
   SigningKey peerKey();
 
   /**
    * Returns the author key, which signs blocks.
    *
-   * @throws StoreException if it cannot be read or made
+   * @throws StoreException if the key cannot be read or generated
    */
   SigningKey authorKey();
 
   /**
-   * Makes a fresh author key, durably, and returns it; later calls of {@link #authorKey} return it
-   * too. Asked for when blocks of the present key turn up that this device does not have: it was
-   * restored from a backup, or another device has a copy of the key. Unless overridden the present
-   * key is returned, and stays: then the device forks its chains, which costs time and loses
-   * nothing.
+   * Generates a new author key, stores it durably and returns it. Later calls of {@link #authorKey}
+   * return the new key. The engine calls this method when it finds blocks that were signed with the
+   * current key but that this device does not have. That means that the device was restored from a
+   * backup, or that another device has a copy of the key.
    *
-   * @throws StoreException if it cannot be made; the present key stays
+   * <p>The default implementation keeps and returns the current key. The device then forks its
+   * author chains, which costs time but loses no data.
+   *
+   * @throws StoreException if the key cannot be generated, in which case the current key remains in
+   *     use
    */
   default SigningKey renewAuthorKey() {
     return authorKey();

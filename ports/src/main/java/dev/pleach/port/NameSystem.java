@@ -4,44 +4,47 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Keeps short records that change, each under a name. What has been written may be seen late, and
- * after it what was there before: whoever reads has to tell by the record itself.
+ * Stores short, mutable records under names in a remote storage. Reads are eventually consistent: a
+ * write may become visible late, and a later read may return the previous record again. A reader
+ * must therefore determine from the content of a record whether it is current.
  *
- * <p>A name is {@code folder/rest}; its writer chooses lower-case letters, digits and hyphens for
- * both. Names that no writer has chosen may turn up beside them: tools that keep folders alike on
- * several devices make copies where two have written.
+ * <p>A name has the form {@code folder/rest}, and the writer uses lower-case ASCII characters
+ * (a-z), digits and hyphens in both parts. Other names may appear as well, because folder
+ * synchronization tools create conflict copies if two devices have written the same file.
  *
- * <p>Calls block, may come from any thread, may be repeated, and throw {@link StorageException} if
- * nothing can be said: it cannot be reached, refuses, or is closed. The contract, rule by rule, is
- * in docs/spec/ports.md and tested by {@code NameSystemTck}.
+ * <p>All methods block, are thread-safe and may be retried. They throw {@link StorageException} if
+ * the storage is unreachable, rejects the request or is closed. The rules of the contract are
+ * listed in docs/spec/ports.md and tested by {@code NameSystemTck}.
  */
 public interface NameSystem extends AutoCloseable {
-  /** Longest record. */
+  /** The maximum length of a record, in bytes. */
   int RECORD_BYTES_MAX = 1 << 16;
 
-  /** Longest name, in characters. */
+  /** The maximum length of a name, in characters. */
   int NAME_CHARS_MAX = 200;
 
   /**
-   * A record as it was found.
+   * A record that was read from the storage, with its version.
    *
-   * @param bytes the record, whole
-   * @param version differs from that of any other bytes under the name
+   * @param bytes the complete record
+   * @param version a token that differs from the version of any other content under the same name
    */
-  @SuppressWarnings("ArrayRecordComponent") // raw bytes, compared by their version
+  @SuppressWarnings("ArrayRecordComponent") // raw bytes, compared by version
   record Named(byte[] bytes, String version) {}
 
   /**
-   * Checks what is to be written, for whoever implements {@link #write}.
+   * Validates the name and the length of a record, as a helper for implementations of {@link
+   * #write}.
    *
-   * @throws IllegalArgumentException if it may not be; the message names it
+   * @throws IllegalArgumentException if the name or the length is invalid; the message contains the
+   *     invalid value
    */
   static void requireWritable(String name, byte[] bytes) {
     if (name.length() > NAME_CHARS_MAX || !name.matches("[a-z0-9-]+/[a-z0-9-]+")) {
       throw new IllegalArgumentException(
           String.format(
-              "a name is two words of up to %s lower-case letters, digits and hyphens with a"
-                  + " slash between, got '%s'",
+              "a name must be two words separated by a slash, with up to %s lower-case"
+                  + " letters, digits and hyphens in total, got '%s'",
               NAME_CHARS_MAX, name));
     }
     if (bytes.length > RECORD_BYTES_MAX) {
@@ -51,20 +54,23 @@ public interface NameSystem extends AutoCloseable {
   }
 
   /**
-   * Returns the names in a folder and the versions of their records; none if there is no folder.
+   * Returns the names in a folder, mapped to the versions of their records. Returns an empty map if
+   * the folder does not exist.
    */
   SortedMap<String, String> list(String folder);
 
-  /** Returns the record under a name, or empty. */
+  /** Returns the record with the given name, or an empty optional if there is none. */
   Optional<Named> read(String name);
 
   /**
-   * Writes a record if nobody has done so meanwhile, as far as the storage can tell.
+   * Writes a record if its current version is the expected version, as far as the storage can
+   * detect concurrent writes.
    *
    * @param bytes up to {@link #RECORD_BYTES_MAX} bytes
-   * @param last the version that is replaced; empty if there is no record
-   * @return the version written; empty if the present one is another, and nothing was written
-   * @throws IllegalArgumentException if the record is longer, or the name is none
+   * @param last the version to replace, or an empty optional if no record is expected to exist
+   * @return the new version, or an empty optional if the current version differs and nothing was
+   *     written
+   * @throws IllegalArgumentException if the record is too long or the name is invalid
    */
   Optional<String> write(String name, byte[] bytes, Optional<String> last);
 
@@ -72,10 +78,11 @@ public interface NameSystem extends AutoCloseable {
   void delete(String name);
 
   /**
-   * Tells from now on when records may have changed, so that nobody has to look from time to time.
+   * Registers a callback for possible changes of records, so that the caller does not have to poll.
    *
-   * @param changed is called from any thread, once or several times, until the result is closed
-   * @return empty if the storage does not hear of all that changes
+   * @param changed the callback, which is called from any thread, one or more times per change,
+   *     until the returned registration is closed
+   * @return the registration, or an empty optional if the storage cannot detect all changes
    */
   default Optional<AutoCloseable> watch(Runnable changed) {
     return Optional.empty();

@@ -6,7 +6,10 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** What {@link Scheduler#onOwnThread} returns. */
+/**
+ * Runs tasks on one dedicated daemon thread, which exits while it is idle. {@link
+ * Scheduler#onOwnThread} creates the instances.
+ */
 final class OwnThread implements Scheduler {
   private static final long IDLE_SECONDS_MAX = 1;
 
@@ -35,7 +38,7 @@ final class OwnThread implements Scheduler {
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
-    long nanos = TimeUnit.NANOSECONDS.convert(delay); // saturates, where Duration.toNanos throws
+    long nanos = TimeUnit.NANOSECONDS.convert(delay); // saturates, whereas Duration.toNanos throws
     Future<?> waiting = executor.schedule(() -> runSafely(task), nanos, TimeUnit.NANOSECONDS);
     return () -> waiting.cancel(false);
   }

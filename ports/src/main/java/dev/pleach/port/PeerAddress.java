@@ -1,16 +1,16 @@
 package dev.pleach.port;
 
 /**
- * Where a peer can be dialled, in the words of some transport: a multiaddr for libp2p. Which
- * transport understands it is asked of the transports ({@link Transport#canDial}).
+ * The address at which a peer can be dialled, in the format of a transport, such as a multiaddr for
+ * libp2p. {@link Transport#canDial} determines whether a transport supports the address.
  *
- * @param text 1 to 1,024 characters
+ * @param text the address, 1 to 1,024 characters
  */
 public record PeerAddress(String text) {
-  /** Longest address. */
+  /** The maximum length of an address, in characters. */
   public static final int CHARS_MAX = 1_024;
 
-  /** Checks the length. */
+  /** Validates the length. */
   public PeerAddress {
     if (text.isEmpty() || text.length() > CHARS_MAX) {
       throw new IllegalArgumentException(

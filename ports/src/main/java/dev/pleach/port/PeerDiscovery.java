@@ -3,61 +3,68 @@ package dev.pleach.port;
 import java.util.List;
 
 /**
- * Finds the peers that gather under a topic. What it finds is a hint: a peer is proven by the
- * connection, never by its address.
+ * Discovers the peers that have joined a topic. A discovered address is only a hint: a peer is
+ * authenticated by the connection, never by its address.
  *
- * <p>Contract. An implementation promises:
+ * <p>Contract. An implementation guarantees:
  *
  * <ol>
- *   <li>Calls to one {@link Listener} are serial, and none comes after {@link Gathering#close}
- *       returned, but for one that runs at that moment.
- *   <li>A peer is {@code found} before it is {@code lost}, and not found twice without being lost.
- *       We ourselves are never found.
- *   <li>Where the place of meeting cannot be reached it says so, keeps trying with growing waits,
- *       and goes on by itself. Nothing is thrown.
+ *   <li>Calls to one {@link Listener} are serial. No call starts after {@link Gathering#close} has
+ *       returned, but a call that is already running may finish.
+ *   <li>A peer is {@code found} before it is {@code lost}, and is not found twice without being
+ *       lost in between. The local peer is never found.
+ *   <li>If the discovery service is unreachable, the implementation notifies the listener, retries
+ *       with increasing delays, and resumes automatically. No exception is thrown.
  * </ol>
  *
- * <p>All methods may be called by several threads at once and return at once.
+ * <p>All methods are thread-safe and do not block.
  */
 public interface PeerDiscovery {
-  /** Gathers under a topic, together with others who do. Joining twice gives two gatherings. */
+  /**
+   * Joins a topic and starts discovering the other peers that have joined it. Joining twice creates
+   * two memberships.
+   */
   Gathering join(Topic topic, Listener listener);
 
   /**
-   * Returns true if whoever is under a topic is found here, so that nobody else counts as one of
-   * its peers; false if this finds some of them, or others too.
+   * Returns true if this discovery finds all peers of a topic, so that no other peer is regarded as
+   * a peer of the topic. Returns false if it finds only some of them, or also finds other peers.
    */
   default boolean findsAll() {
     return true;
   }
 
-  /** Our being there. */
+  /** The membership of the local peer in a topic. */
   interface Gathering extends AutoCloseable {
-    /** Leaves; repeating does nothing. */
+    /** Leaves the topic. The method is idempotent. */
     @Override
     void close();
   }
 
-  /** Told who is there. */
+  /** Receives notifications about the peers of a topic. */
   interface Listener {
-    /** A peer is there, and can be dialled at this address as long as it is. */
+    /** Reports a peer, which can be dialled at the address as long as the peer is present. */
     void found(PeerId peer, PeerAddress address);
 
     /**
-     * A peer is there, and can perhaps be dialled at these addresses, of which there is at least
-     * one. Takes the place of the other method where a peer has several.
+     * Reports a peer that may be reachable at the given addresses. The list is never empty. This
+     * method is called instead of the single-address method if a peer has several addresses.
      */
     default void found(PeerId peer, List<PeerAddress> addresses) {
       found(peer, addresses.get(0));
     }
 
-    /** A peer has left, or is out of sight. Connections with it are not touched by that. */
+    /**
+     * Reports that a peer has left or can no longer be discovered. Existing connections to the peer
+     * are not affected.
+     */
     void lost(PeerId peer);
 
     /**
-     * Whether anybody could be found at all has changed.
+     * Reports that the discovery service has become reachable or unreachable.
      *
-     * @param reason why not; empty if it is
+     * @param reason the reason why the service is unreachable, or an empty string if it is
+     *     reachable
      */
     void reachable(boolean isReachable, String reason);
   }

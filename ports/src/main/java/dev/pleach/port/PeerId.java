@@ -5,21 +5,22 @@ import dev.pleach.dag.PublicKey;
 import java.util.Arrays;
 
 /**
- * A peer: the Ed25519 public key that the other end of a connection has proven to hold.
+ * The identity of a peer, which is the Ed25519 public key that the other end of a connection has
+ * authenticated with.
  *
- * <p>The text is libp2p's: base58btc of the identity multihash of the key message, {@code
- * 12D3Koo…}.
+ * <p>The string form is that of libp2p: the base58btc encoding of the identity multihash of the key
+ * message, {@code 12D3Koo…}.
  *
- * @param key the key
+ * @param key the public key
  * @see <a href="https://github.com/libp2p/specs/blob/master/peer-ids/peer-ids.md">Peer ids</a>
  */
 public record PeerId(PublicKey key) implements Comparable<PeerId> {
   private static final byte[] PREFIX = {0x00, 0x24, 0x08, 0x01, 0x12, 0x20};
 
   /**
-   * Reads the text form.
+   * Parses the string form.
    *
-   * @throws IllegalArgumentException if it is not the peer id of an Ed25519 key
+   * @throws IllegalArgumentException if the string is not the peer id of an Ed25519 key
    */
   public static PeerId parse(String text) {
     byte[] bytes = Multibase.parseBase58(text);
@@ -43,7 +44,7 @@ public record PeerId(PublicKey key) implements Comparable<PeerId> {
     return key.compareTo(other.key);
   }
 
-  /** Returns the text form. */
+  /** Returns the string form. */
   @Override
   public String toString() {
     return Multibase.base58(multihash());

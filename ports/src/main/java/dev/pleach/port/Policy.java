@@ -8,20 +8,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who may write in a scope. A pure function, so that every replica reaches the same verdict. May be
- * called by several threads at once.
+ * Decides which authors may write in a scope. A policy must be a pure function, so that every
+ * replica reaches the same result. Thread-safe.
  */
 public interface Policy {
-  /** Returns the canonical DAG-CBOR of a static policy, which is hashed into the scope's id. */
+  /**
+   * Returns the canonical DAG-CBOR encoding of a static policy, which is hashed into the id of the
+   * scope.
+   */
   byte[] canonicalBytes();
 
   /**
-   * Returns true if the author may write a block under this frontier of the authority log (empty
-   * under a static policy).
+   * Returns true if the author may write a block at the given frontier of the authority log. The
+   * frontier is empty for a static policy.
    */
   boolean mayWrite(AuthorId author, List<Cid> authority);
 
-  /** Whoever holds the address may read and write: {@code {"policy": "open"}}. */
+  /**
+   * Returns the policy {@code {"policy": "open"}}, which lets anyone who has the address read and
+   * write.
+   */
   static Policy open() {
     byte[] canonical = DagCbor.encode(Value.of(Map.of("policy", Value.of("open"))));
     return new Policy() {

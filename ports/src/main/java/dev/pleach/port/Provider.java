@@ -7,20 +7,24 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 
 /**
- * Makes adapters of one kind, chosen by name: put an adapter on the class path or module path, and
- * programs that let their user choose find it here. Registered with {@link ServiceLoader}; a public
- * class with a public constructor without arguments.
+ * A named factory for the adapters of one technology, which is discovered with {@link
+ * ServiceLoader}. If an adapter is on the class path or module path, programs can look up its
+ * provider by the name that their user has chosen. A provider must be a public class with a public
+ * no-argument constructor.
  */
 public sealed interface Provider permits StoreProvider, TransportProvider, RemoteStorageProvider {
-  /** Returns the name by which users choose this: lower-case letters, digits and hyphens. */
+  /**
+   * Returns the name by which users select this provider. The name consists of the characters a-z,
+   * digits and hyphens.
+   */
   String name();
 
   /**
-   * Looks a provider up; nothing is remembered, each call looks again.
+   * Looks up a provider by name. Results are not cached, so each call searches again.
    *
    * @param port {@link StoreProvider}, {@link TransportProvider} or {@link RemoteStorageProvider}
-   * @throws IllegalArgumentException if there is none of this name, or several; the message lists
-   *     what there is
+   * @throws IllegalArgumentException if no provider or several providers have the name; the message
+   *     lists the available providers
    */
   static <T extends Provider> T named(Class<T> port, String name) {
     TreeMap<String, List<T>> byName = new TreeMap<>();

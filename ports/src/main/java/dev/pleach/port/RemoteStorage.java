@@ -1,17 +1,17 @@
 package dev.pleach.port;
 
 /**
- * A place through which devices keep their documents alike without ever being there at the same
+ * A storage through which devices sync their documents without having to be online at the same
  * time.
  *
- * @param address how users name it, such as {@code folder:/home/ann/Dropbox/notes}; the same on
- *     every start of a device
- * @param contents keeps what does not change
- * @param names keeps what does
+ * @param address the address that users enter, such as {@code folder:/home/ann/Dropbox/notes},
+ *     which stays the same across restarts of a device
+ * @param contents stores the immutable content
+ * @param names stores the mutable records
  */
 public record RemoteStorage(String address, ContentStore contents, NameSystem names)
     implements AutoCloseable {
-  /** Closes both. */
+  /** Closes the content store and the name system. */
   @Override
   public void close() {
     contents.close();

@@ -3,30 +3,35 @@ package dev.pleach.port;
 import java.util.Locale;
 
 /**
- * Opens remote storages of one kind: those whose address begins with its {@link #name} and a colon.
+ * Opens the remote storages whose addresses begin with the {@link #name} of this provider and a
+ * colon.
  */
 public non-sealed interface RemoteStorageProvider extends Provider {
   /**
-   * Opens a storage. That may wait for the network; whether the storage can be reached may also
-   * turn out later.
+   * Opens a storage. The call may block on the network, but an unreachable storage may also be
+   * detected only later.
    *
-   * @param address whole, as users write it
-   * @throws IllegalArgumentException if the address cannot be used; the message names it and shows
-   *     one that can
-   * @throws StorageException if the storage refuses
+   * @param address the complete address, as users write it
+   * @throws IllegalArgumentException if the address is invalid; the message contains the address
+   *     and a valid example
+   * @throws StorageException if the storage rejects the request
    */
   RemoteStorage open(String address);
 
   /**
-   * Opens a storage by the adapter that its address names.
+   * Opens a storage with the provider that the prefix of the address selects.
    *
-   * @throws IllegalArgumentException if there is none for it; the message lists what there is
+   * @throws IllegalArgumentException if there is no such provider; the message lists the available
+   *     providers
    */
   static RemoteStorage openAny(String address) {
     int colon = address.indexOf(':');
-    if (colon < 2) { // one letter is a drive of Windows
+    if (colon < 2) { // a single character is a Windows drive
       throw new IllegalArgumentException(
-          "'" + address + "' does not say what it is; a folder is written folder:" + address);
+          "'"
+              + address
+              + "' does not specify a storage type; for a folder, write folder:"
+              + address);
     }
     String kind = address.substring(0, colon).toLowerCase(Locale.ROOT);
     return Provider.named(RemoteStorageProvider.class, kind).open(kind + address.substring(colon));

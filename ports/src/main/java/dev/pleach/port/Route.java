@@ -1,13 +1,13 @@
 package dev.pleach.port;
 
-/** Who carries the frames of a connection between its two ends. */
+/** The network path that the frames of a connection take between its two ends. */
 public enum Route {
-  /** Nobody but the network. */
+  /** The frames travel directly, without a relay. */
   DIRECT,
 
-  /** A relay, which may limit how much and how long. */
+  /** The frames pass through a relay, which may limit the amount of data and the duration. */
   RELAYED,
 
-  /** The transport does not say. */
+  /** The transport does not report the route. */
   UNKNOWN
 }

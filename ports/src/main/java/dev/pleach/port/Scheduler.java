@@ -10,22 +10,25 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the engine's tasks: one at a time, in the order given, never inside the call that hands them
- * in. So the engine needs no lock and owns no thread. Methods may be called from any thread.
+ * Runs the tasks of the engine serially, in submission order, and never inside the call that
+ * submits them. The engine therefore needs no locks and owns no thread. Thread-safe.
  */
 public interface Scheduler {
-  /** Runs a task after those handed in before. After the end of the scheduler it is dropped. */
+  /**
+   * Runs a task after all previously submitted tasks. The task is dropped if the scheduler has been
+   * shut down.
+   */
   void run(Runnable task);
 
-  /** Runs a task once the delay has passed, in its turn; to be cancelled from any thread. */
+  /** Queues a task once the delay has elapsed. The task can be cancelled from any thread. */
   Cancellation runAfter(Duration delay, Runnable task);
 
   /**
-   * Lets another thread begin work that touches nothing of the engine's, if there is one. Without a
-   * way of its own a scheduler leaves the work to whoever asks for its result.
+   * Offloads work to a worker thread, if one is available. The work must not access the state of
+   * the engine. The default implementation runs the work on the thread that requests the result.
    *
-   * @return to be asked once at most: it returns the result or throws what the work threw, and does
-   *     the work itself if nobody has begun
+   * @return a supplier that may be called at most once. The supplier returns the result or rethrows
+   *     the exception of the work, and runs the work itself if no worker has started it.
    */
   default <T> Supplier<T> beside(Supplier<T> work) {
     return work;
@@ -65,19 +68,19 @@ public interface Scheduler {
   }
 
   /**
-   * Returns a scheduler on one daemon thread, which ends while nothing is to be done: nobody need
-   * close it.
+   * Returns a scheduler that runs on one daemon thread. The thread exits while it is idle, so the
+   * scheduler does not need to be closed.
    *
-   * @param name what the thread is called
-   * @param failures told what tasks throw; the next ones run all the same
+   * @param name the name of the thread
+   * @param failures receives the exceptions that tasks throw; later tasks still run
    */
   static Scheduler onOwnThread(String name, Consumer<Throwable> failures) {
     return new OwnThread(name, failures);
   }
 
-  /** Keeps a task from running, if it has not begun. */
+  /** Cancels a delayed task that has not started yet. */
   interface Cancellation {
-    /** Cancels; repeating does nothing. */
+    /** Cancels the task. The method is idempotent. */
     void cancel();
   }
 }

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What a user chose for a {@link StoreProvider} or {@link TransportProvider}: names and values as
- * they stand on a command line or in a file.
+ * The configuration of a {@link StoreProvider} or {@link TransportProvider}, as the names and
+ * values that a user wrote on a command line or in a file.
  *
- * @param values by name
+ * @param values the values by name
  */
 public record Settings(Map<String, String> values) {
-  /** No settings. */
+  /** The empty settings. */
   public static final Settings NONE = new Settings(Map.of());
 
   /** Copies the map. */
@@ -21,22 +21,22 @@ public record Settings(Map<String, String> values) {
     values = Map.copyOf(values);
   }
 
-  /** Returns these settings and one more, in place of its former value if it had one. */
+  /** Returns a copy of these settings with the given setting added or replaced. */
   public Settings with(String name, String value) {
     Map<String, String> more = new HashMap<>(values);
     more.put(name, value);
     return new Settings(more);
   }
 
-  /** Returns a value. */
+  /** Returns the value of a setting, or an empty optional if the setting is absent. */
   public Optional<String> find(String name) {
     return Optional.ofNullable(values.get(name));
   }
 
   /**
-   * Returns a value that must be there.
+   * Returns the value of a required setting.
    *
-   * @throws IllegalArgumentException if it is not; the message names it
+   * @throws IllegalArgumentException if the setting is absent; the message contains its name
    */
   public String require(String name) {
     return find(name)
@@ -44,18 +44,21 @@ public record Settings(Map<String, String> values) {
   }
 
   /**
-   * Returns a whole number.
+   * Returns the value of a setting as an integer, or an empty optional if the setting is absent.
    *
-   * @throws IllegalArgumentException if the value is none; the message names both
+   * @throws IllegalArgumentException if the value is not an integer; the message contains the name
+   *     and the value
    */
   public Optional<Long> findLong(String name) {
     return find(name).map(value -> number(name, value));
   }
 
   /**
-   * Returns a whole number of up to 2,147,483,647, or the preset if none is set.
+   * Returns the value of a setting as an integer of up to 2,147,483,647, or the default if the
+   * setting is absent.
    *
-   * @throws IllegalArgumentException if the value is none; the message names both
+   * @throws IllegalArgumentException if the value is not such an integer; the message contains the
+   *     name and the value
    */
   public int number(String name, int preset) {
     long value = findLong(name).orElse((long) preset);
@@ -66,7 +69,7 @@ public record Settings(Map<String, String> values) {
   }
 
   /**
-   * Returns whether something is on, or the preset if it is not set.
+   * Returns the value of a boolean setting, or the default if the setting is absent.
    *
    * @throws IllegalArgumentException if the value is neither {@code true} nor {@code false}
    */
@@ -88,9 +91,10 @@ public record Settings(Map<String, String> values) {
   }
 
   /**
-   * Checks that nothing else is set, so that no misspelt name is passed over.
+   * Validates that only the given names are set, so that a misspelt name is not silently ignored.
    *
-   * @throws IllegalArgumentException if there is; the message names it and what is known
+   * @throws IllegalArgumentException if another name is set; the message contains that name and the
+   *     known names
    */
   public void allowOnly(String... known) {
     TreeSet<String> others = new TreeSet<>(values.keySet());
@@ -101,7 +105,7 @@ public record Settings(Map<String, String> values) {
     }
   }
 
-  /** Returns the names alone: a value may be a secret. */
+  /** Returns only the names of the settings, because a value may be a secret. */
   @Override
   public String toString() {
     return "Settings" + new TreeSet<>(values.keySet());

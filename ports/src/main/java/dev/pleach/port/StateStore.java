@@ -4,11 +4,11 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The read side of the named state records: small durable values of the engine and of what stands
- * upon it, such as replicators and memberships. May be called by several threads at once.
+ * Reads named state records from a store. State records are small durable values of the engine and
+ * of the layers above it, such as replicators and memberships. Thread-safe.
  */
 public interface StateStore {
-  /** Returns a record's value, a fresh copy, or empty. */
+  /** Returns a copy of the value of a record, or an empty optional if the record does not exist. */
   Optional<byte[]> get(String name);
 
   /**

@@ -1,18 +1,18 @@
 package dev.pleach.port;
 
 /**
- * A {@link RemoteStorage} cannot be reached, refuses, or is closed; the message names it and the
- * remedy. What was asked may be asked again.
+ * Thrown if a {@link RemoteStorage} is unreachable, rejects a request or is closed. The message
+ * identifies the storage and the remedy. The request may be retried.
  */
 public class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what failed. */
+  /** Creates an exception with a message that describes the failure. */
   public StorageException(String message) {
     super(message);
   }
 
-  /** Says what failed, and why. */
+  /** Creates an exception with a message that describes the failure, and a cause. */
   public StorageException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,15 +1,15 @@
 package dev.pleach.port;
 
-/** The store cannot do what was asked; the message names the value and the remedy. */
+/** Thrown if a store operation fails. The message identifies the value involved and the remedy. */
 public class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what failed. */
+  /** Creates an exception with a message that describes the failure. */
   public StoreException(String message) {
     super(message);
   }
 
-  /** Says what failed, and why. */
+  /** Creates an exception with a message that describes the failure, and a cause. */
   public StoreException(String message, Throwable cause) {
     super(message, cause);
   }

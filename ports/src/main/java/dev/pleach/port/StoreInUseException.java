@@ -1,10 +1,10 @@
 package dev.pleach.port;
 
-/** Another process, or another store of this one, holds the data. */
+/** Thrown if the data is locked by another process, or by another store in this process. */
 public final class StoreInUseException extends StoreException {
   private static final long serialVersionUID = 1;
 
-  /** Names the place that is in use. */
+  /** Creates an exception whose message identifies the location that is in use. */
   public StoreInUseException(String message) {
     super(message);
   }

@@ -4,15 +4,16 @@ import dev.pleach.dag.Hex;
 import java.util.regex.Pattern;
 
 /**
- * The secret with which a store encrypts what it writes: 32 random bytes. It appears in no message.
+ * The secret key with which a store encrypts its data, which consists of 32 random bytes. The key
+ * never appears in a message.
  *
- * @param hex the bytes as 64 lower-case hexadecimal digits, the form in which {@link Settings}
- *     carry it
+ * @param hex the bytes as 64 lower-case hexadecimal digits, which is the form used in {@link
+ *     Settings}
  */
 public record StoreKey(String hex) {
   private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");
 
-  /** Checks the form. */
+  /** Validates the format. */
   public StoreKey {
     if (!HEX.matcher(hex).matches()) {
       throw new IllegalArgumentException("the key of a store has 64 lower-case hexadecimal digits");
@@ -20,20 +21,20 @@ public record StoreKey(String hex) {
   }
 
   /**
-   * Returns the key of these bytes.
+   * Returns the key with the given bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if there are not exactly 32 bytes
    */
   public static StoreKey of(byte[] bytes) {
     return new StoreKey(Hex.format(bytes));
   }
 
-  /** Returns a fresh copy of the 32 bytes. */
+  /** Returns a copy of the 32 bytes. */
   public byte[] bytes() {
     return Hex.parse(hex);
   }
 
-  /** Says nothing of the key. */
+  /** Returns a constant string that does not reveal the key. */
   @Override
   public String toString() {
     return "StoreKey";

@@ -2,22 +2,26 @@ package dev.pleach.port;
 
 /** Opens stores of one kind. */
 public non-sealed interface StoreProvider extends Provider {
-  /** The setting that names the data directory; programs that have one always give it. */
+  /**
+   * The name of the setting for the data directory. A program that has a data directory always
+   * passes this setting.
+   */
   String DIRECTORY = "directory";
 
   /**
-   * The setting that holds a {@link StoreKey}, in its hexadecimal form: everything that reaches a
-   * disk is to be encrypted with it. A provider that cannot must refuse the setting, as {@link
-   * Settings#allowOnly} does.
+   * The name of the setting that contains a {@link StoreKey} in hexadecimal form. The store must
+   * encrypt everything that it writes to disk with this key. A provider that cannot encrypt must
+   * reject the setting, as {@link Settings#allowOnly} does.
    */
   String ENCRYPTION_KEY = "encryptionKey";
 
   /**
    * Opens a store.
    *
-   * @param settings the provider documents which it knows; a store without files passes over {@link
-   *     #DIRECTORY}
-   * @throws IllegalArgumentException if a setting is unknown, lacks or is bad; the message names it
+   * @param settings the settings, which each provider documents; a store without files ignores
+   *     {@link #DIRECTORY}
+   * @throws IllegalArgumentException if a setting is unknown, missing or invalid; the message
+   *     contains its name
    * @throws StoreException if the store cannot be opened
    */
   Store open(Settings settings);

@@ -5,11 +5,12 @@ import dev.pleach.dag.Signature;
 import java.util.Optional;
 
 /**
- * A block's record as it lies in a store, unchecked.
+ * The raw, unverified record of a block in a store.
  *
- * @param cid the name it lies under
- * @param bytes what should be the block's canonical bytes; not to be changed
- * @param signature the signature kept for it, if any
+ * @param cid the CID under which the record is stored
+ * @param bytes the stored bytes, which should be the canonical encoding of the block and must not
+ *     be modified
+ * @param signature the stored signature, if any
  */
 @SuppressWarnings("ArrayRecordComponent") // a view of raw bytes, never compared
 public record StoredBlock(Cid cid, byte[] bytes, Optional<Signature> signature) {}

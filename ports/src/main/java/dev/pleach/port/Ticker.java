@@ -3,10 +3,10 @@ package dev.pleach.port;
 /** Measures elapsed time. */
 @FunctionalInterface
 public interface Ticker {
-  /** Returns nanoseconds since some fixed moment; never goes back. */
+  /** Returns the nanoseconds since an arbitrary fixed origin. The value never decreases. */
   long nanos();
 
-  /** Returns the machine's monotonic clock. */
+  /** Returns the monotonic clock of the system. */
   static Ticker system() {
     return System::nanoTime;
   }

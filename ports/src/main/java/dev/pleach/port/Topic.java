@@ -1,16 +1,17 @@
 package dev.pleach.port;
 
 /**
- * What peers gather under: whoever names the same topic meets the others. Treat it as a secret if
- * strangers shall not find your peers; what they could learn beyond that, the engine guards.
+ * A name under which peers discover each other. All peers that use the same topic can find each
+ * other. Treat the topic as a secret if untrusted peers must not find your peers. The engine
+ * protects everything else that they could learn.
  *
- * @param text 1 to 256 characters
+ * @param text the name, 1 to 256 characters
  */
 public record Topic(String text) {
-  /** Longest topic. */
+  /** The maximum length of a topic, in characters. */
   public static final int CHARS_MAX = 256;
 
-  /** Checks the length. */
+  /** Validates the length. */
   public Topic {
     if (text.isEmpty() || text.length() > CHARS_MAX) {
       throw new IllegalArgumentException(

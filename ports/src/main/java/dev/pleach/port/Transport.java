@@ -5,71 +5,82 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Moves whole frames between two peers whose keys are proven.
+ * Transfers frames between two authenticated peers.
  *
- * <p>Contract. An implementation promises:
+ * <p>Contract. An implementation guarantees:
  *
  * <ol>
- *   <li>A {@link Connection} is reported only after the other end has proven that it holds the
- *       private key of its {@link PeerId}; between two peers at most one connection is open at a
- *       time. If both dial at once exactly one stays; until an end has heard which, it may hold the
- *       other, and sees that one close.
- *   <li>Frames of 1 to {@link Connection#frameBytesMax()} bytes arrive whole, in the order sent, at
- *       most once; a connection that cannot keep this closes.
- *   <li>All calls to one {@link ConnectionListener} are serial; the first comes after {@link
- *       TransportListener#connected} returned, and none after {@code closed}, which comes exactly
- *       once.
- *   <li>Strangers' bytes cost bounded memory and time, and never an exception to the caller.
- *   <li>No thread of the caller is blocked by the network.
+ *   <li>A {@link Connection} is reported only after the other end has proven that it has the
+ *       private key of its {@link PeerId}. At most one connection is open between two peers at a
+ *       time. If both peers dial simultaneously, exactly one connection survives. Until a peer has
+ *       learned which one, it may have the other connection open, and then sees that connection
+ *       close.
+ *   <li>Frames of 1 to {@link Connection#frameBytesMax()} bytes arrive intact, in the order in
+ *       which they were sent, and at most once. A connection that cannot guarantee this closes.
+ *   <li>All calls to one {@link ConnectionListener} are serial. The first call comes after {@link
+ *       TransportListener#connected} has returned. {@code closed} is called exactly once and is the
+ *       last call.
+ *   <li>Bytes from untrusted peers cost bounded memory and time, and never cause an exception for
+ *       the caller.
+ *   <li>The network never blocks a thread of the caller.
  * </ol>
  *
- * <p>Dialling again after a failure is not the transport's affair: the engine does it, alike for
- * every transport. All methods may be called by several threads at once.
+ * <p>The transport does not redial after a failure. The engine redials, in the same way for every
+ * transport. Thread-safe.
  */
 public interface Transport extends AutoCloseable {
-  /** Returns who we are on this transport. */
+  /** Returns the id of the local peer on this transport. */
   PeerId self();
 
   /**
-   * Begins to accept connections. Called once, before anything else.
+   * Starts accepting connections. The caller must call this method once, before any other method.
    *
-   * @throws TransportException if a listen address cannot be had; the message names it
+   * @throws TransportException if a listen address cannot be bound; the message contains the
+   *     address
    */
   void start(TransportListener listener);
 
-  /** Returns the addresses that others can dial, ports filled in; empty before {@link #start}. */
+  /**
+   * Returns the addresses that other peers can dial, with the actual port numbers. Returns an empty
+   * list before {@link #start}.
+   */
   List<PeerAddress> listenAddresses();
 
-  /** Returns true if the address is of a form that this transport dials. */
+  /** Returns true if this transport supports the format of the address. */
   boolean canDial(PeerAddress address);
 
   /**
-   * Returns true if an address may be dialled that a peer has told us, and that nobody has vouched
-   * for: one that we can dial, and that does not lead into our own network, or to this very
-   * machine, while we are connected with somebody outside of it.
+   * Returns true if it is safe to dial an unverified address that a peer has reported. The
+   * transport must be able to dial the address. In addition, the address must not point into the
+   * local network, or to this machine, while this peer is connected to a peer outside that network
+   * or machine.
    */
   default boolean canFollow(PeerAddress hint) {
     return canDial(hint);
   }
 
   /**
-   * Dials. The result completes with the peer once its connection has been reported to the
-   * listener, or at once if one is open; it fails with {@link TransportException} otherwise, whose
-   * message names the address, at the latest after the transport's own time limit.
+   * Dials an address. The result completes with the peer after its connection has been reported to
+   * the listener, or immediately if a connection is already open. Otherwise the result fails, no
+   * later than the timeout of the transport, with a {@link TransportException} whose message
+   * contains the address.
    */
   CompletionStage<PeerId> dial(PeerAddress address);
 
-  /** Returns how peers under a topic are found by this transport's own means, if it has any. */
+  /** Returns the built-in peer discovery of this transport, if it has one. */
   default Optional<PeerDiscovery> discovery() {
     return Optional.empty();
   }
 
-  /** Returns how short messages reach everybody under a topic, if this transport carries them. */
+  /**
+   * Returns the broadcaster for short messages to the subscribers of a topic, if this transport has
+   * one.
+   */
   default Optional<Broadcaster> broadcaster() {
     return Optional.empty();
   }
 
-  /** Closes all connections and stops listening; repeating does nothing. */
+  /** Closes all connections and stops listening. The method is idempotent. */
   @Override
   void close();
 }

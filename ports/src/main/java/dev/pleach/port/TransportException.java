@@ -1,15 +1,17 @@
 package dev.pleach.port;
 
-/** A peer cannot be reached, or an address cannot be used; the message names the address. */
+/**
+ * Thrown if a peer is unreachable or an address cannot be used. The message contains the address.
+ */
 public class TransportException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what failed. */
+  /** Creates an exception with a message that describes the failure. */
   public TransportException(String message) {
     super(message);
   }
 
-  /** Says what failed, and why. */
+  /** Creates an exception with a message that describes the failure, and a cause. */
   public TransportException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,18 +1,22 @@
 package dev.pleach.port;
 
-/** Is told of new connections. Calls may come from any thread, for several connections at once. */
+/**
+ * Receives the new connections of a transport. Calls may come from any thread, and concurrently for
+ * different connections.
+ */
 public interface TransportListener {
   /**
-   * Takes over a connection whose other end is proven.
+   * Takes ownership of a connection to an authenticated peer.
    *
-   * @return who is told of its frames
+   * @return the listener that receives the frames of the connection
    */
   ConnectionListener connected(Connection connection);
 
   /**
-   * The device has come to another network, where peers may answer that did not on the last one:
-   * who waits before dialling them again need not wait any longer. Connections that the change has
-   * cut were reported as closed before. Not every transport notices.
+   * Reports that the device has switched to another network, where previously unreachable peers may
+   * be reachable. A listener that is waiting to redial them can redial immediately. Connections
+   * that the switch has broken were already reported as closed. Not every transport detects network
+   * changes.
    */
   default void networkChanged() {}
 }

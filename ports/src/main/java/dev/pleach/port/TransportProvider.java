@@ -3,29 +3,31 @@ package dev.pleach.port;
 import dev.pleach.dag.SigningKey;
 import java.util.List;
 
-/** Makes transports of one kind. */
+/** Creates transports of one kind. */
 public non-sealed interface TransportProvider extends Provider {
-  /** Returns true if an address is written in this transport's form, so that it is for it. */
+  /** Returns true if the address is in the format of this provider's transport. */
   boolean hasForm(PeerAddress address);
 
   /**
-   * Makes a transport, which does nothing until it is started.
+   * Creates a transport, which does nothing until it is started.
    *
-   * @throws IllegalArgumentException if a setting or an address cannot be used; the message names
+   * @throws IllegalArgumentException if a setting or an address is invalid; the message identifies
    *     it
-   * @throws TransportException if the machine lacks what it needs; the message names that
+   * @throws TransportException if the machine lacks a requirement of the transport; the message
+   *     identifies the requirement
    */
   Transport create(Setup setup);
 
   /**
-   * What every transport is made of.
+   * The parameters for creating a transport.
    *
-   * @param identity our peer key; its public half is our {@link PeerId}
-   * @param listen where peers can dial, in the transport's own form; empty to dial only
-   * @param agent what we say we are, such as {@code pleach/0.1.0}
-   * @param entropy unpredictable bytes
-   * @param ticker elapsed time
-   * @param settings the provider documents which it knows
+   * @param identity the local peer key, whose public key is the local {@link PeerId}
+   * @param listen the addresses to listen on, in the format of the transport, or an empty list to
+   *     only dial
+   * @param agent the agent string that is sent to peers, such as {@code pleach/0.1.0}
+   * @param entropy the source of random bytes
+   * @param ticker the monotonic clock
+   * @param settings the settings, which each provider documents
    */
   record Setup(
       SigningKey identity,

@@ -1,15 +1,15 @@
 package dev.pleach.port;
 
 /**
- * Tells the time of day. It is for people, and decides which of two values shows that were written
- * apart; nothing is lost where it is wrong.
+ * Supplies the wall-clock time. The time is displayed to users, and decides which of two
+ * concurrently written values wins. A wrong clock causes no data loss.
  */
 @FunctionalInterface
 public interface WallClock {
-  /** Returns milliseconds since 1970-01-01T00:00Z; may jump either way. */
+  /** Returns the milliseconds since 1970-01-01T00:00Z. The value may jump forward or backward. */
   long millis();
 
-  /** Returns the machine's time of day. */
+  /** Returns the wall clock of the system. */
   static WallClock system() {
     return System::currentTimeMillis;
   }

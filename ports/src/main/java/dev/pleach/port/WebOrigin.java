@@ -5,13 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a web page comes from: scheme, host and port of its address (RFC 6454), as browsers send
- * them in the header {@code Origin}.
+ * The origin of a web page, which consists of the scheme, host and port of its address (RFC 6454),
+ * as browsers send it in the {@code Origin} header.
  *
- * @param text made from the address of any page of the origin, such as {@code
- *     https://Example.org:443/page}, and then in the form of browsers, {@code https://example.org};
- *     or {@code *} for all origins, or {@code null} for pages to which browsers give none: those
- *     from files, but also frames that any page may show
+ * @param text the address of any page of the origin, such as {@code https://Example.org:443/page},
+ *     which is normalized to the form that browsers send, {@code https://example.org}. The value
+ *     {@code *} matches all origins. The string {@code null} matches pages that have no origin,
+ *     which include pages loaded from files, but also frames that any page can embed.
  */
 public record WebOrigin(String text) {
   private static final Pattern ADDRESS =
@@ -19,10 +19,10 @@ public record WebOrigin(String text) {
           "([a-z][a-z0-9+.-]*)://([a-z0-9._-]+|\\[[0-9a-f:.]+])(?::([0-9]{1,5}))?(?:[/?#].*)?");
 
   /**
-   * Checks the address and reduces it to the origin.
+   * Validates the address and reduces it to the origin.
    *
-   * @throws IllegalArgumentException if it does not tell one origin; the message names it and what
-   *     to write
+   * @throws IllegalArgumentException if the address does not identify one origin; the message
+   *     contains the address and a suggested correction
    */
   public WebOrigin {
     text = originOf(text);
@@ -58,17 +58,18 @@ public record WebOrigin(String text) {
     if (ADDRESS.matcher("https://" + address).matches()) {
       return "'https://" + address + "' or 'http://" + address + "'";
     }
-    // The JDK's IDN follows an older standard than browsers, and makes other names of some.
+    // The IDN class of the JDK follows an older standard than browsers and converts some names
+    // differently.
     return address.chars().allMatch(letter -> letter < 128)
         ? "one, such as 'https://example.org', or '*' for all"
         : "the name in ASCII, as browsers do: 'xn--...'";
   }
 
   private static IllegalArgumentException wrong(String address, String remedy) {
-    return new IllegalArgumentException("'" + address + "' is no web origin: write " + remedy);
+    return new IllegalArgumentException("'" + address + "' is not a web origin: write " + remedy);
   }
 
-  /** Returns true if a page is of this origin, by the {@code Origin} that its browser has sent. */
+  /** Returns true if this origin matches the {@code Origin} header that a browser has sent. */
   public boolean includes(String sent) {
     return text.equals("*") || text.equals(sent.startsWith("file:") ? "null" : sent);
   }

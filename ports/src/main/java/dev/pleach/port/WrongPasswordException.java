@@ -1,10 +1,13 @@
 package dev.pleach.port;
 
-/** The password is not the one that what is stored was encrypted under. Nothing was changed. */
+/**
+ * Thrown if a password differs from the password with which the stored data was encrypted. No data
+ * was changed.
+ */
 public final class WrongPasswordException extends StoreException {
   private static final long serialVersionUID = 1;
 
-  /** Names what it does not open. */
+  /** Creates an exception whose message identifies the data that the password does not decrypt. */
   public WrongPasswordException(String message) {
     super(message);
   }

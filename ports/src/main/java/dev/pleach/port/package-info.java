@@ -1,2 +1,5 @@
-/** What the outside must provide: stores, transports, clocks, entropy, keys. */
+/**
+ * Defines the ports, which are the interfaces that the environment must implement: stores,
+ * transports, clocks, entropy and keys.
+ */
 package dev.pleach.port;

@@ -8,6 +8,7 @@ import dev.pleach.dag.block.Frontier;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the argument validation of {@link Batch} and {@link StateRecord}. */
 class BatchTest {
   @Test
   void twoMovesOfOneDocument_areRefused() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** Tests the lookups and error messages of {@link Settings} and {@link Provider#named}. */
 class SettingsTest {
   private final Settings settings = Settings.NONE.with("size", "12").with("place", "here");
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the normalization, validation and matching of {@link WebOrigin}. */
 class WebOriginTest {
   @ParameterizedTest
   @ValueSource(
@@ -65,7 +66,7 @@ class WebOriginTest {
   void whatTellsNoOrigin_isNamed_withWhatToWrite(String address, String remedy) {
     assertThatThrownBy(() -> new WebOrigin(address))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("'" + address + "' is no web origin: write ")
+        .hasMessageStartingWith("'" + address + "' is not a web origin: write ")
         .hasMessageContaining(remedy);
   }
 
