@@ -6,9 +6,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads on which an adapter calls its listeners: few, made when there is work and ended when
- * there is none, and all of them gone when {@link #close} returns. Tasks are run in no promised
- * order; a {@link Lane} over this executor gives one.
+ * A small thread pool on which an adapter calls its listeners. Threads are created on demand, exit
+ * when they are idle, and have all terminated when {@link #close} returns. Tasks run in no
+ * guaranteed order. Use a {@link Lane} on top of this executor to run tasks serially.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
   private static final int THREADS_MAX = 4;
@@ -19,9 +19,9 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   private final ThreadPoolExecutor pool;
 
   /**
-   * As many threads as the machine has processors, but two at least and four at most.
+   * Creates a pool with one thread per processor, but at least two and at most four threads.
    *
-   * @param name what the threads are called, with a number behind it
+   * @param name the prefix of the thread names, to which a number is appended
    */
   public CallbackThreads(String name) {
     int size = Math.min(THREADS_MAX, Math.max(2, Runtime.getRuntime().availableProcessors()));
@@ -35,7 +35,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   /**
    * Runs a task on one of the threads.
    *
-   * @throws java.util.concurrent.RejectedExecutionException after {@link #close}
+   * @throws java.util.concurrent.RejectedExecutionException if called after {@link #close}
    */
   @Override
   public void execute(Runnable task) {
@@ -43,9 +43,9 @@ public final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs what was handed in before and waits, up to {@value #CLOSE_SECONDS_MAX} seconds for each,
-   * until the threads have ended; a thread of this pool that calls it does not wait for itself. An
-   * interrupt ends the waiting and stays set.
+   * Runs the tasks that were already submitted, and waits up to {@value #CLOSE_SECONDS_MAX} seconds
+   * for each thread to terminate. A thread of this pool that calls this method does not wait for
+   * itself. An interrupt ends the wait, and the interrupt flag stays set.
    */
   @Override
   public void close() {

@@ -4,11 +4,12 @@ import dev.pleach.port.Ticker;
 import java.util.function.Consumer;
 
 /**
- * One line for each fault of a stranger, but never more than so many a second: the log is as easy
- * to flood as anything else. What was left out is counted in the next line.
+ * A rate-limited log for the faults of untrusted peers, which could otherwise flood the log. Each
+ * fault produces one line, up to a maximum number of lines per second. The next line that is
+ * written reports how many lines were suppressed. Thread-safe.
  */
 public final class FaultLog {
-  /** Lines written in any one second. */
+  /** The maximum number of lines that are written in one second. */
   public static final int LINES_PER_SECOND_MAX = 20;
 
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -19,14 +20,17 @@ public final class FaultLog {
   private int lines;
   private long leftOut;
 
-  /** Writes to the sink, on the threads that say something; the clock is read at each line. */
+  /**
+   * Creates a log that writes to the sink on the threads that call {@link #say}. The ticker is read
+   * for each line.
+   */
   public FaultLog(Ticker ticker, Consumer<String> sink) {
     this.ticker = ticker;
     this.sink = sink;
     this.windowNanos = ticker.nanos();
   }
 
-  /** Writes the line, or counts it as left out. Any thread may call. */
+  /** Writes the line, or counts it as suppressed if the rate limit is reached. */
   public void say(String line) {
     long left;
     synchronized (this) {
@@ -42,7 +46,7 @@ public final class FaultLog {
       left = leftOut;
       leftOut = 0;
     }
-    String words = line.replaceAll("\\p{Cntrl}", " "); // a stranger's may be among them
+    String words = line.replaceAll("\\p{Cntrl}", " "); // the line may contain untrusted input
     sink.accept(left == 0 ? words : words + " (" + left + " lines left out before)");
   }
 }

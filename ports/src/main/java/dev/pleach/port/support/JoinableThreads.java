@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes daemon threads and can wait for their end. An executor's own {@code awaitTermination}
- * returns while its last thread is still on its way out, so a {@code close} that promises to leave
- * no thread behind must join them.
+ * Creates daemon threads and can wait for them to terminate. The {@code awaitTermination} method of
+ * an executor returns while its last thread is still exiting, so a {@code close} method that
+ * guarantees to leave no thread running must join the threads.
  */
 public final class JoinableThreads implements ThreadFactory {
   private final String name;
@@ -17,9 +17,9 @@ public final class JoinableThreads implements ThreadFactory {
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
   /**
-   * A factory of threads.
+   * Creates a thread factory.
    *
-   * @param name what they are called, with a number behind it
+   * @param name the prefix of the thread names, to which a number is appended
    */
   public JoinableThreads(String name) {
     this.name = name;
@@ -35,10 +35,11 @@ public final class JoinableThreads implements ThreadFactory {
   }
 
   /**
-   * Waits until every thread made so far and started has ended; a thread of this factory that calls
-   * it does not wait for itself. An interrupt ends the waiting and stays set.
+   * Waits until all threads that were created and started so far have terminated. A thread of this
+   * factory that calls this method does not wait for itself. An interrupt ends the wait, and the
+   * interrupt flag stays set.
    *
-   * @param secondsMax how long at most to wait for each thread
+   * @param secondsMax the maximum time to wait for each thread
    */
   public void join(int secondsMax) {
     try {

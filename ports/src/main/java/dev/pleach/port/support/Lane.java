@@ -8,13 +8,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time in the order given, on the threads of an executor; the calls that a
- * transport makes to the listener of one connection, say. Any thread may hand in tasks.
+ * A serial executor, which runs tasks one at a time, in submission order, on the threads of another
+ * executor. For example, a transport uses one instance for the calls to the listener of each
+ * connection. Thread-safe.
  *
- * <p>A lane gives its thread back after {@value #TASKS_PER_TURN_MAX} tasks, so that busy lanes
- * share the threads fairly. When the executor has ended, the thread that hands in a task runs it:
- * every listener hears its end. What a task throws goes to the consumer of failures and the lane
- * goes on.
+ * <p>An instance releases its thread after {@value #TASKS_PER_TURN_MAX} tasks, so that busy
+ * instances share the threads fairly. After the underlying executor has shut down, the submitting
+ * thread runs the task, so that every listener still receives its close notification. If a task
+ * throws an exception, the exception is passed to the failure handler and later tasks still run.
  */
 public final class Lane {
   static final int TASKS_PER_TURN_MAX = 64;
@@ -24,13 +25,16 @@ public final class Lane {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
 
-  /** A lane over an executor, which the caller owns. */
+  /** Creates a serial executor on top of an executor that the caller owns. */
   public Lane(Executor executor, Consumer<Throwable> failures) {
     this.executor = executor;
     this.failures = failures;
   }
 
-  /** Runs the task after all those handed in before; returns at once but for an ended executor. */
+  /**
+   * Runs the task after all previously submitted tasks. Returns immediately unless the underlying
+   * executor has shut down.
+   */
   public void run(Runnable task) {
     synchronized (tasks) {
       tasks.add(task);

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads what servers answer: neither a connection that was lost while a laptop slept nor an answer
- * without end holds a thread or fills the memory. The time limits of the JDK's clients end where a
- * body begins.
+ * Reads the response of a server with limits on size and time. The limits prevent a connection that
+ * was lost while a laptop slept from blocking a thread, and an endless response from filling the
+ * memory. The timeouts of the JDK's clients do not apply to the response body.
  */
 public final class LimitedReads {
   private LimitedReads() {}
@@ -17,9 +17,9 @@ public final class LimitedReads {
   /**
    * Reads a stream to its end and closes it.
    *
-   * @param bytesMax what is longer is cut off there
-   * @param timeout after which the stream is closed
-   * @throws IOException if it cannot be read, or not in this time
+   * @param bytesMax the length at which a longer stream is truncated
+   * @param timeout the time after which the stream is closed
+   * @throws IOException if the stream cannot be read, or does not end within the timeout
    */
   public static byte[] read(InputStream in, int bytesMax, Duration timeout) throws IOException {
     CompletableFuture<Void> end = new CompletableFuture<>();
@@ -37,7 +37,7 @@ public final class LimitedReads {
       end.complete(null);
     }
     if (isLate.join()) {
-      throw new IOException("the answer had no end within " + timeout.toSeconds() + " s");
+      throw new IOException("the response did not end within " + timeout.toSeconds() + " s");
     }
     return bytes;
   }
@@ -46,7 +46,7 @@ public final class LimitedReads {
     try {
       in.close();
     } catch (IOException e) {
-      return; // nothing more is read from it
+      return; // the stream is no longer needed
     }
   }
 }

@@ -8,9 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The frames that a connection has taken and not sent yet, with the rule of {@link
- * Connection#send}: from a first bound on the sender is to wait, and who does not is cut off at a
- * second one. Any thread may add frames; one at a time takes them out.
+ * Buffers the frames that a connection has accepted but not yet sent, and implements the flow
+ * control of {@link Connection#send}. At the high-water mark, the sender is asked to wait. If the
+ * sender continues and exceeds the maximum, the connection is closed. Any thread may add frames,
+ * but only one thread at a time may remove them.
  */
 public final class SendQueue {
   private final Connection connection;
@@ -23,12 +24,15 @@ public final class SendQueue {
   private volatile boolean hasEnded;
 
   /**
-   * The queue of a connection.
+   * Creates the queue of a connection.
    *
-   * @param connection says how long frames may be, and is closed at the second bound
-   * @param frameCost what a frame counts besides its length, in bytes
-   * @param bytesHigh the first bound; once half of it is left the sender may go on
-   * @param bytesMax the second bound
+   * @param connection the connection, which defines the maximum frame length and is closed if the
+   *     queue exceeds {@code bytesMax}
+   * @param frameCost the overhead, in bytes, that is counted for each frame in addition to its
+   *     length
+   * @param bytesHigh the high-water mark; the sender may continue once the queue has shrunk to half
+   *     of it
+   * @param bytesMax the maximum size of the queue
    */
   public SendQueue(Connection connection, int frameCost, int bytesHigh, int bytesMax) {
     this.connection = connection;
@@ -38,9 +42,10 @@ public final class SendQueue {
   }
 
   /**
-   * Does what {@link Connection#send} promises.
+   * Queues a frame according to the contract of {@link Connection#send}.
    *
-   * @param sending sends what may be sent, or has another thread do so; runs once the frame is here
+   * @param sending runs after the frame is queued, and sends the frames that can be sent or
+   *     triggers another thread to do so
    */
   public boolean send(byte[] frame, Runnable sending) {
     if (frame.length == 0 || frame.length > connection.frameBytesMax()) {
@@ -68,7 +73,10 @@ public final class SendQueue {
     return (long) frame.length + frameCost;
   }
 
-  /** Takes the next frame out, unless there is none or it costs more. */
+  /**
+   * Removes and returns the next frame. Returns an empty optional if the queue is empty or the cost
+   * of the frame exceeds {@code costMax}.
+   */
   public Optional<byte[]> next(long costMax) {
     byte[] frame = frames.peek();
     if (frame == null || cost(frame) > costMax) {
@@ -80,14 +88,15 @@ public final class SendQueue {
   }
 
   /**
-   * Returns true if the sender was to wait and need not any longer: then the listener is to hear
-   * {@link dev.pleach.port.ConnectionListener#writable}. It is told once.
+   * Returns true if the sender was blocked and may now continue. The caller must then call {@link
+   * dev.pleach.port.ConnectionListener#writable}. The method returns true only once each time the
+   * sender was blocked.
    */
   public boolean isWritableAgain() {
     return bytes.get() <= bytesHigh / 2 && isBlocked.compareAndSet(true, false);
   }
 
-  /** Drops all frames, and those that are still to come. */
+  /** Discards all queued frames and all frames that are added later. */
   public void end() {
     hasEnded = true;
     frames.clear();

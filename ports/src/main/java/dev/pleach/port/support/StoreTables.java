@@ -20,11 +20,10 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Reads heads, index rows and states where a store has them as records, ordered by their keys as
- * unsigned bytes:
+ * Reads heads, index rows and state records from a key-value store whose records are sorted by key
+ * as unsigned bytes. The records have the following layout:
  *
- * <table>
- * <caption>Records</caption>
+ * <table> <caption>Records</caption>
  * <tr><th>table</th><th>key</th><th>value</th></tr>
  * <tr><td>heads</td><td>document id</td><td>digests of the heads, ascending, 32 bytes each, at
  * least one</td></tr>
@@ -32,7 +31,7 @@ import java.util.function.Supplier;
  * <tr><td>states</td><td>name, UTF-8</td><td>value</td></tr>
  * </table>
  *
- * @param <T> names a table
+ * @param <T> the type that identifies a table
  */
 public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
   private static final int ID_BYTES = 32;
@@ -44,17 +43,18 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
   private final T states;
 
   /**
-   * Finds records. In every method {@code what} names one in the exception if it cannot be read.
+   * Reads raw records from the tables. In every method, {@code description} supplies the
+   * description of a record for the exception that is thrown if the record cannot be read.
    *
-   * @param <T> names a table
+   * @param <T> the type that identifies a table
    */
   public interface Records<T> {
-    /** Returns a value, or empty. */
+    /** Returns the value of a record, or an empty optional if the record does not exist. */
     Optional<byte[]> get(T table, byte[] key, Supplier<String> what);
 
     /**
-     * Visits the records of one moment whose keys begin with a prefix and are not less than {@code
-     * from}, in ascending order, until the visitor returns false.
+     * Visits the records of a consistent snapshot whose keys begin with {@code prefix} and are not
+     * less than {@code from}, in ascending order, until the visitor returns false.
      */
     void scan(
         T table,
@@ -64,9 +64,9 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         BiPredicate<byte[], byte[]> visitor);
 
     /**
-     * Visits the records of one moment whose keys are less than {@code before}, in descending
-     * order, until the visitor returns false or one does not begin with the prefix, which {@code
-     * before} does.
+     * Visits the records of a consistent snapshot whose keys are less than {@code before}, in
+     * descending order, until the visitor returns false or a key does not begin with {@code
+     * prefix}. {@code before} must begin with the prefix.
      */
     void scanDown(
         T table,
@@ -76,7 +76,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         BiPredicate<byte[], byte[]> visitor);
   }
 
-  /** Reads in three tables. */
+  /** Creates a reader for the three given tables. */
   public StoreTables(Records<T> records, T heads, T indexes, T states) {
     this.records = records;
     this.heads = heads;
@@ -113,9 +113,9 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
   }
 
   /**
-   * Returns the heads that a value holds.
+   * Decodes the heads from the value of a record.
    *
-   * @throws CorruptDataException if it holds none
+   * @throws CorruptDataException if the value is not a valid list of heads
    */
   public static Frontier heads(DocumentId document, byte[] value) {
     if (value.length == 0 || value.length % ID_BYTES != 0) {
@@ -133,12 +133,12 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
   }
 
   private static String damaged(DocumentId document) {
-    return "the heads of document " + document.hex() + " are damaged: ";
+    return "the heads of document " + document.hex() + " are corrupt: ";
   }
 
   // ---- indexes
 
-  /** Returns the key under which a row lies. */
+  /** Returns the key under which an index row is stored. */
   public static byte[] indexKey(String index, byte[] key) {
     byte[] name = index.getBytes(StandardCharsets.US_ASCII);
     byte[] full = Arrays.copyOf(name, name.length + 1 + key.length);
@@ -193,7 +193,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
 
   // ---- states
 
-  /** Returns the key under which a state lies. */
+  /** Returns the key under which a state record is stored. */
   public static byte[] stateKey(String name) {
     return name.getBytes(StandardCharsets.UTF_8);
   }
@@ -217,20 +217,20 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         });
   }
 
-  // ---- blocks, which each store keeps in a form of its own
+  // ---- blocks, which each store saves in its own format
 
   /**
-   * Returns a block whose hash is checked.
+   * Decodes a block and verifies its hash.
    *
-   * @throws CorruptDataException if the bytes are not those of the block of that name
+   * @throws CorruptDataException if the bytes are not the block with the given CID
    */
   public static Block block(Cid cid, byte[] bytes) {
     Decoded<Block> decoded = Block.decode(bytes);
     if (decoded instanceof Decoded.Ok<Block> ok && ok.get().cid().equals(cid)) {
       return ok.get();
     }
-    String why = decoded.refusal().orElse("its bytes hash to another name");
+    String why = decoded.refusal().orElse("its bytes hash to a different CID");
     throw new CorruptDataException(
-        "block " + cid + " is damaged: " + why + "; it must be fetched again from a peer");
+        "block " + cid + " is corrupt: " + why + "; it must be fetched again from a peer");
   }
 }

@@ -1,6 +1,7 @@
 /**
- * What writers of an adapter need again and again: calls in order on bounded threads that are gone
- * when {@code close} returns, a queue that slows senders down, a log that strangers cannot flood,
- * and answers that end. No port asks for any of it.
+ * Provides optional utilities for adapter authors: serial execution on bounded thread pools that
+ * have terminated when {@code close} returns, a send queue with back-pressure, a rate-limited log
+ * that untrusted peers cannot flood, and reads with size and time limits. No port requires these
+ * classes.
  */
 package dev.pleach.port.support;

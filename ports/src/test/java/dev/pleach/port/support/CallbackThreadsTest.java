@@ -11,10 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
+/** Tests the shutdown of {@link CallbackThreads}. */
 class CallbackThreadsTest {
   private final Set<Thread> seen = ConcurrentHashMap.newKeySet();
 
-  /** Many times: a thread that is only on its way out is seen by few of them. */
+  /** The test is repeated because only a few runs would observe a thread that is still exiting. */
   @RepeatedTest(200)
   void close_leavesNoThread() {
     try (CallbackThreads threads = new CallbackThreads("callback-test")) {

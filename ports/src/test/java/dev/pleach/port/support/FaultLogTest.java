@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests the rate limit and the sanitizing of {@link FaultLog}. */
 class FaultLogTest {
   @Test
   void say_upTo20ASecond_andTheRestIsCounted() {
@@ -22,7 +23,7 @@ class FaultLogTest {
     assertThat(lines.get(20)).isEqualTo("next (5 lines left out before)");
   }
 
-  /** Strangers' words stand in it: nobody else's lines can be forged with them. */
+  /** A line may contain untrusted input, which must not be able to forge other log lines. */
   @Test
   void say_whatStrangersSay_staysOneLine() {
     List<String> lines = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the ordering, fairness and failure handling of the serial executor {@link Lane}. */
 class LaneTest {
   private final Queue<Runnable> executor = new ArrayDeque<>();
   private final List<Integer> ran = new ArrayList<>();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the flow control of {@link SendQueue}. */
 class SendQueueTest {
   private static final int FRAME_COST = 10;
 
@@ -17,7 +18,7 @@ class SendQueueTest {
   private final SendQueue queue = new SendQueue(new Closed(), FRAME_COST, 100, 200);
   private int sendings;
 
-  /** A connection that says why it was closed. */
+  /** A fake connection that records the reasons with which it is closed. */
   private final class Closed implements Connection {
     @Override
     public PeerId remote() {
