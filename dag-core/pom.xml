@@ -12,11 +12,11 @@
 
   <artifactId>pleach-dag-core</artifactId>
   <name>Pleach dag-core</name>
-  <description>Values and pure functions of the update graph: ids, blocks, frontiers, strict DAG-CBOR, walks, signatures, head exchange without I/O.</description>
+  <description>Value types and pure functions of the block graph: ids, blocks, frontiers, strict DAG-CBOR, graph traversal, signatures, and the head exchange protocol without I/O.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>
-    <!-- while it is built all others wait: its classes take both processors -->
+    <!-- All other modules wait for this one, so its test classes use both processors. -->
     <pleach.test.forks>2</pleach.test.forks>
     <pleach.coverage.includes>dev.pleach.dag.*</pleach.coverage.includes>
   </properties>
@@ -43,7 +43,7 @@
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
           <configuration>
-            <!-- What decides over strangers' bytes. Left out: tests that run long by design. -->
+            <!-- The code that validates untrusted bytes. Deliberately slow tests are excluded. -->
             <targetClasses combine.self="override">
               <param>dev.pleach.dag.codec.*</param>
               <param>dev.pleach.dag.block.*</param>
@@ -55,7 +55,7 @@
               <param>dev.pleach.dag.walk.*</param>
             </targetTests>
             <excludedTestClasses>
-              <param>dev.pleach.dag.walk.Scale*</param>
+              <param>dev.pleach.dag.walk.*Scale*</param>
               <param>dev.pleach.dag.codec.CborLimitsTest</param>
               <param>dev.pleach.dag.codec.DagCborPropertiesTest</param>
             </excludedTestClasses>

@@ -1,11 +1,11 @@
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Values and pure functions of the update graph: ids, blocks, frontiers, strict DAG-CBOR, walks,
- * signatures, head exchange without I/O.
+ * Provides the value types and pure functions of the block graph: ids, blocks, frontiers, strict
+ * DAG-CBOR, graph traversal, signatures, and the head exchange protocol without I/O.
  */
 @NullMarked
-@SuppressWarnings("module") // crdt is compiled later
+@SuppressWarnings("module") // the crdt module is compiled later
 module dev.pleach.dag {
   requires static transitive org.jspecify;
   requires com.fasterxml.jackson.core;

@@ -1,10 +1,10 @@
 package dev.pleach.dag;
 
 /**
- * One device's author key (Ed25519 public key, 32 bytes): who signs blocks. It writes one chain per
- * document.
+ * The Ed25519 public key (32 bytes) with which one device signs its blocks. An author writes one
+ * chain of blocks per document.
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class AuthorId extends Id32<AuthorId> implements Comparable<AuthorId> {
   private AuthorId(byte[] bytes) {
@@ -12,24 +12,24 @@ public final class AuthorId extends Id32<AuthorId> implements Comparable<AuthorI
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates an author id from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static AuthorId of(byte[] bytes) {
     return new AuthorId(bytes);
   }
 
   /**
-   * Reads the text that {@link #hex()} prints.
+   * Parses the string that {@link #hex()} returns.
    *
-   * @throws IllegalArgumentException if it is not 64 lower-case hexadecimal digits
+   * @throws IllegalArgumentException if the string is not 64 lower-case hexadecimal digits
    */
   public static AuthorId parse(String hex) {
     return new AuthorId(parseHex("AuthorId", hex));
   }
 
-  /** Names the author that signs with this key. */
+  /** Returns the id of the author that signs with this key. */
   public static AuthorId of(PublicKey key) {
     return new AuthorId(key.raw());
   }

@@ -4,7 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Big-endian reads, copies and joins of byte arrays. */
+/** Reads big-endian numbers from byte arrays, and copies and concatenates byte arrays. */
 final class Bytes {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -22,9 +22,10 @@ final class Bytes {
   }
 
   /**
-   * Returns a copy, made by a loop on purpose. The C2 compiler of Java 17 reads wrong bytes from a
-   * copy that System.arraycopy, clone or copyOf made of an Arrays.copyOfRange, where it finds that
-   * neither array leaves the method; {@code X.of(Arrays.copyOfRange(…))} is just that.
+   * Returns a copy of the array, deliberately made with a loop. The C2 compiler of Java 17 reads
+   * wrong bytes from a copy that System.arraycopy, clone or copyOf made of the result of
+   * Arrays.copyOfRange, if the compiler finds that neither array escapes the method. {@code
+   * X.of(Arrays.copyOfRange(…))} is exactly that pattern.
    */
   static byte[] copy(byte[] bytes) {
     byte[] copy = new byte[bytes.length];

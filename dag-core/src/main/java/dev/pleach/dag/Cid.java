@@ -4,21 +4,22 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A content identifier: self-describing hash of a block's bytes.
+ * A content identifier (CID): a self-describing hash of the bytes of a block.
  *
- * <p>Any CID of version 0 or 1 can be held and printed, because links of the IPLD data model may
- * name anything. A <em>block of Pleach</em> has one form only, 36 bytes: {@code 01} (version 1),
- * {@code 71} (dag-cbor), {@code 12 20} (sha2-256, 32 bytes), digest; see {@link #isBlock()}.
+ * <p>This class can represent and print any CID of version 0 or 1, because a link in the IPLD data
+ * model can refer to any content. The CID of a <em>Pleach block</em> always has the same form of 36
+ * bytes: {@code 01} (version 1), {@code 71} (dag-cbor), {@code 12 20} (sha2-256, 32 bytes), and the
+ * digest. See {@link #isBlock()}.
  *
- * <p>An immutable value; compares by its bytes, unsigned.
+ * <p>Immutable. Instances are compared by their bytes, unsigned.
  *
  * @see <a href="https://github.com/multiformats/cid">CID specification</a>
  */
 public final class Cid implements Comparable<Cid> {
-  /** Length of a block's CID. */
+  /** The length of the CID of a block, in bytes. */
   public static final int BLOCK_BYTES = 36;
 
-  /** Longest CID that is read: room for a digest of 128 bytes. */
+  /** The maximum length of an accepted CID, in bytes. The limit allows a digest of 128 bytes. */
   public static final int BYTES_MAX = 160;
 
   private static final int DAG_CBOR = 0x71;
@@ -31,17 +32,17 @@ public final class Cid implements Comparable<Cid> {
     this.bytes = bytes;
   }
 
-  /** Names the block with this digest: version 1, dag-cbor, sha2-256. */
+  /** Returns the CID of the block with this digest: version 1, dag-cbor, sha2-256. */
   public static Cid ofBlock(Digest digest) {
     return v1(DAG_CBOR, digest.raw());
   }
 
-  /** Hashes DAG-CBOR bytes and names them. */
+  /** Hashes DAG-CBOR bytes and returns their CID. */
   public static Cid ofDagCbor(byte[] bytes) {
     return v1(DAG_CBOR, Hashing.sha256(bytes));
   }
 
-  /** Hashes bytes of no particular codec and names them (codec raw, 0x55). */
+  /** Hashes arbitrary bytes and returns their CID with the codec raw (0x55). */
   public static Cid ofRaw(byte[] bytes) {
     return v1(RAW, Hashing.sha256(bytes));
   }
@@ -57,7 +58,7 @@ public final class Cid implements Comparable<Cid> {
   }
 
   /**
-   * Reads the binary form.
+   * Parses the binary form.
    *
    * @throws IllegalArgumentException if the bytes are not exactly one CID
    */
@@ -67,9 +68,9 @@ public final class Cid implements Comparable<Cid> {
   }
 
   /**
-   * Reads the text form: multibase f, b or z, or version 0 ({@code Qm…}).
+   * Parses the string form: multibase f, b or z, or version 0 ({@code Qm…}).
    *
-   * @throws IllegalArgumentException naming what is wrong
+   * @throws IllegalArgumentException if the string is not a CID; the message gives the reason
    */
   public static Cid parse(String text) {
     boolean version0 = text.length() == 46 && text.startsWith("Qm");
@@ -81,12 +82,15 @@ public final class Cid implements Comparable<Cid> {
     return of(bytes);
   }
 
-  /** Returns true for version 1, dag-cbor, sha2-256 with 32 bytes: the only form of our blocks. */
+  /**
+   * Returns true if this CID has the form that all Pleach blocks use: version 1, dag-cbor, and a
+   * sha2-256 digest of 32 bytes.
+   */
   public boolean isBlock() {
     return hasPrefix(DAG_CBOR);
   }
 
-  /** Returns true for version 1, raw, sha2-256 with 32 bytes. */
+  /** Returns true if this CID has version 1, the codec raw, and a sha2-256 digest of 32 bytes. */
   public boolean isRawSha256() {
     return hasPrefix(RAW);
   }
@@ -106,23 +110,26 @@ public final class Cid implements Comparable<Cid> {
    */
   public Digest digest() {
     if (!isBlock() && !isRawSha256()) {
-      throw new IllegalStateException("no dag-cbor or raw CID with sha2-256: " + this);
+      throw new IllegalStateException("not a dag-cbor or raw CID with sha2-256: " + this);
     }
     return Digest.of(Arrays.copyOfRange(bytes, 4, BLOCK_BYTES));
   }
 
-  /** Returns a fresh copy of the binary form. */
+  /** Returns a copy of the binary form. */
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /** Returns base32 with its prefix ({@code b…}); version 0 stays base58btc without one. */
+  /**
+   * Returns the CID in base32 with the multibase prefix ({@code b…}). A CID of version 0 is
+   * returned in base58btc without a prefix.
+   */
   @Override
   public String toString() {
     return isVersion0() ? Multibase.base58(bytes) : "b" + Multibase.base32(bytes);
   }
 
-  /** Returns base58btc, with its prefix {@code z} unless the version is 0. */
+  /** Returns the CID in base58btc, with the multibase prefix {@code z} unless the version is 0. */
   public String toBase58() {
     return isVersion0() ? Multibase.base58(bytes) : "z" + Multibase.base58(bytes);
   }

@@ -1,6 +1,9 @@
 package dev.pleach.dag;
 
-/** Checks the binary layout of a CID: version, codec, multihash; all numbers minimal uvarints. */
+/**
+ * Validates the binary layout of a CID: version, codec and multihash. All numbers must be minimally
+ * encoded uvarints.
+ */
 final class CidBytes {
   private static final int VARINT_BYTES_MAX = 9;
 
@@ -14,7 +17,7 @@ final class CidBytes {
   static void check(byte[] bytes) {
     if (bytes.length > Cid.BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a CID of " + bytes.length + " bytes; at most " + Cid.BYTES_MAX + " are read");
+          "a CID of " + bytes.length + " bytes; at most " + Cid.BYTES_MAX + " are allowed");
     }
     new CidBytes(bytes).check();
   }
@@ -32,7 +35,7 @@ final class CidBytes {
     long length = uvarint();
     if (length != bytes.length - at) {
       throw new IllegalArgumentException(
-          "the CID names a digest of " + length + " bytes and holds " + (bytes.length - at));
+          "the CID declares a digest of " + length + " bytes but contains " + (bytes.length - at));
     }
   }
 
@@ -46,11 +49,12 @@ final class CidBytes {
       value |= (next & 0x7fL) << (7 * i);
       if (next >= 0) {
         if (next == 0 && i > 0) {
-          throw new IllegalArgumentException("the CID holds a number that is not minimal");
+          throw new IllegalArgumentException(
+              "the CID contains a number that is not minimally encoded");
         }
         return value;
       }
     }
-    throw new IllegalArgumentException("the CID holds a number of more than 9 bytes");
+    throw new IllegalArgumentException("the CID contains a number of more than 9 bytes");
   }
 }

@@ -5,16 +5,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A database: 32 bytes. Whoever knows those of an open one, which are random, may read and write,
- * so treat them as a secret. A closed one has members, and its bytes follow from its first entry:
- * whoever knows them may read who is a member, and no more.
+ * The 32-byte identifier of a database.
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>The id of a public database is random. Anyone who knows that id can read and write the
+ * database, so treat the id as a secret. A private database (called "closed" in this API) has
+ * members, and its id is derived from the first entry of its member log. Knowing that id only
+ * allows reading who is a member.
+ *
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class DatabaseId extends Id32<DatabaseId> implements Comparable<DatabaseId> {
   private static final String PREFIX = "pleach1";
 
-  /** The prefix and 33 bytes of 5 bits a character. */
+  /** The length of the prefix plus the length of 33 bytes encoded with 5 bits per character. */
   private static final int ADDRESS_CHARS = 7 + 53;
 
   private static final byte OPEN = 1;
@@ -28,41 +31,45 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
   }
 
   /**
-   * Wraps a copy of the 32 bytes of an open database.
+   * Creates the id of a public database from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static DatabaseId of(byte[] bytes) {
     return new DatabaseId(bytes, false);
   }
 
   /**
-   * Wraps a copy of the 32 bytes of a closed database.
+   * Creates the id of a private database, which has members, from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static DatabaseId closed(byte[] bytes) {
     return new DatabaseId(bytes, true);
   }
 
-  /** Returns true if the database has members; false if whoever knows it may do everything. */
+  /**
+   * Returns true if the database is private, which means that only its members have access. Returns
+   * false if anyone who knows the id has full access.
+   */
   public boolean isClosed() {
     return isClosed;
   }
 
   /**
-   * Returns the address by which others name the database: {@code pleach1} followed by base32
-   * (lower case, no padding) of the byte 01, or 02 of a closed one, and the 32 bytes.
+   * Returns the address that identifies the database to other peers. The address is {@code pleach1}
+   * followed by the base32 encoding (lower case, no padding) of a version byte and the 32 bytes.
+   * The version byte is 01 for a public database and 02 for a private database.
    */
   public String address() {
     return PREFIX + Multibase.base32(Bytes.concat(new byte[] {isClosed ? CLOSED : OPEN}, raw()));
   }
 
   /**
-   * Reads an {@link #address()}.
+   * Parses an {@link #address()}.
    *
-   * @throws IllegalArgumentException saying what is wrong; never with the text, which may be a
-   *     secret with a typing error
+   * @throws IllegalArgumentException if the address is invalid. The message gives the reason but
+   *     never includes the input, which may be a mistyped secret.
    */
   public static DatabaseId parse(String address) {
     if (!address.startsWith(PREFIX)) {
@@ -86,10 +93,11 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
   }
 
   /**
-   * Returns the secret of the collection with this name; the empty name is the catalogue.
+   * Returns the scope secret of the collection with this name. The empty name denotes the
+   * catalogue, the scope that lists the collections.
    *
-   * @throws IllegalArgumentException if the name has an unpaired surrogate: two such names would
-   *     have one secret
+   * @throws IllegalArgumentException if the name has an unpaired surrogate, because two such names
+   *     would have the same secret
    */
   public ScopeSecret scopeSecret(String collection) {
     int ignored = Utf8.encodedLength(collection);
@@ -100,7 +108,7 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
             collection.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Says nothing of the bytes, which are a secret. */
+  /** Returns a constant string that does not reveal the secret bytes. */
   @Override
   public String toString() {
     return "DatabaseId(secret)";

@@ -1,9 +1,9 @@
 package dev.pleach.dag;
 
 /**
- * A SHA-256 digest: the name of a block inside sync messages.
+ * A SHA-256 digest, which identifies a block in sync messages.
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class Digest extends Id32<Digest> implements Comparable<Digest> {
   private Digest(byte[] bytes) {
@@ -11,18 +11,18 @@ public final class Digest extends Id32<Digest> implements Comparable<Digest> {
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates a digest from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static Digest of(byte[] bytes) {
     return new Digest(bytes);
   }
 
   /**
-   * Reads the text that {@link #hex()} prints.
+   * Parses the string that {@link #hex()} returns.
    *
-   * @throws IllegalArgumentException if it is not 64 lower-case hexadecimal digits
+   * @throws IllegalArgumentException if the string is not 64 lower-case hexadecimal digits
    */
   public static Digest parse(String hex) {
     return new Digest(parseHex("Digest", hex));
@@ -33,7 +33,7 @@ public final class Digest extends Id32<Digest> implements Comparable<Digest> {
     return new Digest(Hashing.sha256(bytes));
   }
 
-  /** Returns the HMAC-SHA-256 (RFC 2104) of all parts together, under a key that is not empty. */
+  /** Returns the HMAC-SHA-256 (RFC 2104) of the concatenated parts. The key must not be empty. */
   public static Digest hmacSha256(byte[] key, byte[]... parts) {
     return new Digest(Hashing.hmacSha256(key, parts));
   }

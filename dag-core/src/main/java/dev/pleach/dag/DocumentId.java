@@ -1,9 +1,9 @@
 package dev.pleach.dag;
 
 /**
- * A document's id, itself a SHA-256 output ({@link DocumentName#documentId}).
+ * The identifier of a document, which is a SHA-256 hash (see {@link DocumentName#documentId}).
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class DocumentId extends Id32<DocumentId> implements Comparable<DocumentId> {
   private DocumentId(byte[] bytes) {
@@ -11,18 +11,18 @@ public final class DocumentId extends Id32<DocumentId> implements Comparable<Doc
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates a document id from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static DocumentId of(byte[] bytes) {
     return new DocumentId(bytes);
   }
 
   /**
-   * Reads the text that {@link #hex()} prints.
+   * Parses the string that {@link #hex()} returns.
    *
-   * @throws IllegalArgumentException if it is not 64 lower-case hexadecimal digits
+   * @throws IllegalArgumentException if the string is not 64 lower-case hexadecimal digits
    */
   public static DocumentId parse(String hex) {
     return new DocumentId(parseHex("DocumentId", hex));

@@ -1,15 +1,16 @@
 package dev.pleach.dag;
 
 /**
- * What a document's id is derived from, so that whoever receives a block of an unknown document can
- * check that it belongs to a scope: {@code d = SHA-256("doc1" ++ scopeId ++ root type ++ idHash)}.
+ * The inputs from which a document id is derived. With these inputs, a peer that receives a block
+ * of an unknown document can verify that the document belongs to a scope: {@code d = SHA-256("doc1"
+ * ++ scopeId ++ root type ++ idHash)}.
  *
- * @param scope the scope the document is in
- * @param rootType type of container 0, one byte (docs/SPEC.md lists them)
- * @param idHash keyed hash of the document's {@code _id} ({@link ScopeSecret#idHash})
+ * @param scope the scope that contains the document
+ * @param rootType the type of container 0, one byte (docs/SPEC.md lists the types)
+ * @param idHash the keyed hash of the document's {@code _id} ({@link ScopeSecret#idHash})
  */
 public record DocumentName(ScopeId scope, int rootType, Digest idHash) {
-  /** Checks the root type. */
+  /** Checks that the root type fits in one byte. */
   public DocumentName {
     if (rootType < 0 || rootType > 255) {
       throw new IllegalArgumentException("a root type is one byte, got " + rootType);

@@ -7,41 +7,52 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Keys of which many signatures are checked, as when a peer's documents come in: a check takes less
- * than half the time with {@link PointMultiples} of the key.
+ * Speeds up signature verification for frequently used keys, for example while the documents of one
+ * peer are received. With the precomputed {@link PointMultiples} of a key, a verification takes
+ * less than half the time.
  *
- * <p>They give R = [S]B - [k]A, and a signature that holds exactly these bytes meets the rule of
- * {@link StrictEd25519}: they are the canonical encoding of a point in the subgroup of prime order,
- * where only the neutral one is of small order. Nothing is said of any other signature, so verdicts
- * are the same with multiples and without.
+ * <p>The multiples are used to compute R = [S]B - [k]A. A signature that contains exactly these
+ * bytes satisfies the rule of {@link StrictEd25519}: the bytes are the canonical encoding of a
+ * point in the prime-order subgroup, where only the neutral point has small order. This class
+ * decides nothing about any other signature, so the verification result is the same with and
+ * without the multiples.
  */
 final class FrequentKeys {
-  /** Multiples cost as much as so many checks. */
+  /** The number of verifications that cost as much as computing the multiples of one key. */
   private static final int CHECKS_FIRST = 5;
 
-  /** Where keys must push each other out, making multiples adds a tenth at most. */
+  /**
+   * The threshold when the cache is full and keys evict each other. With this threshold, computing
+   * multiples adds at most 10% to the cost.
+   */
   private static final int CHECKS_WHEN_FULL = 50;
 
-  /** Those of a key take 42 KB. */
+  /** The maximum number of cached keys. The multiples of one key take 42 KB. */
   private static final int KEYS_MAX = 128;
 
   private static final int COUNTED_MAX = 10_000;
 
-  /** Encoding of the neutral point. */
+  /** The encoding of the neutral point. */
   private static final byte[] NEUTRAL = new PointSum().encode();
 
   private static final BigInteger ORDER =
       BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
 
-  /** In one part, since each part of a cache drops keys when its own share is full. */
+  /**
+   * The multiples by key. The cache has a single segment, because each segment of a cache evicts
+   * keys as soon as its own share is full.
+   */
   private static final Cache<PublicKey, PointMultiples> MULTIPLES =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(KEYS_MAX).build();
 
-  /** Two threads that count at once may lose one: it is a hint. */
+  /**
+   * The number of verifications by key. Concurrent updates can lose an increment, which is harmless
+   * because the count is only a hint.
+   */
   private static final Cache<PublicKey, Integer> CHECKS =
       CacheBuilder.newBuilder().maximumSize(COUNTED_MAX).build();
 
-  /** The point B, made when the first key needs it. */
+  /** Lazily computes the multiples of the base point B when the first key needs them. */
   private static final class Base {
     static final PointMultiples MULTIPLES =
         PointMultiples.of(Hex.parse("58" + "66".repeat(PublicKey.BYTES - 1)));
@@ -50,10 +61,11 @@ final class FrequentKeys {
   private FrequentKeys() {}
 
   /**
-   * Returns true if the signature is known to be valid; false says nothing.
+   * Returns true if the precomputed multiples prove that the signature is valid. A result of false
+   * does not mean that the signature is invalid.
    *
-   * @param key in the subgroup of prime order
-   * @param signature 64 bytes, with S below the order
+   * @param key a key in the prime-order subgroup
+   * @param signature 64 bytes, with S below the group order
    */
   static boolean confirm(PublicKey key, byte[] message, byte[] signature) {
     return multiples(key).map(found -> isExact(found, key, message, signature)).orElse(false);
@@ -81,7 +93,7 @@ final class FrequentKeys {
     Integer before = CHECKS.getIfPresent(key);
     int checks = before == null ? 1 : before + 1;
     boolean isFrequent = checks > (MULTIPLES.size() < KEYS_MAX ? CHECKS_FIRST : CHECKS_WHEN_FULL);
-    CHECKS.put(key, isFrequent ? 0 : checks); // it counts anew if others push it out
+    CHECKS.put(key, isFrequent ? 0 : checks); // recount if the key is evicted
     return isFrequent;
   }
 

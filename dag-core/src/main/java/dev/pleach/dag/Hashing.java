@@ -6,9 +6,15 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** SHA-2 and HMAC-SHA-256 of the JDK, which uses the processor's own instructions. */
+/**
+ * Computes SHA-2 and HMAC-SHA-256 with the JDK implementations, which use dedicated CPU
+ * instructions.
+ */
 final class Hashing {
-  /** Never fed: a copy of one costs a fifth of asking the providers for a new one. */
+  /**
+   * A prototype that is only cloned and never updated. Cloning costs a fifth of requesting a new
+   * instance from the security providers.
+   */
   private static final MessageDigest SHA_256 = create("SHA-256");
 
   private static final MessageDigest SHA_512 = create("SHA-512");
@@ -50,7 +56,7 @@ final class Hashing {
     try {
       return MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JDK must offer " + algorithm, e);
+      throw new IllegalStateException("the JDK must provide " + algorithm, e);
     }
   }
 
@@ -63,7 +69,7 @@ final class Hashing {
       }
       return mac.doFinal();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform must offer HmacSHA256", e);
+      throw new IllegalStateException("every Java platform must provide HmacSHA256", e);
     }
   }
 }

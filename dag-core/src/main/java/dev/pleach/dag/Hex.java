@@ -1,10 +1,13 @@
 package dev.pleach.dag;
 
-/** Bytes as hexadecimal digits, two for each. Android 13 has no {@code java.util.HexFormat}. */
+/**
+ * Converts between bytes and hexadecimal strings with two digits per byte. This class exists
+ * because Android 13 has no {@code java.util.HexFormat}.
+ */
 public final class Hex {
   private Hex() {}
 
-  /** Returns the digits, in lower case. */
+  /** Returns the bytes as lower-case hexadecimal digits. */
   public static String format(byte[] bytes) {
     char[] digits = new char[2 * bytes.length];
     for (int i = 0; i < bytes.length; i++) {
@@ -15,10 +18,10 @@ public final class Hex {
   }
 
   /**
-   * Returns the bytes of digits in either case.
+   * Parses hexadecimal digits in upper or lower case.
    *
-   * @throws IllegalArgumentException for anything but an even number of digits; the message does
-   *     not repeat them, since they may be a key
+   * @throws IllegalArgumentException if the string is not an even number of hexadecimal digits. The
+   *     message does not include the string, which may be a key.
    */
   public static byte[] parse(String digits) {
     if (digits.length() % 2 != 0) {
@@ -33,7 +36,7 @@ public final class Hex {
 
   private static int digit(String digits, int at) {
     char letter = digits.charAt(at);
-    int digit = letter <= 'f' ? Character.digit(letter, 16) : -1; // other scripts have digits too
+    int digit = letter <= 'f' ? Character.digit(letter, 16) : -1; // only ASCII digits
     if (digit < 0) {
       throw new IllegalArgumentException("no hexadecimal digit at position " + at);
     }

@@ -5,12 +5,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the 32-byte ids share: content equality, unsigned byte order, hexadecimal text.
+ * The base class of 32-byte ids, which provides equality by content, unsigned byte order and a
+ * hexadecimal string form.
  *
- * <p>Each subclass is a type of its own, so that an author can never be passed where a document is
- * meant. Comparable on purpose: strangers choose these bytes, and a {@code HashMap} bin of
- * comparable keys degrades to a tree, not to a list. A {@code HashMap} sees that only of a class
- * which names the interface itself, so each subclass does.
+ * <p>Each kind of id is a separate subclass, so that an author id can never be passed where a
+ * document id is expected. The ids are deliberately comparable: untrusted peers choose these bytes,
+ * and a {@code HashMap} bin of comparable keys degrades to a tree instead of a list. A {@code
+ * HashMap} only detects this if the class of the key declares the interface directly, so each
+ * subclass declares it again.
  */
 abstract sealed class Id32<T extends Id32<T>> implements Comparable<T>
     permits AuthorId, DatabaseId, Digest, DocumentId, PublicKey, ScopeId, ScopeSecret {
@@ -27,19 +29,21 @@ abstract sealed class Id32<T extends Id32<T>> implements Comparable<T>
     this.bytes = Bytes.copy(bytes);
   }
 
-  /** Returns a fresh copy of the 32 bytes. */
+  /** Returns a copy of the 32 bytes. */
   public final byte[] bytes() {
     return bytes.clone();
   }
 
-  /** The bytes themselves; callers inside this package must not change them. */
+  /**
+   * Returns the internal array without copying. Callers in this package must not modify the array.
+   */
   final byte[] raw() {
     return bytes;
   }
 
   /**
-   * Returns the first eight bytes, big-endian: the truncated name used inside sync messages. It is
-   * a hint; nothing final may rest on it.
+   * Returns the first eight bytes as a big-endian number, which is the truncated id used in sync
+   * messages. The prefix is only a hint, and no final decision may depend on it.
    */
   public final long prefix64() {
     return Bytes.int64(bytes, 0);
@@ -62,7 +66,7 @@ abstract sealed class Id32<T extends Id32<T>> implements Comparable<T>
     return Bytes.int32(bytes, 4);
   }
 
-  /** Returns the 64 hexadecimal digits, lower case. */
+  /** Returns the id as 64 lower-case hexadecimal digits. */
   public final String hex() {
     return BaseEncoding.base16().lowerCase().encode(bytes);
   }

@@ -4,9 +4,11 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * HMAC-SHA-256 under a key that is used for many short messages. The padded key is hashed once, as
- * RFC 2104, 4 suggests, which halves the work; the JDK's {@code Mac} hashes it for each message.
- * Safe for use by several threads.
+ * Computes HMAC-SHA-256 for many short messages under the same key. The padded key is hashed only
+ * once, as RFC 2104, section 4, suggests, which halves the work. The JDK's {@code Mac} hashes the
+ * padded key for each message.
+ *
+ * <p>Thread-safe.
  */
 final class KeyedHash {
   private static final int BLOCK_BYTES = 64;
@@ -15,7 +17,9 @@ final class KeyedHash {
   private final MessageDigest inner;
   private final MessageDigest outer;
 
-  /** Takes a key of up to 64 bytes, which must not change. */
+  /**
+   * Creates an instance for a key of up to 64 bytes. The caller must not modify the key afterwards.
+   */
   KeyedHash(byte[] key) {
     this.key = key;
     inner = begun(key, 0x36);
@@ -32,7 +36,7 @@ final class KeyedHash {
     return digest;
   }
 
-  /** Returns the 32 bytes for one part followed by another. */
+  /** Returns the 32-byte HMAC of the concatenation of the two parts. */
   byte[] of(byte[] first, byte[] second) {
     try {
       MessageDigest own = (MessageDigest) inner.clone();

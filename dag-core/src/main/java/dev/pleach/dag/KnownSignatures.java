@@ -5,20 +5,23 @@ import com.google.common.cache.CacheBuilder;
 import java.nio.ByteBuffer;
 
 /**
- * Signatures that are known to be valid, for a process in which many replicas meet.
+ * Caches signatures that are known to be valid, for processes that run many replicas.
  *
- * <p>In tests and simulations each replica checks what its neighbours have made or checked a moment
- * ago, in the same process; that is most of their work. The system property {@code
- * pleach.signatures.remembered} says how many signatures to remember (about 300 bytes each) and
- * changes no verdict. Without it nothing is remembered: a process with one replica sees hardly a
- * signature twice, and what is measured stays what it costs.
+ * <p>In tests and simulations, each replica verifies signatures that other replicas in the same
+ * process have just created or verified, and this is most of their work. The system property {@code
+ * pleach.signatures.remembered} sets the number of cached signatures (about 300 bytes each) and
+ * does not change any verification result. Without the property nothing is cached: a process with
+ * one replica rarely sees a signature twice, and benchmarks measure the real cost.
  */
 final class KnownSignatures {
   static final String PROPERTY = "pleach.signatures.remembered";
 
   private static final int REMEMBERED_MAX = Integer.getInteger(PROPERTY, 0);
 
-  /** Key, signature and message in a row, so that only the very same three are found. */
+  /**
+   * The cache key is the concatenation of public key, signature and message, so a lookup only
+   * succeeds if all three are identical.
+   */
   private static final Cache<ByteBuffer, Boolean> KNOWN =
       CacheBuilder.newBuilder().maximumSize(Math.max(0, REMEMBERED_MAX)).build();
 

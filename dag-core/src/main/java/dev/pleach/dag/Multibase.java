@@ -4,14 +4,14 @@ import com.google.common.base.Ascii;
 import com.google.common.io.BaseEncoding;
 
 /**
- * The bases that addresses and CIDs are written in: base16, base32 (RFC 4648, lower case, no
- * padding) and base58btc; base36 is read too. Text from outside is at most {@link #TEXT_CHARS_MAX}
- * long, because base36 and base58 take quadratic time.
+ * Encodes and decodes the bases used in addresses and CIDs: base16, base32 (RFC 4648, lower case,
+ * no padding) and base58btc. Base36 can only be decoded. Input is limited to {@link
+ * #TEXT_CHARS_MAX} characters, because decoding base36 and base58 takes quadratic time.
  *
  * @see <a href="https://github.com/multiformats/multibase">Multibase</a>
  */
 public final class Multibase {
-  /** Longest text that is read. */
+  /** The maximum length of an input string, in characters. */
   public static final int TEXT_CHARS_MAX = 1_024;
 
   private static final BaseEncoding BASE32 = BaseEncoding.base32().lowerCase().omitPadding();
@@ -21,35 +21,36 @@ public final class Multibase {
 
   private Multibase() {}
 
-  /** Writes base32, lower case, without padding and without the multibase prefix. */
+  /** Encodes bytes as lower-case base32, without padding and without the multibase prefix. */
   public static String base32(byte[] bytes) {
     return BASE32.encode(bytes);
   }
 
   /**
-   * Reads what {@link #base32} writes.
+   * Decodes the output of {@link #base32}.
    *
-   * @throws IllegalArgumentException if a character is foreign or trailing bits are not zero
+   * @throws IllegalArgumentException if a character is not in the alphabet or the trailing bits are
+   *     not zero
    */
   public static byte[] parseBase32(String text) {
     return parseCanonical(BASE32, "base32", text);
   }
 
-  /** Writes lower-case hexadecimal digits without a prefix. */
+  /** Encodes bytes as lower-case hexadecimal digits, without the multibase prefix. */
   public static String base16(byte[] bytes) {
     return BASE16.encode(bytes);
   }
 
   /**
-   * Reads what {@link #base16} writes.
+   * Decodes the output of {@link #base16}.
    *
-   * @throws IllegalArgumentException if a character is foreign or the length odd
+   * @throws IllegalArgumentException if a character is not in the alphabet or the length is odd
    */
   public static byte[] parseBase16(String text) {
     return parseCanonical(BASE16, "base16", text);
   }
 
-  /** Writes base58btc without the multibase prefix. */
+  /** Encodes bytes as base58btc, without the multibase prefix. */
   public static String base58(byte[] bytes) {
     int zeros = leading(bytes);
     byte[] number = bytes.clone();
@@ -64,15 +65,19 @@ public final class Multibase {
   }
 
   /**
-   * Reads what {@link #base58} writes.
+   * Decodes the output of {@link #base58}.
    *
-   * @throws IllegalArgumentException if a character is foreign or the text too long
+   * @throws IllegalArgumentException if a character is not in the alphabet or the string is too
+   *     long
    */
   public static byte[] parseBase58(String text) {
     return parseNumber(BASE58, "base58btc", text);
   }
 
-  /** Reads a number with as many zeros before it as there are zero bytes. */
+  /**
+   * Decodes a number written in the given alphabet. Each leading zero digit becomes one leading
+   * zero byte.
+   */
   private static byte[] parseNumber(String alphabet, String name, String text) {
     checkLength(name, text);
     byte[] digits = new byte[text.length()];
@@ -101,12 +106,13 @@ public final class Multibase {
   }
 
   /**
-   * Reads text with a multibase prefix: {@code f} or {@code F} base16, {@code b} or {@code B}
-   * base32 without padding, {@code k} or {@code K} base36, {@code z} base58btc. As the registry
-   * asks, letters of the first three count in either case, whatever that of the prefix; we write
-   * lower case only.
+   * Decodes a string with a multibase prefix: {@code f} or {@code F} for base16, {@code b} or
+   * {@code B} for base32 without padding, {@code k} or {@code K} for base36, and {@code z} for
+   * base58btc. As the multibase registry requires, the first three bases are case-insensitive,
+   * regardless of the case of the prefix. This class only writes lower case.
    *
-   * @throws IllegalArgumentException if the base is none of these or the text does not fit it
+   * @throws IllegalArgumentException if the prefix is not one of these or the string is not valid
+   *     in that base
    */
   public static byte[] parse(String text) {
     checkLength("multibase", text);
@@ -127,7 +133,7 @@ public final class Multibase {
     };
   }
 
-  /** Shortens foreign text for a message. */
+  /** Truncates untrusted input for use in an error message. */
   static String excerpt(String text) {
     return text.length() <= 80 ? text : text.substring(0, 80) + "…";
   }
@@ -158,7 +164,7 @@ public final class Multibase {
               + text.length()
               + " characters; at most "
               + TEXT_CHARS_MAX
-              + " are read");
+              + " are allowed");
     }
   }
 

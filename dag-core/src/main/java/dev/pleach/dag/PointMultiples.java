@@ -16,17 +16,19 @@ import static org.bouncycastle.math.ec.rfc7748.X25519Field.subOne;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 
 /**
- * Multiples of one point of edwards25519, so many that any other is a sum of a few of them.
+ * A table of precomputed multiples of one edwards25519 point, from which any other multiple is
+ * computed with a few additions.
  *
- * <p>A factor is written in digits of 6 bits, from -32 to 32. Here are the multiples for every
- * fourth digit; the others are had by doubling the sum. That is 352 points in 42 KB, and making
- * them costs about as much as checking five signatures without them.
+ * <p>A scalar is written in signed digits of 6 bits, from -32 to 32. The table contains the
+ * multiples for every fourth digit, and the other digits are handled by doubling the sum. The table
+ * has 352 points and takes 42 KB. Building the table costs about as much as verifying five
+ * signatures without it.
  */
 final class PointMultiples {
   private static final int DIGIT_BITS = 6;
   private static final int DIGIT_MAX = 1 << (DIGIT_BITS - 1);
 
-  /** Enough for factors below 2^257. */
+  /** The number of digits, which is enough for scalars below 2^257. */
   private static final int DIGITS = 43;
 
   private static final int STRIDE = 4;
@@ -34,7 +36,7 @@ final class PointMultiples {
 
   private static final int SIGN_BIT = 0x80;
 
-  /** The curve's d, and 1/2 (RFC 8032, 5.1), little-endian. */
+  /** The curve constant d and the field element 1/2 (RFC 8032, 5.1), little-endian. */
   private static final int[] D =
       number("a3785913ca4deb75abd841414d0a700098e879777940c78c73fe6f2bee6c0352");
 
@@ -63,9 +65,9 @@ final class PointMultiples {
   }
 
   /**
-   * Returns the multiples of the point that these 32 bytes encode.
+   * Computes the multiples of the point that these 32 bytes encode.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the bytes do not encode a point
    */
   static PointMultiples of(byte[] encoded) {
     int[] y = X25519Field.create();
@@ -89,8 +91,8 @@ final class PointMultiples {
   }
 
   /**
-   * Returns this point times a factor, less another point times another factor. Factors are below
-   * 2^253 and have 32 bytes, little-endian.
+   * Returns this point times one scalar, minus another point times another scalar. Each scalar is
+   * below 2^253 and is given as 32 little-endian bytes.
    */
   PointSum timesLess(byte[] factor, PointMultiples other, byte[] otherFactor) {
     int[] digits = digits(factor);
@@ -130,7 +132,10 @@ final class PointMultiples {
     return digits;
   }
 
-  /** Divides by all Z with one inversion: that of their product. */
+  /**
+   * Fills the table with the affine form of the points. All Z coordinates are inverted with a
+   * single inversion of their product.
+   */
   private void fill(int[][][] points) {
     int[][] products = new int[points.length][];
     int[] product = X25519Field.create();

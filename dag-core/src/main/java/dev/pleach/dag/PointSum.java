@@ -13,14 +13,18 @@ import static org.bouncycastle.math.ec.rfc7748.X25519Field.sub;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 
 /**
- * A sum of points of edwards25519, in the extended coordinates of RFC 8032, 5.1.4: x = X/Z, y =
- * Y/Z, xy = T/Z.
+ * Accumulates a sum of edwards25519 points in the extended coordinates of RFC 8032, 5.1.4: x = X/Z,
+ * y = Y/Z, xy = T/Z.
  *
- * <p>Takes as long as the points demand, so it is for public ones alone. BouncyCastle's numbers
- * bear one addition between two multiplications, and want a carry after more.
+ * <p>The running time depends on the points, so use this class only for public points.
+ * BouncyCastle's field elements tolerate one addition between two multiplications, and need a carry
+ * step after more additions.
  */
 final class PointSum {
-  /** Numbers of a {@link PointMultiples} table that a point takes: (y-x)/2, (y+x)/2 and dxy. */
+  /**
+   * The number of ints per point in a {@link PointMultiples} table. A point is stored as (y-x)/2,
+   * (y+x)/2 and dxy.
+   */
   static final int POINT_SIZE = 3 * X25519Field.SIZE;
 
   private final int[] x = X25519Field.create();
@@ -36,13 +40,13 @@ final class PointSum {
   private final int[] g = X25519Field.create();
   private final int[] h = X25519Field.create();
 
-  /** Begins with the neutral point. */
+  /** Starts with the neutral point. */
   PointSum() {
     one(y);
     one(z);
   }
 
-  /** Adds the point that stands there in a table, or takes it away. */
+  /** Adds or subtracts the point at the given offset of a table. */
   void add(int[] table, int at, boolean isNegative) {
     int size = X25519Field.SIZE;
     copy(table, isNegative ? at + size : at, f, 0);
@@ -85,7 +89,7 @@ final class PointSum {
     return new int[][] {x.clone(), y.clone(), z.clone()};
   }
 
-  /** Returns the canonical 32 bytes (RFC 8032, 5.1.2). */
+  /** Returns the canonical 32-byte encoding (RFC 8032, 5.1.2). */
   byte[] encode() {
     invVar(z, c);
     mul(x, c, a);

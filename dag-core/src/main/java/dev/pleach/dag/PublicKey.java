@@ -1,9 +1,9 @@
 package dev.pleach.dag;
 
 /**
- * An Ed25519 public key, 32 bytes (RFC 8032).
+ * An Ed25519 public key of 32 bytes (RFC 8032).
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class PublicKey extends Id32<PublicKey> implements Comparable<PublicKey> {
   private PublicKey(byte[] bytes) {
@@ -11,19 +11,19 @@ public final class PublicKey extends Id32<PublicKey> implements Comparable<Publi
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates a key from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static PublicKey of(byte[] bytes) {
     return new PublicKey(bytes);
   }
 
   /**
-   * Judges a signature by the one strict rule that gives the same verdict on every runtime: exact
-   * lengths, S below the group order, canonical points of no small order, the key in the
-   * prime-order subgroup, then the equation with the cofactor (RFC 8032, 5.1.7). Whatever goes
-   * wrong means {@code false}; nothing is thrown.
+   * Verifies a signature with one strict rule that gives the same result on every runtime. The rule
+   * requires exact lengths, S below the group order, canonical points that do not have small order,
+   * a key in the prime-order subgroup, and finally the cofactored equation (RFC 8032, 5.1.7).
+   * Returns {@code false} on any failure and never throws.
    */
   public boolean verifies(byte[] message, Signature signature) {
     if (KnownSignatures.contains(this, message, signature)) {

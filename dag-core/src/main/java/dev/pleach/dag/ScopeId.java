@@ -4,10 +4,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents with one set of readers: the unit of gossip and of collection sync. Derived from
- * the scope's secret and its policy ({@link ScopeSecret#scopeId}).
+ * The identifier of a scope, which is a set of documents that have the same readers. A scope is the
+ * unit of gossip and of collection sync. The id is derived from the secret and the policy of the
+ * scope ({@link ScopeSecret#scopeId}).
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> {
   private static final byte[] DOCUMENT = "doc1".getBytes(StandardCharsets.US_ASCII);
@@ -15,8 +16,8 @@ public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> 
   private record Named(int rootType, Digest idHash, DocumentId id) {}
 
   /**
-   * The document whose id was asked for last: each step of a commit asks for it again. Threads may
-   * overwrite each other's, which costs a hash.
+   * The most recently computed document id, cached because each step of a commit requests the same
+   * id again. Threads may overwrite each other's entry, which only costs one more hash.
    */
   private @Nullable Named last;
 
@@ -25,18 +26,18 @@ public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> 
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates a scope id from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static ScopeId of(byte[] bytes) {
     return new ScopeId(bytes);
   }
 
   /**
-   * Reads the text that {@link #hex()} prints.
+   * Parses the string that {@link #hex()} returns.
    *
-   * @throws IllegalArgumentException if it is not 64 lower-case hexadecimal digits
+   * @throws IllegalArgumentException if the string is not 64 lower-case hexadecimal digits
    */
   public static ScopeId parse(String hex) {
     return new ScopeId(parseHex("ScopeId", hex));

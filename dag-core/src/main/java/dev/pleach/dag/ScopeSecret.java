@@ -6,16 +6,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members of a scope share: 32 bytes from which its id, tags and document ids are derived
- * (HMAC-SHA-256).
+ * The 32-byte secret that the members of a scope share. The scope id, the tags and the document ids
+ * are derived from this secret (HMAC-SHA-256).
  *
- * <p>An immutable value; compares by content, in unsigned byte order.
+ * <p>Immutable. Instances are compared by content, in unsigned byte order.
  */
 public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<ScopeSecret> {
   private static final int NONCE_BYTES = 16;
   private static final byte[] ID = ascii("id1");
 
-  /** Made when the first document is named; two threads that do so at once make equal ones. */
+  /**
+   * Created lazily by the first call of {@link #idHash}. Two threads that race create equivalent
+   * instances.
+   */
   private @Nullable KeyedHash ids;
 
   private ScopeSecret(byte[] bytes) {
@@ -23,9 +26,9 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
   }
 
   /**
-   * Wraps a copy of 32 bytes.
+   * Creates a secret from a copy of 32 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 32
+   * @throws IllegalArgumentException if the length is not exactly 32
    */
   public static ScopeSecret of(byte[] bytes) {
     return new ScopeSecret(bytes);
@@ -34,8 +37,8 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
   /**
    * Returns the id of the scope under a static policy.
    *
-   * @param policy canonical DAG-CBOR of the policy; a static policy is part of the id, so that two
-   *     policies never mix
+   * @param policy the policy as canonical DAG-CBOR. A static policy is part of the id, so that
+   *     scopes with different policies are never mixed.
    */
   public ScopeId scopeId(byte[] policy) {
     return ScopeId.of(Hashing.sha256(ascii("sid1"), raw(), Hashing.sha256(policy)));
@@ -52,11 +55,11 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
   }
 
   /**
-   * Returns the 16 bytes by which a member recognises this scope in a HELLO: the head of
-   * HMAC(secret, "tag" ++ sender ++ receiver ++ nonce). An outsider learns neither scope nor name
-   * from it.
+   * Returns the tag by which a member recognises this scope in a HELLO message: the first 16 bytes
+   * of HMAC(secret, "tag" ++ sender ++ receiver ++ nonce). The tag reveals neither the scope nor
+   * its name to a peer without the secret.
    *
-   * @param nonce the sender's, 16 bytes
+   * @param nonce the sender's nonce of 16 bytes
    * @throws IllegalArgumentException if the nonce has another length
    */
   public byte[] tag(PublicKey sender, PublicKey receiver, byte[] nonce) {
@@ -69,32 +72,38 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
   }
 
   /**
-   * Returns the 20 bytes under which what is said of the scope beside a tag is hidden from
-   * outsiders: the head of HMAC(secret, "claim" ++ tag).
+   * Returns the mask that hides the scope information sent with a tag from peers without the
+   * secret. The mask is the first 20 bytes of HMAC(secret, "claim" ++ tag).
    */
   public byte[] claimMask(byte[] tag) {
     return Arrays.copyOf(Hashing.hmacSha256(raw(), ascii("claim"), tag), 20);
   }
 
-  /** Returns the 16-byte key of the collection digest of a key epoch (uint64, big-endian). */
+  /**
+   * Returns the 16-byte key for the collection digest in the given key epoch. The epoch is hashed
+   * as a big-endian uint64.
+   */
   public byte[] digestKey(long epoch) {
     return epochKey("digest", epoch);
   }
 
-  /** Returns the 16-byte key of the collection sketch of a key epoch (uint64, big-endian). */
+  /**
+   * Returns the 16-byte key for the collection sketch in the given key epoch. The epoch is hashed
+   * as a big-endian uint64.
+   */
   public byte[] sketchKey(long epoch) {
     return epochKey("sketch", epoch);
   }
 
   /**
-   * Returns the 32 hexadecimal digits under which the scope lies in storages that others may see:
-   * they tell nothing of it.
+   * Returns the name of the scope's folder in remote storage, as 32 hexadecimal digits. The name
+   * reveals nothing about the scope to others who can see the storage.
    */
   public String storageFolder() {
     return Hex.format(Hashing.hmacSha256(raw(), ascii("folder"))).substring(0, 32);
   }
 
-  /** Returns the 32-byte key by which what lies there is sealed. */
+  /** Returns the 32-byte key that encrypts the scope's data in remote storage. */
   public byte[] storageKey() {
     return Hashing.hmacSha256(raw(), ascii("storage"));
   }
@@ -108,7 +117,7 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Says nothing of the bytes, which are a secret. */
+  /** Returns a constant string that does not reveal the secret bytes. */
   @Override
   public String toString() {
     return "ScopeSecret(secret)";

@@ -8,14 +8,20 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key of ChaCha20-Poly1305 (RFC 8439), which is fast on young JVMs too. What it seals nobody else
- * can read, nor change without being noticed. For any number of threads.
+ * A key for authenticated encryption with ChaCha20-Poly1305 (RFC 8439), which is fast even before
+ * the JVM has warmed up. Without the key, a ciphertext can neither be read nor be modified
+ * undetected.
+ *
+ * <p>Thread-safe.
  */
 public final class SealingKey {
-  /** Length of a nonce. */
+  /** The length of a nonce, in bytes. */
   public static final int NONCE_BYTES = 12;
 
-  /** By how much a text grows. */
+  /**
+   * The length of the authentication tag: a ciphertext is this many bytes longer than its
+   * plaintext.
+   */
   public static final int TAG_BYTES = 16;
 
   private final SecretKeySpec key;
@@ -24,33 +30,36 @@ public final class SealingKey {
     this.key = key;
   }
 
-  /** Takes a copy of 32 bytes. */
+  /** Creates a key from a copy of 32 bytes. */
   public static SealingKey of(byte[] key) {
     return new SealingKey(new SecretKeySpec(key, "ChaCha20"));
   }
 
   /**
-   * Seals a text.
+   * Encrypts and authenticates a plaintext.
    *
-   * @param nonce 12 bytes, never twice the same under one key
-   * @param context what it belongs to, if anything; whoever opens it must say the same
+   * @param nonce 12 bytes that must never be reused with the same key
+   * @param context optional associated data; decryption must pass the same data
    */
   public byte[] seal(byte[] nonce, byte[] text, byte[]... context) {
     try {
       return cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(text);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a text cannot be sealed", e);
+      throw new IllegalStateException("encryption failed", e);
     }
   }
 
-  /** Returns the text, or nothing if it was not sealed so: it was changed, or is another's. */
+  /**
+   * Decrypts a ciphertext. Returns empty if authentication fails, because the ciphertext was
+   * modified or was encrypted with another key, nonce or context.
+   */
   public Optional<byte[]> open(byte[] nonce, byte[] sealed, byte[]... context) {
     try {
       return Optional.of(cipher(Cipher.DECRYPT_MODE, nonce, context).doFinal(sealed));
     } catch (AEADBadTagException e) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a text cannot be opened", e);
+      throw new IllegalStateException("decryption failed", e);
     }
   }
 

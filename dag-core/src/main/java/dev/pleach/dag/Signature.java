@@ -3,9 +3,9 @@ package dev.pleach.dag;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An Ed25519 signature, 64 bytes (RFC 8032). An immutable value. */
+/** An Ed25519 signature of 64 bytes (RFC 8032). Immutable. */
 public final class Signature {
-  /** Length of a signature. */
+  /** The length of a signature, in bytes. */
   public static final int BYTES = 64;
 
   private final byte[] bytes;
@@ -15,9 +15,9 @@ public final class Signature {
   }
 
   /**
-   * Wraps a copy of 64 bytes.
+   * Creates a signature from a copy of 64 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 64
+   * @throws IllegalArgumentException if the length is not exactly 64
    */
   public static Signature of(byte[] bytes) {
     if (bytes.length != BYTES) {
@@ -26,7 +26,7 @@ public final class Signature {
     return new Signature(Bytes.copy(bytes));
   }
 
-  /** Returns a fresh copy of the 64 bytes. */
+  /** Returns a copy of the 64 bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }

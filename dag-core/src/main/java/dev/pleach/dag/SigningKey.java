@@ -3,9 +3,9 @@ package dev.pleach.dag;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * An Ed25519 private key (the 32-byte seed of RFC 8032) with its public half.
+ * An Ed25519 private key (the 32-byte seed of RFC 8032) together with its public key.
  *
- * <p>Safe for use by several threads. The seed never appears in {@link #toString()}.
+ * <p>Thread-safe. The seed never appears in {@link #toString()}.
  */
 public final class SigningKey {
   private final byte[] seed;
@@ -19,9 +19,9 @@ public final class SigningKey {
   }
 
   /**
-   * Makes the key of a copy of a 32-byte seed.
+   * Creates a key from a copy of a 32-byte seed.
    *
-   * @throws IllegalArgumentException if there are not exactly 32 bytes
+   * @throws IllegalArgumentException if the length is not exactly 32 bytes
    */
   public static SigningKey ofSeed(byte[] seed) {
     if (seed.length != Ed25519.SECRET_KEY_SIZE) {
@@ -30,17 +30,17 @@ public final class SigningKey {
     return new SigningKey(seed.clone());
   }
 
-  /** Returns a fresh copy of the seed, for a key store to keep. */
+  /** Returns a copy of the seed, so that a key store can save it. */
   public byte[] seed() {
     return seed.clone();
   }
 
-  /** Returns the public half. */
+  /** Returns the public key. */
   public PublicKey publicKey() {
     return publicKey;
   }
 
-  /** Signs; the same message always gives the same signature. */
+  /** Signs a message. The same message always produces the same signature. */
   public Signature sign(byte[] message) {
     byte[] bytes = new byte[Ed25519.SIGNATURE_SIZE];
     Ed25519.sign(seed, 0, publicKey.raw(), 0, message, 0, message.length, bytes, 0);

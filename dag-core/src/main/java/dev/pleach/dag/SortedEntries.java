@@ -16,11 +16,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a {@link Value.MapValue}: two arrays in {@link Value#KEY_ORDER}, unmodifiable.
- * Most maps are small, made once and read once, and a tree costs more than all else for these.
+ * The unmodifiable entries of a {@link Value.MapValue}, stored as two arrays sorted by {@link
+ * Value#KEY_ORDER}. Most maps are small, built once and read once, and for such maps a tree would
+ * be the dominant cost.
  */
 final class SortedEntries extends AbstractMap<String, Value> implements SortedMap<String, Value> {
-  /** Up to so many keys are looked through, since a comparison by their order takes longer. */
+  /**
+   * Maps with up to this many keys are searched linearly, because comparing keys by their order is
+   * slower than testing for equality.
+   */
   private static final int LOOKED_THROUGH_MAX = 16;
 
   private final String[] keys;
@@ -31,7 +35,7 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     this.values = values;
   }
 
-  /** Copies a map; in linear time if it is in order already. */
+  /** Copies a map. Takes linear time if the map is already sorted. */
   static SortedEntries of(Map<String, ? extends Value> entries) {
     if (entries instanceof SortedEntries same) {
       return same;
@@ -60,7 +64,10 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     return of(ownKeys, ownValues);
   }
 
-  /** Takes the arrays as its own; of two equal keys the later counts. */
+  /**
+   * Creates the entries and takes ownership of the arrays. If a key occurs twice, the later entry
+   * wins.
+   */
   private static SortedEntries of(String[] keys, Value[] values) {
     if (isAscending(keys)) {
       return new SortedEntries(keys, values);
@@ -73,7 +80,10 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
         sorted.keySet().toArray(new String[0]), sorted.values().toArray(new Value[0]));
   }
 
-  /** Each key is measured, so one that UTF-8 cannot hold is refused. */
+  /**
+   * Returns true if the keys are strictly ascending. Computing the UTF-8 length of each key also
+   * rejects keys that cannot be encoded in UTF-8.
+   */
   private static boolean isAscending(String[] keys) {
     int lengthBefore = -1;
     for (int i = 0; i < keys.length; i++) {

@@ -6,31 +6,33 @@ import java.util.Optional;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * Ed25519 verification that answers alike on every runtime.
+ * Verifies Ed25519 signatures with the same result on every runtime.
  *
- * <p>Libraries disagree about malformed and torsioned signatures, and two replicas that disagree
- * about one block diverge for ever. So the library is asked only after checks of our own:
+ * <p>Libraries disagree about malformed signatures and signatures with a torsion component, and two
+ * replicas that disagree about one block diverge permanently. This class therefore makes its own
+ * checks before it calls the library:
  *
  * <ol>
- *   <li>the signature has 64 bytes, the key 32;
+ *   <li>the signature has 64 bytes and the key has 32 bytes;
  *   <li>S is below the group order L;
- *   <li>key and R are canonical encodings of points on the curve, of no small order, and the key
- *       lies in the prime-order subgroup (verdict cached per key);
- *   <li>the equation with the cofactor, [8][S]B = [8]R + [8][k]A (RFC 8032, 5.1.7, first form),
- *       which is what BouncyCastle checks.
+ *   <li>the key and R are canonical encodings of points on the curve that do not have small order,
+ *       and the key is in the prime-order subgroup (this result is cached per key);
+ *   <li>the cofactored equation [8][S]B = [8]R + [8][k]A holds (RFC 8032, 5.1.7, first form), which
+ *       is the check that BouncyCastle makes.
  * </ol>
  *
- * Any exception on the way means invalid. {@link FrequentKeys} knows a shorter way to a yes.
+ * Any exception during verification means that the signature is invalid. {@link FrequentKeys}
+ * provides a fast path for valid signatures.
  */
 final class StrictEd25519 {
   private static final int POINT_BYTES = 32;
   private static final int KEYS_CACHED_MAX = 10_000;
 
-  /** Group order L = 2^252 + 27742317777372353535851937790883648493, little-endian. */
+  /** The group order L = 2^252 + 27742317777372353535851937790883648493, little-endian. */
   private static final byte[] ORDER =
       Hex.parse("edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010");
 
-  /** The decoded point of each valid key seen lately, or empty for one that is not valid. */
+  /** Caches the decoded point of each recently seen key, or empty if the key is invalid. */
   private static final Cache<PublicKey, Optional<Ed25519.PublicPoint>> KEYS =
       CacheBuilder.newBuilder().maximumSize(KEYS_CACHED_MAX).build();
 
@@ -62,7 +64,10 @@ final class StrictEd25519 {
     return point;
   }
 
-  /** BouncyCastle's partial validation of R: canonical, on the curve, not of small order. */
+  /**
+   * Applies BouncyCastle's partial validation to R: the point must be canonical, on the curve, and
+   * not of small order.
+   */
   private static boolean pointIsValid(byte[] signature) {
     return Ed25519.validatePublicKeyPartial(signature, 0);
   }

@@ -2,16 +2,17 @@ package dev.pleach.dag;
 
 import com.google.common.base.Utf8;
 
-/** What the UTF-8 bytes of texts would be like, without encoding them. */
+/** Computes the UTF-8 length and UTF-8 byte order of strings without encoding them. */
 final class Texts {
   private Texts() {}
 
   /**
-   * Returns the number of bytes. Guava's does the same, through an interface that takes most of its
-   * time until the JVM's last compiler has seen it.
+   * Returns the length of the string in UTF-8 bytes. Guava's method does the same, but calls
+   * through an interface, which takes most of the time until the JVM's top-tier compiler has
+   * compiled the method.
    *
-   * @param what names the text in the exception
-   * @throws IllegalArgumentException if it has an unpaired surrogate
+   * @param what the name of the string in the exception message
+   * @throws IllegalArgumentException if the string has an unpaired surrogate
    */
   static int utf8Length(String what, String text) {
     int units = text.length();
@@ -31,13 +32,13 @@ final class Texts {
     }
   }
 
-  /** Compares by the length of the bytes, then by the bytes. */
+  /** Compares two strings by their UTF-8 length, and then by their UTF-8 bytes. */
   static int compareKeys(String left, String right) {
     int byLength = Integer.compare(utf8Length("key", left), utf8Length("key", right));
     return byLength != 0 ? byLength : compareCodePoints(left, right);
   }
 
-  /** Compares texts of equally many bytes. */
+  /** Compares two strings that have the same UTF-8 length. */
   static int compareCodePoints(String left, String right) {
     int units = Math.min(left.length(), right.length());
     for (int i = 0; i < units; i++) {
@@ -49,8 +50,9 @@ final class Texts {
   }
 
   /**
-   * The order of UTF-8 bytes is that of code points. UTF-16 units differ from it in one point:
-   * surrogates stand for the greatest code points and are not the greatest units.
+   * Compares two UTF-16 code units in code point order, which equals UTF-8 byte order. The numeric
+   * order of code units differs in one respect: surrogates encode the greatest code points but are
+   * not the greatest code units.
    */
   private static int compareUnits(char left, char right) {
     boolean leftIsHigh = Character.isSurrogate(left);

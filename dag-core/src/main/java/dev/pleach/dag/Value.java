@@ -9,17 +9,17 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of the IPLD data model: what DAG-CBOR can say and no more.
+ * A value of the IPLD data model, limited to exactly what DAG-CBOR can encode.
  *
- * <p>All values are immutable and compare by content; two are equal exactly when their canonical
- * DAG-CBOR bytes are. Maps iterate in canonical key order (shorter keys first, then unsigned UTF-8
- * bytes).
+ * <p>All values are immutable and are compared by content. Two values are equal if and only if
+ * their canonical DAG-CBOR bytes are equal. Maps iterate in canonical key order (shorter keys
+ * first, then by unsigned UTF-8 bytes).
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
 public sealed interface Value {
 
-  /** Which of the kinds a value is; for a {@code switch} where Java 17 has none over types. */
+  /** The kind of a value, for use in a {@code switch}, because Java 17 cannot switch over types. */
   enum Kind {
     NULL,
     BOOL,
@@ -38,64 +38,66 @@ public sealed interface Value {
   /** The order of map keys in DAG-CBOR: by length of the UTF-8 bytes, then by those bytes. */
   Comparator<String> KEY_ORDER = Texts::compareKeys;
 
-  /** The one null. */
+  /** The null value. */
   Value NULL = new Null();
 
-  /** Returns the truth value. */
+  /** Returns a boolean value. */
   static Value of(boolean value) {
     return new Bool(value);
   }
 
-  /** Returns the integer. */
+  /** Returns an integer value. */
   static Value of(long value) {
     return new Int(value);
   }
 
   /**
-   * Returns the float.
+   * Returns a floating-point value.
    *
-   * @throws IllegalArgumentException if it is NaN or infinite: DAG-CBOR has neither
+   * @throws IllegalArgumentException if the number is NaN or infinite, which DAG-CBOR does not
+   *     allow
    */
   static Value of(double value) {
     return new Float64(value);
   }
 
-  /** Returns the text. */
+  /** Returns a string value. */
   static Value of(String value) {
     return new Text(value);
   }
 
-  /** Returns a copy of the bytes as a value. */
+  /** Returns a byte string value that contains a copy of the bytes. */
   static Value of(byte[] value) {
     return new ByteString(value);
   }
 
-  /** Returns the link. */
+  /** Returns a link value. */
   static Value of(Cid value) {
     return new Link(value);
   }
 
-  /** Returns a list of copies of the references. */
+  /** Returns a list value that contains a shallow copy of the list. */
   static Value of(List<? extends Value> values) {
     return new ListValue(List.copyOf(values));
   }
 
-  /** Returns a map in canonical key order. */
+  /** Returns a map value with the entries in canonical key order. */
   static Value of(Map<String, ? extends Value> entries) {
     return new MapValue(SortedEntries.of(entries));
   }
 
   /**
-   * Returns the map of each key to the value at its index; of two equal keys the later counts. It
-   * is made fastest of keys in {@link #KEY_ORDER}. The arrays are copied.
+   * Returns a map value that maps each key to the value at the same index. If a key occurs twice,
+   * the later entry wins. This method is fastest if the keys are already in {@link #KEY_ORDER}. The
+   * arrays are copied.
    *
-   * @throws IllegalArgumentException if they are not equally long
+   * @throws IllegalArgumentException if the arrays differ in length
    */
   static Value of(String[] keys, Value[] values) {
     return new MapValue(SortedEntries.copyOf(keys, values));
   }
 
-  /** Null. */
+  /** The null value. */
   record Null() implements Value {
     @Override
     public Kind kind() {
@@ -103,7 +105,7 @@ public sealed interface Value {
     }
   }
 
-  /** A truth value. */
+  /** A boolean value. */
   record Bool(boolean value) implements Value {
     @Override
     public Kind kind() {
@@ -112,8 +114,8 @@ public sealed interface Value {
   }
 
   /**
-   * An integer in the range of CBOR's major types 0 and 1: -2^64 to 2^64-1. Blocks and documents
-   * hold int64 only; see {@link #isInt64()}.
+   * An integer in the range of the CBOR major types 0 and 1: -2^64 to 2^64-1. Blocks and documents
+   * only contain int64 values; see {@link #isInt64()}.
    */
   record Int(BigInteger big) implements Value {
     private static final BigInteger LEAST = BigInteger.ONE.shiftLeft(64).negate();
@@ -127,7 +129,7 @@ public sealed interface Value {
       }
     }
 
-    /** Returns the integer of a long. */
+    /** Creates an integer value from a long. */
     public Int(long value) {
       this(BigInteger.valueOf(value));
     }
@@ -140,7 +142,7 @@ public sealed interface Value {
     /**
      * Returns the value as a long.
      *
-     * @throws ArithmeticException unless {@link #isInt64()}
+     * @throws ArithmeticException if {@link #isInt64()} is false
      */
     public long int64() {
       return big.longValueExact();
@@ -152,12 +154,15 @@ public sealed interface Value {
     }
   }
 
-  /** A finite 64-bit float; compared by its bits, so 0.0 and -0.0 differ as their bytes do. */
+  /**
+   * A finite 64-bit floating-point number. Values are compared by their bits, so 0.0 and -0.0
+   * differ, as their encodings do.
+   */
   record Float64(double value) implements Value {
-    /** Refuses what DAG-CBOR cannot say. */
+    /** Rejects NaN and infinity, which DAG-CBOR cannot encode. */
     public Float64 {
       if (!Double.isFinite(value)) {
-        throw new IllegalArgumentException("DAG-CBOR has no " + value);
+        throw new IllegalArgumentException("DAG-CBOR does not allow " + value);
       }
     }
 
@@ -167,9 +172,9 @@ public sealed interface Value {
     }
   }
 
-  /** Text without unpaired surrogates. */
+  /** A string without unpaired surrogates. */
   record Text(String value) implements Value {
-    /** Refuses text that UTF-8 cannot hold. */
+    /** Rejects strings that cannot be encoded in UTF-8. */
     public Text {
       Texts.utf8Length("text", value);
     }
@@ -188,7 +193,7 @@ public sealed interface Value {
       this.bytes = Bytes.copy(bytes);
     }
 
-    /** Returns a fresh copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] bytes() {
       return bytes.clone();
     }
@@ -219,7 +224,7 @@ public sealed interface Value {
     }
   }
 
-  /** A link: CBOR tag 42. */
+  /** A link to a CID, encoded with CBOR tag 42. */
   record Link(Cid cid) implements Value {
     @Override
     public Kind kind() {
@@ -227,7 +232,7 @@ public sealed interface Value {
     }
   }
 
-  /** A list. */
+  /** An immutable list of values. */
   record ListValue(List<Value> values) implements Value {
     /** Copies the list. */
     public ListValue {
@@ -240,7 +245,7 @@ public sealed interface Value {
     }
   }
 
-  /** A map with text keys, in canonical order. */
+  /** A map with string keys in canonical order. */
   final class MapValue implements Value {
     private final SortedMap<String, Value> entries;
 
@@ -248,7 +253,7 @@ public sealed interface Value {
       this.entries = entries;
     }
 
-    /** Returns the entries, unmodifiable, in canonical key order. */
+    /** Returns the entries as an unmodifiable map in canonical key order. */
     public SortedMap<String, Value> entries() {
       return entries;
     }

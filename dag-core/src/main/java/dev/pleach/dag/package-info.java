@@ -1,5 +1,5 @@
 /**
- * Values and pure functions of the update graph: ids, blocks, frontiers, strict DAG-CBOR, walks,
- * signatures, head exchange without I/O.
+ * Provides the value types and pure functions of the block graph: ids, blocks, frontiers, strict
+ * DAG-CBOR, graph traversal, signatures, and the head exchange protocol without I/O.
  */
 package dev.pleach.dag;

@@ -13,11 +13,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the parsing, formatting, validation and ordering of {@link Cid}. */
 class CidTest {
   private static final String DIGEST =
       "c3c4733ec8affd06cf9e9ff50ffc6bcd2ec85a6170004bb709669c31de94391a";
 
-  /** The example of the CID specification, in its three spellings. */
+  /** Uses the example from the CID specification in its three string forms. */
   @Example
   void versionsOfOneHash_areDifferentNames() {
     Cid v0 = Cid.parse("QmbWqxBEKC3P8tqsKc98xmWNzrzDtRLMiMPL8wBuTGsMnR");
@@ -41,7 +42,7 @@ class CidTest {
     assertThat(isBlock("01551220" + DIGEST)).as("raw").isFalse();
     assertThat(isBlock("01701220" + DIGEST)).as("dag-pb").isFalse();
     assertThat(isBlock("01a9021220" + DIGEST)).as("dag-json").isFalse();
-    assertThat(isBlock("01711214" + DIGEST.substring(0, 40))).as("cut digest").isFalse();
+    assertThat(isBlock("01711214" + DIGEST.substring(0, 40))).as("truncated digest").isFalse();
     assertThat(isBlock("01711114" + DIGEST.substring(0, 40))).as("sha1").isFalse();
     assertThat(isBlock("0171d50110" + DIGEST.substring(0, 32))).as("md5").isFalse();
     assertThat(isBlock("01711620" + DIGEST)).as("sha3-256").isFalse();
@@ -69,8 +70,8 @@ class CidTest {
     assertRefused("01", "ends inside");
     assertRefused("0171", "ends inside");
     assertRefused("017112", "ends inside");
-    assertRefused("01711220", "holds 0");
-    assertRefused("01711220" + DIGEST + "00", "holds 33");
+    assertRefused("01711220", "contains 0");
+    assertRefused("01711220" + DIGEST + "00", "contains 33");
     assertRefused("1220" + DIGEST + "00", "unknown CID version 18");
     assertRefused("1220" + DIGEST.substring(2), "unknown CID version 18");
     assertRefused("00711220" + DIGEST, "unknown CID version 0");

@@ -14,11 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Signatures on which libraries disagree, made from fixed secrets. Wherever it can be, the equation
- * with the cofactor holds, so that only the strict rule stands between the case and acceptance.
+ * Builds deterministic Ed25519 edge cases on which libraries disagree. Wherever possible, a case
+ * satisfies the cofactored equation, so that only the strict rule prevents its acceptance.
  */
 final class CraftedSignatures {
-  /** A case; the signature may have any length. */
+  /** One test case. The signature may have any length. */
   record Case(String name, byte[] key, byte[] message, byte[] signature) {}
 
   private static final BigInteger SECRET = scalar("secret");
@@ -149,7 +149,10 @@ final class CraftedSignatures {
     add("r-all-ones", honest.key, ones, SECRET, SECRET);
   }
 
-  /** Adds a case with S = nonce + k * secret, k as every verifier computes it from these bytes. */
+  /**
+   * Adds a case with S = nonce + k * secret, where k is computed from these bytes as every verifier
+   * computes it.
+   */
   private void add(String name, byte[] key, byte[] r, BigInteger nonce, BigInteger secret) {
     byte[] message = ("message of " + name).getBytes(StandardCharsets.US_ASCII);
     BigInteger k = challenge(r, key, message);
@@ -161,7 +164,10 @@ final class CraftedSignatures {
     return CurvePoint.fromLittleEndian(sha512(join(r, key, message))).mod(L);
   }
 
-  /** The canonical bytes, then those with y + p, then those with the sign bit of x = 0 set. */
+  /**
+   * Returns the encodings of a point: the canonical one, then the one with y + p, then those that
+   * set the sign bit although x = 0.
+   */
   private static List<byte[]> spellings(CurvePoint point) {
     List<byte[]> spellings = new ArrayList<>();
     BigInteger y = point.affineY();
@@ -180,7 +186,7 @@ final class CraftedSignatures {
     return spellings;
   }
 
-  /** The multiples of a point of order 8; number 0 is the identity. */
+  /** Returns the multiples of a point of order 8. Index 0 is the identity. */
   private static List<CurvePoint> smallOrderPoints() {
     List<CurvePoint> points = new ArrayList<>();
     CurvePoint generator = pointOfOrderEight();

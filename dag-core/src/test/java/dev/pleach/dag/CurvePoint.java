@@ -3,8 +3,8 @@ package dev.pleach.dag;
 import java.math.BigInteger;
 
 /**
- * A point of edwards25519, slow and plain (RFC 8032, 5.1.4): a second opinion on signatures and the
- * means to craft them. Extended coordinates.
+ * A slow and simple reference implementation of edwards25519 points in extended coordinates (RFC
+ * 8032, 5.1.4). Tests use it to cross-check signatures and to craft them.
  */
 record CurvePoint(BigInteger x, BigInteger y, BigInteger z, BigInteger t) {
   static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
@@ -24,7 +24,7 @@ record CurvePoint(BigInteger x, BigInteger y, BigInteger z, BigInteger t) {
     return squareRoot(y).signum() >= 0;
   }
 
-  /** Decodes leniently: y is reduced, the sign of x = 0 is ignored. */
+  /** Decodes a point leniently: y is reduced, and the sign of x = 0 is ignored. */
   static CurvePoint decode(BigInteger y, boolean xIsOdd) {
     BigInteger x = squareRoot(y);
     if (x.signum() < 0) {
@@ -33,7 +33,7 @@ record CurvePoint(BigInteger x, BigInteger y, BigInteger z, BigInteger t) {
     return affine(x.testBit(0) == xIsOdd ? x : P.subtract(x).mod(P), y.mod(P));
   }
 
-  /** Returns an x for this y, or -1. */
+  /** Returns an x coordinate for this y, or -1 if there is none. */
   private static BigInteger squareRoot(BigInteger y) {
     BigInteger yy = y.multiply(y).mod(P);
     BigInteger divisor = D.multiply(yy).add(BigInteger.ONE).modInverse(P);
@@ -95,7 +95,7 @@ record CurvePoint(BigInteger x, BigInteger y, BigInteger z, BigInteger t) {
     return encode(affineY(), xIsOdd());
   }
 
-  /** Writes any y below 2^255 and any sign, canonical or not. */
+  /** Encodes any y below 2^255 with any sign bit, whether or not the result is canonical. */
   static byte[] encode(BigInteger y, boolean sign) {
     return littleEndian(sign ? y.setBit(255) : y);
   }

@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/** Tests signature verification with the precomputed point multiples of {@link FrequentKeys}. */
 class FrequentKeysTest {
   @Property(tries = 100)
   void multiples_giveTheSumThatPlainArithmeticGives(
@@ -50,7 +51,7 @@ class FrequentKeysTest {
         crafted.stream()
             .filter(one -> Arrays.equals(one.key(), honest.key()))
             .filter(one -> one.signature().length == Signature.BYTES)
-            .filter(one -> !one.name().startsWith("s-")) // S is judged before
+            .filter(one -> !one.name().startsWith("s-")) // the caller validates S first
             .filter(
                 one ->
                     FrequentKeys.confirm(PublicKey.of(one.key()), one.message(), one.signature()))
@@ -59,7 +60,7 @@ class FrequentKeysTest {
     assertThat(confirmed).containsExactly("honest-0", "honest-1", "honest-2", "honest-3");
   }
 
-  /** More than there is room for. */
+  /** Uses more keys than the cache can store. */
   @Example
   void verdict_isRightWhereKeysPushEachOtherOut() {
     List<SigningKey> keys =
@@ -81,7 +82,7 @@ class FrequentKeysTest {
     return PointMultiples.of(point.encode());
   }
 
-  /** Factors are below 2^253. */
+  /** Returns a scalar below 2^253. */
   private static BigInteger number(byte[] bytes) {
     return CurvePoint.fromLittleEndian(bytes).clearBit(255).clearBit(254).clearBit(253);
   }

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Files under {@code golden}: bytes that are promised for ever. A golden that is not there is a
- * failure; it is never written by a test.
+ * Reads and compares the golden files under {@code golden}, which contain bytes that must never
+ * change. A missing golden file fails the test, and no test ever writes one.
  */
 public final class Goldens {
   private Goldens() {}
 
-  /** Returns the lines of a golden but for comments and blank ones. */
+  /** Returns the lines of a golden file, without comments and blank lines. */
   public static List<String> lines(String name) {
     try (InputStream in = Goldens.class.getResourceAsStream("/golden/" + name)) {
       if (in == null) {
@@ -32,7 +32,10 @@ public final class Goldens {
     }
   }
 
-  /** Compares; what came out is left in {@code target/golden} to look at. */
+  /**
+   * Asserts that the lines equal a golden file. The actual lines are written to {@code
+   * target/golden} for inspection.
+   */
   public static void assertSame(String name, List<String> actual) {
     try {
       Path out = Path.of("target", "golden", name);

@@ -9,6 +9,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the formatting and parsing of {@link Hex}. */
 class HexTest {
   @Property(tries = 200)
   void anyBytes_areWrittenAndReadAsByTheJdk(@ForAll byte[] bytes) {

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
+/** Tests the 32-byte id types, database addresses, and the values that are derived from secrets. */
 class IdsTest {
   private static final String HEX = "00ff" + "7f80".repeat(15);
 
@@ -162,7 +163,10 @@ class IdsTest {
         ScopeSecret::of);
   }
 
-  /** Otherwise thousands of ids made to collide in a hash table would be searched one by one. */
+  /**
+   * Otherwise, thousands of ids that were crafted to collide in a hash table would be searched
+   * linearly.
+   */
   @Test
   void everyId_isComparableInTheEyesOfAHashMap() {
     for (Class<?> type : Id32.class.getPermittedSubclasses()) {

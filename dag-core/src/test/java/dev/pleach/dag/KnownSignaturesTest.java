@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link KnownSignatures} never makes an invalid signature pass verification. */
 class KnownSignaturesTest {
   private static final byte[] MESSAGE = "blk1 and more".getBytes(StandardCharsets.US_ASCII);
 
@@ -17,7 +18,9 @@ class KnownSignaturesTest {
 
   @Test
   void onlyTheVerySameThree_areKnown() {
-    assumeTrue(Integer.getInteger(KnownSignatures.PROPERTY, 0) > 0, "skipped: nothing is kept");
+    assumeTrue(
+        Integer.getInteger(KnownSignatures.PROPERTY, 0) > 0,
+        "skipped: the signature cache is disabled");
     SigningKey signer = SigningKey.ofSeed(new byte[32]);
     PublicKey key = signer.publicKey();
     Signature signature = signer.sign(MESSAGE);

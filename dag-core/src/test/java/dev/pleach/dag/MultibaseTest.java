@@ -12,6 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the encoding and decoding of {@link Multibase}, including the public test vectors. */
 class MultibaseTest {
   private static final Set<String> OURS =
       Set.of(
@@ -44,7 +45,7 @@ class MultibaseTest {
       case "base16" -> assertThat("f" + Multibase.base16(plain)).isEqualTo(encoded);
       case "base32" -> assertThat("b" + Multibase.base32(plain)).isEqualTo(encoded);
       case "base58btc" -> assertThat("z" + Multibase.base58(plain)).isEqualTo(encoded);
-      default -> assertThat(base).matches("base36|.*upper"); // read only
+      default -> assertThat(base).matches("base36|.*upper"); // only decoded
     }
   }
 

@@ -6,10 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
+/** Tests encryption and decryption with {@link SealingKey}. */
 class SealingKeyTest {
   private static final HexFormat HEX = HexFormat.of();
 
-  /** RFC 8439, 2.8.2. */
+  /** The test vector of RFC 8439, 2.8.2. */
   private static final SealingKey KEY =
       SealingKey.of(
           HEX.parseHex("808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9f"));

@@ -9,10 +9,13 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Ids made of slices of a message, as C2 compiles them: tests run on C1 otherwise. */
+/**
+ * Tests that ids created from array slices are correct when the C2 compiler has compiled the code.
+ * The test starts a separate JVM, because the other tests run only with C1.
+ */
 class SlicedIdsTest {
   private static final int SLICES = 1000;
-  private static final int ROUNDS = 600; // C2 takes over after some ten
+  private static final int ROUNDS = 600; // C2 starts after tens of rounds
 
   @Test
   void slices_areReadRight_whenC2HasCompiledThem() throws IOException, InterruptedException {
@@ -29,7 +32,7 @@ class SlicedIdsTest {
     assertThat(other.waitFor()).isZero();
   }
 
-  /** Counts slices whose first bytes are not read as they were at first. */
+  /** Counts the slices whose first bytes differ from the value that was read in the first round. */
   public static void main(String[] args) {
     Random random = new Random(1);
     byte[][] messages = new byte[SLICES][36];

@@ -16,6 +16,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/**
+ * Tests {@link StrictEd25519} with public test vectors and crafted edge cases, and tests signing
+ * keys and signatures.
+ */
 class StrictEd25519Test {
   @Example
   void wycheproof_all151() {
@@ -36,7 +40,7 @@ class StrictEd25519Test {
     assertThat(invalid).isEqualTo(63);
   }
 
-  /** RFC 8032, 7.1, tests 1 to 3. */
+  /** Uses tests 1 to 3 of RFC 8032, 7.1. */
   @Example
   void rfc8032_signsAndVerifies() {
     String[][] rows = {
@@ -90,7 +94,7 @@ class StrictEd25519Test {
         .allMatch(n -> n.startsWith("honest-") || n.startsWith("torsion-in-r-"));
   }
 
-  /** Enough checks of each key that its multiples are there in the end. */
+  /** Verifies with each key often enough that its multiples are eventually precomputed. */
   @Example
   void verdict_isTheSameHoweverOftenTheKeyWasSeen() {
     for (Case crafted : CraftedSignatures.all()) {
@@ -165,7 +169,7 @@ class StrictEd25519Test {
     assertThat(key.toString()).doesNotContainIgnoringCase("5a5a");
   }
 
-  /** The rule of docs/SPEC.md in plain arithmetic. */
+  /** Implements the verification rule of docs/SPEC.md with the reference arithmetic. */
   private static boolean rule(Case crafted) {
     if (crafted.signature().length != 64) {
       return false;

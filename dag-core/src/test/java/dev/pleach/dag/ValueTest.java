@@ -17,6 +17,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/** Tests the construction, validation, key order and immutability of {@link Value}. */
 class ValueTest {
   @Property(tries = 5_000)
   void keyOrder_isByLengthOfUtf8ThenByItsBytes(

@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Public test vectors of others, which are not part of this repository. */
+/** Loads public third-party test vectors, which are not part of this repository. */
 public final class Vectors {
   private Vectors() {}
 
-  /** Returns a file or folder of the vectors; skips the test if there is none. */
+  /**
+   * Returns the path of a file or folder of the test vectors. Skips the test if the path does not
+   * exist.
+   */
   public static Path path(String name) {
     Path path = folder().resolve(name);
     assumeTrue(
@@ -33,12 +36,12 @@ public final class Vectors {
     return Path.of(root == null ? ".." : root, "..", "shared", "vectors").normalize();
   }
 
-  /** Reads a whole JSON file. */
+  /** Reads a JSON file. */
   public static JsonNode json(String name) {
     return parse(text(path(name)));
   }
 
-  /** Reads a file of one JSON value a line. */
+  /** Reads a file that has one JSON value per line. */
   public static List<JsonNode> jsonLines(String name) {
     List<JsonNode> rows = new ArrayList<>();
     text(path(name)).lines().filter(line -> !line.isBlank()).forEach(line -> rows.add(parse(line)));
@@ -50,7 +53,7 @@ public final class Vectors {
     return text(path(name)).lines().toList();
   }
 
-  /** Returns all files below a folder whose names end so. */
+  /** Returns all files under a folder whose names end with the given suffix. */
   public static List<Path> files(String folder, String end) {
     try (Stream<Path> files = Files.walk(path(folder))) {
       return files.filter(file -> file.toString().endsWith(end)).sorted().toList();
@@ -59,7 +62,7 @@ public final class Vectors {
     }
   }
 
-  /** Reads a file. */
+  /** Reads all bytes of a file. */
   public static byte[] bytes(Path file) {
     try {
       return Files.readAllBytes(file);
