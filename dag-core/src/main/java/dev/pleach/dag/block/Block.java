@@ -13,74 +13,81 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit: an immutable envelope whose canonical bytes hash to its {@link Cid}. The signature
- * stands outside ({@link SignedBlock}).
+ * One commit in the history of a document: an immutable envelope whose canonical bytes hash to its
+ * {@link Cid}. The signature is not part of the block; see {@link SignedBlock}.
  *
- * <p>Layout: one DAG-CBOR map with exactly twelve one-letter keys, in this order.
+ * <p>A block is encoded as one DAG-CBOR map with exactly twelve single-character keys, in this
+ * order.
  *
- * <table>
- * <caption>Fields</caption>
- * <tr><td>a</td><td>bytes(32)</td><td>author: Ed25519 public key of one device</td></tr>
- * <tr><td>b</td><td>link or null</td><td>back: the same author's previous block in this document; null
- * exactly if s = 1</td></tr>
- * <tr><td>c</td><td>at most 16 links, sorted</td><td>heads of the member log this block was
- * written under; empty in an open database</td></tr>
+ * <table> <caption>Fields</caption>
+ * <tr><td>a</td><td>bytes(32)</td><td>author: the Ed25519 public key of one device</td></tr>
+ * <tr><td>b</td><td>link or null</td><td>back: the same author's previous block in this document;
+ * null if and only if s = 1</td></tr>
+ * <tr><td>c</td><td>at most 16 links, sorted</td><td>authority: the heads of the member log when
+ * this block was written; empty in a public database</td></tr>
  * <tr><td>d</td><td>bytes(32)</td><td>document id</td></tr>
- * <tr><td>h</td><td>uint below 2^53</td><td>height: 1 + greatest height of p and b; 1 if there are
- * none</td></tr>
- * <tr><td>l</td><td>uint below 2^53</td><td>lamport number of the first op: 1 + greatest (l + n - 1) of p
- * and b; 1 if there are none</td></tr>
+ * <tr><td>h</td><td>uint below 2^53</td><td>height: 1 + the greatest height of p and b; 1 if there
+ * are none</td></tr>
+ * <tr><td>l</td><td>uint below 2^53</td><td>Lamport number of the first op: 1 + the greatest (l + n
+ * - 1) of p and b; 1 if there are none</td></tr>
  * <tr><td>n</td><td>0..65,535</td><td>number of ops</td></tr>
  * <tr><td>o</td><td>at most 262,144 bytes</td><td>payload</td></tr>
- * <tr><td>p</td><td>at most 16 links, sorted</td><td>parents: the heads the author saw, without b</td></tr>
- * <tr><td>s</td><td>1..2^32-1</td><td>number in the author's chain of this document</td></tr>
- * <tr><td>t</td><td>uint</td><td>payload type: 0 op columns, 1 sealed, 2 entry of a member log, 128 to 255
- * types that applications bring</td></tr>
+ * <tr><td>p</td><td>at most 16 links, sorted</td><td>parents: the heads that the author had,
+ * excluding b</td></tr>
+ * <tr><td>s</td><td>1..2^32-1</td><td>sequence number in the author's chain for this
+ * document</td></tr>
+ * <tr><td>t</td><td>uint</td><td>payload type: 0 op columns, 1 encrypted, 2 member log entry, 128
+ * to 255 types defined by applications</td></tr>
  * <tr><td>v</td><td>1</td><td>version</td></tr>
  * </table>
  *
- * <p>Links are sorted by their 36 bytes, unsigned. Equality is equality of CIDs.
+ * <p>Links are sorted by their 36 bytes, unsigned. Two blocks are equal if their CIDs are equal.
  */
 public final class Block {
-  /** Longest encoded block. */
+  /** The maximum length of an encoded block, in bytes. */
   public static final int BYTES_MAX = 264_192;
 
-  /** Longest payload. */
+  /** The maximum length of a payload, in bytes. */
   public static final int PAYLOAD_BYTES_MAX = 262_144;
 
-  /** Most parents, and most heads of the member log. */
+  /** The maximum number of parents, and the maximum number of member log heads. */
   public static final int LINKS_MAX = 16;
 
-  /** Most ops in one block. */
+  /** The maximum number of ops in one block. */
   public static final int OPS_MAX = 65_535;
 
-  /** Greatest sequence number: 2^32 - 1. */
+  /** The maximum sequence number: 2^32 - 1. */
   public static final long SEQ_MAX = 0xffff_ffffL;
 
-  /** Greatest height and lamport number: 2^53 - 1. */
+  /** The maximum height and the maximum Lamport number: 2^53 - 1. */
   public static final long COUNT_MAX = (1L << 53) - 1;
 
-  /** Deepest nesting that is read; a link within a list has depth 2. */
+  /** The maximum nesting depth that the decoder accepts. A link inside a list has depth 2. */
   public static final int NESTING_MAX = 4;
 
-  /** The only version. */
+  /** The only supported version of the block format. */
   public static final int VERSION = 1;
 
-  /** Payload type of op columns: what documents of maps, lists, texts and the like are made of. */
+  /**
+   * The payload type of op columns, which documents of maps, lists, texts and similar types use.
+   */
   public static final int TYPE_OPS = 0;
 
-  /** Payload type of contents sealed under a key that the readers of a closed database have. */
+  /**
+   * The payload type of content that is encrypted with a key that the readers of a private database
+   * have.
+   */
   public static final int TYPE_SEALED = 1;
 
-  /** Payload type of entries of a member log. */
+  /** The payload type of member log entries. */
   public static final int TYPE_MEMBERS = 2;
 
-  /** Payload type of erasures, which are never sealed. */
+  /** The payload type of erasures, which are never encrypted. */
   public static final int TYPE_ERASURE = 3;
 
   /**
-   * The one topological order of packs: by height, author, sequence number, digest. Ancestors
-   * always stand before their descendants.
+   * The topological order used in packs: by height, then author, sequence number and digest.
+   * Ancestors always come before their descendants.
    */
   public static final Comparator<Block> TOPOLOGICAL =
       Comparator.comparingLong(Block::height)
@@ -93,8 +100,9 @@ public final class Block {
   private final int length;
 
   /**
-   * The fields that the bytes are of: {@link #fields}, unless the block is opened. The bytes are
-   * written when they are asked for, which takes little longer than a copy, and halves the memory.
+   * The fields that the canonical bytes encode. They equal {@link #fields} unless this is a
+   * decrypted view. The bytes are encoded on demand, which takes little longer than copying them
+   * and halves the memory use.
    */
   private final BlockFields written;
 
@@ -117,16 +125,18 @@ public final class Block {
   }
 
   /**
-   * Makes an author's next block; height and lamport number follow from what it is placed upon.
+   * Creates the next block of an author. The height and the Lamport number are computed from {@code
+   * back} and the parents.
    *
-   * @param author whose block it is
-   * @param document the document
+   * @param author the author of the block
+   * @param document the document that the block belongs to
    * @param back the author's previous block in this document, if any
-   * @param parents the heads the author saw; {@code back} may be among them and is left out
-   * @param opCount number of ops in the payload
-   * @param payload op columns
-   * @throws IllegalArgumentException if a bound is passed, a parent is of another document or
-   *     {@code back} of another author
+   * @param parents the heads that the author has; if {@code back} is among them, it is omitted from
+   *     the parents
+   * @param opCount the number of ops in the payload
+   * @param payload the op columns
+   * @throws IllegalArgumentException if a limit is exceeded, a parent belongs to another document,
+   *     or {@code back} belongs to another author
    */
   public static Block append(
       AuthorId author,
@@ -139,10 +149,10 @@ public final class Block {
   }
 
   /**
-   * Makes an author's next block with a payload of any type; else as {@link #append(AuthorId,
-   * DocumentId, Optional, List, int, byte[])}.
+   * Creates the next block of an author with a payload of any type. Otherwise behaves like {@link
+   * #append(AuthorId, DocumentId, Optional, List, int, byte[])}.
    *
-   * @param payloadType says what the payload is
+   * @param payloadType the type of the payload
    */
   public static Block append(
       AuthorId author,
@@ -153,7 +163,7 @@ public final class Block {
       int opCount,
       byte[] payload) {
     if (back.isPresent() && !back.get().author().equals(author)) {
-      throw new IllegalArgumentException("back " + back.get().cid() + " is of another author");
+      throw new IllegalArgumentException("back " + back.get().cid() + " belongs to another author");
     }
     Block previous = back.orElse(null);
     long height = previous == null ? 1 : previous.within(document).height() + 1;
@@ -184,14 +194,14 @@ public final class Block {
 
   private Block within(DocumentId document) {
     if (!document().equals(document)) {
-      throw new IllegalArgumentException("parent " + cid + " is of another document");
+      throw new IllegalArgumentException("parent " + cid + " belongs to another document");
     }
     return this;
   }
 
   /**
-   * Makes a block of given fields; only the bounds of the layout are checked, so tests can build
-   * what a liar would.
+   * Creates a block from the given fields. Only the limits of the format are checked, so tests can
+   * build the invalid blocks that a malicious peer might send.
    */
   public static Block of(BlockFields fields) {
     byte[] bytes = BlockCodec.write(fields);
@@ -203,8 +213,9 @@ public final class Block {
   }
 
   /**
-   * Reads foreign bytes strictly: only the canonical form of a block within all bounds exists.
-   * Every byte is read into a field, so canonical bytes are those that the fields write.
+   * Decodes untrusted bytes strictly, accepting only the canonical form of a block within all
+   * limits. Every byte is decoded into a field, so encoding the fields reproduces the canonical
+   * bytes.
    */
   public static Decoded<Block> decode(byte[] bytes) {
     byte[] own = bytes.clone();
@@ -213,26 +224,29 @@ public final class Block {
   }
 
   /**
-   * Returns this block as those read it who can: of the same name and bytes, with the payload that
-   * was sealed into it. Such a block is for reading; what stores or sends blocks refuses it.
+   * Returns a decrypted view of this block, which has the same CID and bytes but the plaintext
+   * payload. The view is only for reading; code that stores or sends blocks rejects it.
    *
-   * @param clear the fields, with the payload and its type as they were before
+   * @param clear the fields with the payload and the payload type as they were before encryption
    */
   public Block opened(BlockFields clear) {
     return new Block(clear, this);
   }
 
-  /** Returns true if the payload is shown in clear and is sealed in {@link #bytes()}. */
+  /**
+   * Returns true if this is a decrypted view: the payload is plaintext here but encrypted in {@link
+   * #bytes()}.
+   */
   public boolean isOpened() {
     return isOpened;
   }
 
-  /** Returns the name of this block. */
+  /** Returns the CID of this block. */
   public Cid cid() {
     return cid;
   }
 
-  /** Returns a fresh copy of the canonical bytes. */
+  /** Returns the canonical bytes in a new array. */
   public byte[] bytes() {
     return BlockCodec.write(written);
   }
@@ -247,62 +261,65 @@ public final class Block {
     return fields;
   }
 
-  /** Field {@code a}. */
+  /** Returns the author (field {@code a}). */
   public AuthorId author() {
     return fields.author();
   }
 
-  /** Field {@code b}. */
+  /** Returns the author's previous block in this document, if any (field {@code b}). */
   public Optional<Cid> back() {
     return fields.back();
   }
 
-  /** Field {@code d}. */
+  /** Returns the document id (field {@code d}). */
   public DocumentId document() {
     return fields.document();
   }
 
-  /** Field {@code h}. */
+  /** Returns the height (field {@code h}). */
   public long height() {
     return fields.height();
   }
 
-  /** Field {@code l}. */
+  /** Returns the Lamport number of the first op (field {@code l}). */
   public long lamport() {
     return fields.lamport();
   }
 
-  /** Field {@code n}. */
+  /** Returns the number of ops (field {@code n}). */
   public int opCount() {
     return fields.opCount();
   }
 
-  /** Field {@code o}, a fresh copy. */
+  /** Returns a copy of the payload (field {@code o}). */
   public byte[] payload() {
     return fields.payload();
   }
 
-  /** Field {@code p}. */
+  /** Returns the parents, excluding {@code back} (field {@code p}). */
   public List<Cid> parents() {
     return fields.parents();
   }
 
-  /** Field {@code s}. */
+  /** Returns the sequence number in the author's chain (field {@code s}). */
   public long seq() {
     return fields.seq();
   }
 
-  /** Field {@code t}. */
+  /** Returns the payload type (field {@code t}). */
   public long payloadType() {
     return fields.payloadType();
   }
 
-  /** Returns the least lamport number that a block placed on this one may have. */
+  /** Returns the smallest Lamport number that a child of this block may have. */
   public long nextLamport() {
     return lamport() + opCount();
   }
 
-  /** Returns what this block stands on: {@code p}, then {@code b} if there is one. */
+  /**
+   * Returns the blocks that this block directly depends on: the parents ({@code p}), followed by
+   * the author's previous block ({@code b}) if there is one.
+   */
   public List<Cid> links() {
     if (back().isEmpty()) {
       return parents();
@@ -313,7 +330,10 @@ public final class Block {
     return links;
   }
 
-  /** Returns the tip that this block is while nothing points back at it. */
+  /**
+   * Returns this block as a {@link Tip}. The block is a tip as long as no other block has it as
+   * {@code back}.
+   */
   public Tip tip() {
     return new Tip(author(), seq(), cid);
   }

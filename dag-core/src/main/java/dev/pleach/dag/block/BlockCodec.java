@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes and reads the twelve keys of {@link Block}, in their canonical order. */
+/** Encodes and decodes the twelve fields of a {@link Block} in their canonical order. */
 final class BlockCodec {
-  /** Reason prefix of a block whose version is not ours; such a verdict is not lasting. */
+  /**
+   * The prefix of the rejection reason for a block with an unknown version. Such a rejection is not
+   * permanent.
+   */
   static final String UNSUPPORTED = "unsupported version ";
 
   private static final int UINT = 0x00;
@@ -24,12 +27,18 @@ final class BlockCodec {
   private static final int NULL = 0xf6;
   private static final int LINK_BYTES = 5 + Cid.BLOCK_BYTES;
 
-  /** The head of the map, its keys, author and document, the first bytes of all others but b. */
+  /**
+   * The bytes that every block has: the map header, the keys, the author, the document, and the
+   * first byte of every other value except b.
+   */
   private static final int FIXED_BYTES = 1 + 12 * 2 + 2 * 34 + 9;
 
   private BlockCodec() {}
 
-  /** Returns the canonical bytes; made by hand, since every block that is made or unpacked is. */
+  /**
+   * Returns the canonical bytes. The encoder is hand-written for speed, because every block that is
+   * created or unpacked is encoded.
+   */
   static byte[] write(BlockFields fields) {
     Output out = new Output(length(fields));
     out.head(MAP, 12);
@@ -67,14 +76,17 @@ final class BlockCodec {
         + behindHead(fields.payloadType());
   }
 
-  /** How many bytes a number takes behind the first one of its item. */
+  /** Returns the number of bytes that a number needs after the first byte of its CBOR item. */
   private static int behindHead(long number) {
     return number < 24
         ? 0
         : number < 1L << 8 ? 1 : number < 1L << 16 ? 2 : number < 1L << 32 ? 4 : 8;
   }
 
-  /** Writes the few kinds of items that a block has into an array of its length. */
+  /**
+   * Writes the few kinds of CBOR items that a block contains into an array of exactly the block's
+   * length.
+   */
   private static final class Output {
     private final byte[] bytes;
     private int length;
@@ -93,7 +105,7 @@ final class BlockCodec {
       return this;
     }
 
-    /** Writes a major type with its number in the shortest form. */
+    /** Writes a major type and its argument in the shortest form. */
     void head(int major, long number) {
       int size = behindHead(number);
       put(major | (size == 0 ? (int) number : 24 + Integer.numberOfTrailingZeros(size)));

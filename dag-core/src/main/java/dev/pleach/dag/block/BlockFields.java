@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of a block as its layout has them; {@link Block} says what each means. The version is
- * always 1. Bounds and order are checked, relations to other blocks are not ({@link
- * BlockStructure}).
+ * The fields of a block, as described in {@link Block}. The version is always 1. This class checks
+ * limits and link order. {@link BlockStructure} checks the relations to other blocks.
  */
 public final class BlockFields {
   private final AuthorId author;
@@ -25,9 +24,9 @@ public final class BlockFields {
   private final long payloadType;
 
   /**
-   * Takes all fields.
+   * Creates an instance from all fields.
    *
-   * @throws IllegalArgumentException naming the field that passes a bound
+   * @throws IllegalArgumentException if a field is out of range; the message names the field
    */
   public BlockFields(
       AuthorId author,
@@ -57,10 +56,10 @@ public final class BlockFields {
     checkLinks("authority", this.authority);
     back.ifPresent(cid -> checkBlockLink("back", cid));
     if (back.isEmpty() != (seq == 1)) {
-      throw new IllegalArgumentException("back must be null exactly if seq is 1");
+      throw new IllegalArgumentException("back must be null if and only if seq is 1");
     }
     if (back.isPresent() && this.parents.contains(back.get())) {
-      throw new IllegalArgumentException("back must not stand among the parents");
+      throw new IllegalArgumentException("back must not be one of the parents");
     }
   }
 
@@ -79,53 +78,54 @@ public final class BlockFields {
     for (int i = 0; i < links.size(); i++) {
       checkBlockLink(what, links.get(i));
       if (i > 0 && links.get(i - 1).compareTo(links.get(i)) >= 0) {
-        throw new IllegalArgumentException(what + " must be sorted and without doubles");
+        throw new IllegalArgumentException(what + " must be sorted and without duplicates");
       }
     }
   }
 
   private static void checkBlockLink(String what, Cid cid) {
     if (!cid.isBlock()) {
-      throw new IllegalArgumentException(what + " must name a block (dag-cbor, sha2-256): " + cid);
+      throw new IllegalArgumentException(
+          what + " must refer to a block (dag-cbor, sha2-256): " + cid);
     }
   }
 
-  /** Field {@code a}. */
+  /** Returns the author (field {@code a}). */
   public AuthorId author() {
     return author;
   }
 
-  /** Field {@code b}. */
+  /** Returns the author's previous block in this document, if any (field {@code b}). */
   public Optional<Cid> back() {
     return back;
   }
 
-  /** Field {@code c}. */
+  /** Returns the heads of the member log when the block was written (field {@code c}). */
   public List<Cid> authority() {
     return authority;
   }
 
-  /** Field {@code d}. */
+  /** Returns the document id (field {@code d}). */
   public DocumentId document() {
     return document;
   }
 
-  /** Field {@code h}. */
+  /** Returns the height (field {@code h}). */
   public long height() {
     return height;
   }
 
-  /** Field {@code l}. */
+  /** Returns the Lamport number of the first op (field {@code l}). */
   public long lamport() {
     return lamport;
   }
 
-  /** Field {@code n}. */
+  /** Returns the number of ops (field {@code n}). */
   public int opCount() {
     return opCount;
   }
 
-  /** Field {@code o}, a fresh copy. */
+  /** Returns a copy of the payload (field {@code o}). */
   public byte[] payload() {
     return payload.clone();
   }
@@ -138,17 +138,17 @@ public final class BlockFields {
     return payload;
   }
 
-  /** Field {@code p}. */
+  /** Returns the parents, excluding {@code back} (field {@code p}). */
   public List<Cid> parents() {
     return parents;
   }
 
-  /** Field {@code s}. */
+  /** Returns the sequence number in the author's chain (field {@code s}). */
   public long seq() {
     return seq;
   }
 
-  /** Field {@code t}. */
+  /** Returns the payload type (field {@code t}). */
   public long payloadType() {
     return payloadType;
   }

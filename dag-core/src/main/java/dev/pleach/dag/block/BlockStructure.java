@@ -5,17 +5,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Structural validity: what can be said of a block from its direct parents alone. A pure function,
- * so that every replica reaches the same verdict.
+ * Validates the structure of a block against its direct parents. The validation is a pure function,
+ * so every replica reaches the same result.
  */
 public final class BlockStructure {
   private BlockStructure() {}
 
   /**
-   * Judges a block whose {@code back} and parents are all at hand.
+   * Validates a block whose {@code back} and parents are all available.
    *
-   * @param parent gives each of {@link Block#links()}; all are present
-   * @return the rejection, or empty if the structure is right
+   * @param parent returns the block for each CID in {@link Block#links()}; all of these blocks must
+   *     be present
+   * @return the rejection, or empty if the structure is valid
    */
   public static Optional<Rejection> check(Block block, Function<Cid, Block> parent) {
     long height = 1;
@@ -23,7 +24,7 @@ public final class BlockStructure {
     for (Cid cid : block.links()) {
       Block below = parent.apply(cid);
       if (!below.document().equals(block.document())) {
-        return broken(block, "stands on " + cid + " of another document");
+        return broken(block, "depends on " + cid + " of another document");
       }
       height = Math.max(height, below.height() + 1);
       lamport = Math.max(lamport, below.nextLamport());
@@ -39,7 +40,7 @@ public final class BlockStructure {
 
   private static Optional<Rejection> checkBack(Block block, Block back) {
     if (!back.author().equals(block.author())) {
-      return broken(block, "back is another author's");
+      return broken(block, "back belongs to another author");
     }
     if (block.seq() != back.seq() + 1) {
       return broken(block, "seq is " + block.seq() + " after " + back.seq());

@@ -8,16 +8,17 @@ import dev.pleach.dag.codec.Decoded;
 import java.util.List;
 
 /**
- * Nothing: an author's blocks count on whatever branch, so there is nothing to prove and no value.
+ * An obsolete proof that an author forked its chain, of which no instance can be created. The
+ * blocks of an author take effect on every branch, so there is nothing to prove.
  *
- * @deprecated compare the blocks of one number instead, to see where a chain forks
+ * @deprecated to find where a chain forks, compare the blocks that have the same sequence number
  */
 @Deprecated
 public abstract class EquivocationProof {
-  /** Most blocks on one side. */
+  /** The maximum number of blocks on one side. */
   public static final int CHAIN_MAX = 1_024;
 
-  /** Most bytes of the blocks of both sides. */
+  /** The maximum total size of the blocks on both sides, in bytes. */
   public static final int BYTES_MAX = 326_656;
 
   /** See {@link SignedBlock#UNSIGNED_MAX}. */
@@ -28,39 +29,40 @@ public abstract class EquivocationProof {
 
   private EquivocationProof() {}
 
-  /** A stretch of an author's chain, and the signature of its last block. */
+  /** A run of consecutive blocks in an author's chain, with the signature of the last block. */
   public record Side(List<Block> chain, Signature signature) {
     /** Copies the list. */
     public Side {
       chain = List.copyOf(chain);
     }
 
-    /** Returns the bytes of all blocks. */
+    /** Returns the total size of all blocks, in bytes. */
     public long length() {
       return chain.stream().mapToLong(Block::length).sum();
     }
   }
 
-  /** Returns a refusal. */
+  /** Always returns a rejection. */
   public static Decoded<EquivocationProof> of(Side one, Side other) {
-    return new Decoded.Bad<>("blocks of one number both count: that is no proof of anything");
+    return new Decoded.Bad<>(
+        "blocks with the same sequence number both take effect, so they prove nothing");
   }
 
   /** Returns the document. */
   public abstract DocumentId document();
 
-  /** Returns who wrote both. */
+  /** Returns the author of both blocks. */
   public abstract AuthorId author();
 
-  /** Returns the number that both blocks have. */
+  /** Returns the sequence number that both blocks have. */
   public abstract long seq();
 
-  /** Returns the side whose block has the lesser CID. */
+  /** Returns the side whose block has the smaller CID. */
   public abstract Side first();
 
-  /** Returns the other side. */
+  /** Returns the side whose block has the greater CID. */
   public abstract Side second();
 
-  /** Returns the two blocks, the lesser CID first. */
+  /** Returns the two blocks, with the smaller CID first. */
   public abstract List<Cid> blocks();
 }

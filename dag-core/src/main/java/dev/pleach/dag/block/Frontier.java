@@ -11,14 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All heads of a document, in canonical order (by CID bytes, unsigned). Equal frontiers mean equal
- * block sets. An immutable value.
+ * All heads of a document, in canonical order (by unsigned CID bytes). Two replicas with equal
+ * frontiers have the same set of blocks. Immutable.
  */
 public final class Frontier {
   /** The frontier of a document without blocks. */
   public static final Frontier EMPTY = new Frontier(List.of());
 
-  /** Where the digest stands in a block's CID. */
+  /** The offset of the digest in the CID of a block. */
   private static final int DIGEST_AT = 4;
 
   private static final int DIGEST_BYTES = 32;
@@ -26,40 +26,45 @@ public final class Frontier {
   private final Cid[] heads;
 
   /**
-   * Takes a copy of the heads.
+   * Creates a frontier from a copy of the heads.
    *
-   * @throws IllegalArgumentException if they are not blocks, not sorted or one stands twice
+   * @throws IllegalArgumentException if a head is not a block CID, or if the heads are not sorted
+   *     or contain a duplicate
    */
   public Frontier(List<Cid> heads) {
     this(heads.toArray(new Cid[0]));
     for (int i = 0; i < this.heads.length; i++) {
       Cid head = this.heads[i];
       if (!head.isBlock()) {
-        throw new IllegalArgumentException("no block has the name " + head);
+        throw new IllegalArgumentException("not the CID of a block: " + head);
       }
       if (i > 0 && this.heads[i - 1].compareTo(head) >= 0) {
-        throw new IllegalArgumentException("heads must be sorted without doubles, see " + head);
+        throw new IllegalArgumentException(
+            "heads must be sorted and without duplicates, see " + head);
       }
     }
   }
 
-  /** Takes over an array that is sorted already. */
+  /** Takes ownership of an array that is already sorted. */
   private Frontier(Cid[] sorted) {
     this.heads = sorted;
   }
 
-  /** Sorts the heads and leaves out doubles. */
+  /** Creates a frontier by sorting the heads and removing duplicates. */
   public static Frontier of(Collection<Cid> heads) {
     return new Frontier(
         heads.size() < 2 ? List.copyOf(heads) : heads.stream().sorted().distinct().toList());
   }
 
-  /** Returns the heads, sorted, without doubles, unmodifiable. */
+  /** Returns the heads as an unmodifiable, sorted list without duplicates. */
   public List<Cid> heads() {
     return Collections.unmodifiableList(Arrays.asList(heads));
   }
 
-  /** Returns the frontier after a block has come in that is new and whose links are all known. */
+  /**
+   * Returns the frontier after adding a block. The block must be new, and all its links must be
+   * known.
+   */
   public Frontier with(Block block) {
     Cid[] next = heads;
     for (Cid link : block.links()) {
@@ -69,8 +74,9 @@ public final class Frontier {
   }
 
   /**
-   * Returns the frontier after several new blocks have come in, in any order, whose links are all
-   * known or among them. The same as {@link #with} for each, parents first, at the cost of one.
+   * Returns the frontier after adding several new blocks, which may be in any order. Each link must
+   * be known or refer to one of the blocks. The result equals calling {@link #with} for each block,
+   * parents first, but costs only one update.
    */
   public Frontier withAll(Collection<Block> blocks) {
     Set<Cid> next = new HashSet<>(heads());
@@ -114,7 +120,7 @@ public final class Frontier {
     return Arrays.binarySearch(heads, cid) >= 0;
   }
 
-  /** Returns the 32-byte digests of the heads, sorted, end to end. */
+  /** Returns the concatenation of the sorted 32-byte digests of the heads. */
   public byte[] digests() {
     byte[] joined = new byte[heads.length * DIGEST_BYTES];
     for (int i = 0; i < heads.length; i++) {
@@ -124,7 +130,10 @@ public final class Frontier {
     return joined;
   }
 
-  /** Returns the SHA-256 over {@link #digests()}; its first 8 bytes are the state8 of doc items. */
+  /**
+   * Returns the SHA-256 of {@link #digests()}. Its first 8 bytes, called state8, identify the state
+   * of the document in sync messages.
+   */
   public Digest stateDigest() {
     return Digest.sha256(digests());
   }

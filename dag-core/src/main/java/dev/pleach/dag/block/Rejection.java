@@ -3,31 +3,32 @@ package dev.pleach.dag.block;
 import dev.pleach.dag.Cid;
 
 /**
- * The verdict on a stranger's bytes that are not taken in. A {@linkplain #isLasting lasting} one is
- * a pure function of the block and its ancestors, equal on every replica, and final for the block
- * and all its descendants.
+ * The reason why a block from an untrusted peer was rejected. A {@linkplain #isLasting permanent}
+ * rejection is a pure function of the block and its ancestors. It is the same on every replica, and
+ * final for the block and all its descendants.
  */
 public sealed interface Rejection {
-  /** Returns why, fit for a log line. */
+  /** Returns the reason in a form that is suitable for a log line. */
   String reason();
 
   /**
-   * Returns false if the same block may be taken in another time: a newer version of this software
-   * may know it, or it may come with a better signature, or for the right document.
+   * Returns true if the rejection is permanent. Returns false if the same block may be accepted
+   * later, because a newer version of this software supports the block, or because the block
+   * arrives with a valid signature or for the right document.
    */
   default boolean isLasting() {
     return true;
   }
 
   /**
-   * Returns true if no honest peer sends this, so that whoever sent it is to be named; whatever
-   * becomes of the block.
+   * Returns true if an honest peer never sends such a block, so the sender should be reported. This
+   * is independent of whether the block can be accepted later.
    */
   default boolean isSendersFault() {
     return true;
   }
 
-  /** The bytes are not the canonical form of a block within its bounds. */
+  /** The bytes are not the canonical form of a block within the limits of the format. */
   record Malformed(String reason) implements Rejection {
     @Override
     public boolean isLasting() {
@@ -35,7 +36,7 @@ public sealed interface Rejection {
     }
   }
 
-  /** The block has a version that this software does not know. */
+  /** The block has a version that this software does not support. */
   record Unsupported(String reason) implements Rejection {
     @Override
     public boolean isLasting() {
@@ -48,7 +49,7 @@ public sealed interface Rejection {
     }
   }
 
-  /** The bytes are a block of another document or scope than the one they were sent for. */
+  /** The block belongs to a different document or scope than the one it was sent for. */
   record WrongDocument(Cid cid) implements Rejection {
     @Override
     public boolean isLasting() {
@@ -57,11 +58,11 @@ public sealed interface Rejection {
 
     @Override
     public String reason() {
-      return "block " + cid + " is of another document";
+      return "block " + cid + " belongs to another document";
     }
   }
 
-  /** A signature came along and is not the author's. */
+  /** The block arrived with a signature that is not from its author. */
   record BadSignature(Cid cid) implements Rejection {
     @Override
     public boolean isLasting() {
@@ -74,7 +75,10 @@ public sealed interface Rejection {
     }
   }
 
-  /** No signature came along, and no later block of the author vouches for it yet. */
+  /**
+   * The block arrived without a signature, and no later signed block of the author authenticates it
+   * yet.
+   */
   record Unsigned(Cid cid) implements Rejection {
     @Override
     public boolean isLasting() {
@@ -88,14 +92,19 @@ public sealed interface Rejection {
 
     @Override
     public String reason() {
-      return "block " + cid + " has no signature, and no block of its author vouches for it";
+      return "block "
+          + cid
+          + " has no signature, and no later block of its author authenticates it";
     }
   }
 
-  /** Number, height, lamport number or back do not follow from what the block stands on. */
+  /**
+   * The sequence number, height, Lamport number or {@code back} is inconsistent with the blocks
+   * that the block depends on.
+   */
   record BrokenStructure(Cid cid, String reason) implements Rejection {}
 
-  /** The policy in force at the block does not let its author write. */
+  /** The policy that applies to the block does not allow its author to write. */
   record NotAuthorised(Cid cid) implements Rejection {
     @Override
     public String reason() {
@@ -103,11 +112,11 @@ public sealed interface Rejection {
     }
   }
 
-  /** The block stands on one that was rejected. */
+  /** The block depends on a block that was rejected. */
   record RejectedAncestor(Cid cid, Cid ancestor) implements Rejection {
     @Override
     public String reason() {
-      return "block " + cid + " stands on rejected " + ancestor;
+      return "block " + cid + " depends on the rejected block " + ancestor;
     }
   }
 }

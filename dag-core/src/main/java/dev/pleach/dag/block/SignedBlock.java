@@ -7,41 +7,48 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A block with the signature that came along, if any. The signature is over {@code "blk1" ++ cid}
- * (40 bytes) and stays outside the CID, so that a later signature of the same author can stand for
+ * A block together with its signature, if it has one. The signature covers {@code "blk1" ++ cid}
+ * (40 bytes) and is not part of the CID, so a later signature of the same author can authenticate
  * earlier blocks of the chain.
  *
  * @param block the block
- * @param signature its author's signature, or empty if a later block of the chain vouches for it
+ * @param signature the signature of the block's author, or empty if a later block of the chain
+ *     authenticates this block
  */
 public record SignedBlock(Block block, Optional<Signature> signature) {
   /**
-   * Most blocks of a chain from one signature to the next, where there are signatures: so it is
-   * bounded what must be held until it is proven. Whoever stores or sends a longer stretch keeps
-   * one in it.
+   * The maximum number of blocks between two signatures in a chain that has signatures. The limit
+   * bounds how many blocks a receiver must buffer until they are authenticated. Code that stores or
+   * sends a longer run of blocks must include a signature within the run.
    */
   public static final int UNSIGNED_MAX = 512;
 
-  /** The same in bytes of blocks. */
+  /**
+   * The maximum total size, in bytes, of the blocks between two signatures; see {@link
+   * #UNSIGNED_MAX}.
+   */
   public static final int UNSIGNED_BYTES_MAX = 1 << 17;
 
   private static final byte[] DOMAIN = "blk1".getBytes(StandardCharsets.US_ASCII);
 
-  /** Refuses a block that was opened for reading: its fields are not those that were signed. */
+  /**
+   * Rejects a decrypted view of a block, because its fields are not the fields that were signed.
+   */
   public SignedBlock {
     if (block.isOpened()) {
-      throw new IllegalArgumentException(block + " was opened for reading and goes nowhere");
+      throw new IllegalArgumentException(
+          block + " was decrypted for reading and must not be stored or sent");
     }
   }
 
   /**
    * Signs a block.
    *
-   * @throws IllegalArgumentException if the key is not the block's author's
+   * @throws IllegalArgumentException if the key does not belong to the block's author
    */
   public static SignedBlock sign(Block block, SigningKey key) {
     if (!block.author().key().equals(key.publicKey())) {
-      throw new IllegalArgumentException("block " + block.cid() + " is of another author");
+      throw new IllegalArgumentException("block " + block.cid() + " belongs to another author");
     }
     return new SignedBlock(block, Optional.of(key.sign(signedBytes(block.cid()))));
   }
@@ -55,7 +62,9 @@ public record SignedBlock(Block block, Optional<Signature> signature) {
     return message;
   }
 
-  /** Returns true if the signature is there and is the author's, by the strict rule. */
+  /**
+   * Returns true if the signature is present and passes strict verification with the author's key.
+   */
   public boolean isVerified() {
     return signature.isPresent()
         && block.author().key().verifies(signedBytes(block.cid()), signature.get());

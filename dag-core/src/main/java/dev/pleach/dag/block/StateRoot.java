@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Hashes that are equal on two replicas exactly when their frontiers are.
+ * Computes hashes that are equal on two replicas if and only if their frontiers are equal.
  *
  * <ul>
  *   <li>docRoot = SHA-256("dr1" ++ d ++ sorted head digests)
@@ -22,12 +22,12 @@ import java.util.SortedMap;
 public final class StateRoot {
   private StateRoot() {}
 
-  /** Returns a document's root. */
+  /** Returns the root hash of a document. */
   public static Digest ofDocument(DocumentId document, Frontier frontier) {
     return hash("dr1", document.bytes(), frontier.digests());
   }
 
-  /** Returns a scope's root; documents without blocks have no part in it. */
+  /** Returns the root hash of a scope. Documents without blocks are ignored. */
   public static Digest ofScope(ScopeId scope, SortedMap<DocumentId, Frontier> documents) {
     List<Digest> roots = new ArrayList<>();
     documents.forEach(
@@ -39,21 +39,24 @@ public final class StateRoot {
     return ofScope(scope, roots);
   }
 
-  /** As above, of the roots of all documents that have blocks, in the order of the documents. */
+  /**
+   * Returns the root hash of a scope, given the root hashes of all documents that have blocks,
+   * sorted by document id.
+   */
   public static Digest ofScope(ScopeId scope, List<Digest> documentRoots) {
     ByteArrayOutputStream roots = new ByteArrayOutputStream();
     documentRoots.forEach(root -> roots.writeBytes(root.bytes()));
     return hash("sr1", scope.bytes(), roots.toByteArray());
   }
 
-  /** Returns a replica's root over the roots of its scopes. */
+  /** Returns the root hash of a replica, given the root hashes of its scopes. */
   public static Digest ofReplica(SortedMap<ScopeId, Digest> scopes) {
     ByteArrayOutputStream roots = new ByteArrayOutputStream();
     scopes.values().forEach(root -> roots.writeBytes(root.bytes()));
     return hash("st1", roots.toByteArray(), new byte[0]);
   }
 
-  /** Returns the text in which roots are printed: base32, lower case, no padding. */
+  /** Formats a root hash for display as lower-case base32 without padding. */
   public static String text(Digest root) {
     return Multibase.base32(root.bytes());
   }

@@ -4,12 +4,12 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 
 /**
- * An author's newest block of a document: one that is nobody's {@code back}. Ordered by author,
- * number, CID.
+ * The newest block of an author in a document, which no other block has as its {@code back}. Tips
+ * are ordered by author, then sequence number and CID.
  *
- * @param author whose chain it ends
- * @param seq number in that chain, 1..2^32-1
- * @param cid the block
+ * @param author the author whose chain ends with the block
+ * @param seq the sequence number in that chain, 1..2^32-1
+ * @param cid the CID of the block
  */
 public record Tip(AuthorId author, long seq, Cid cid) implements Comparable<Tip> {
   @Override

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Every bound of the layout at n and at n + 1, for those who write and for those who read. */
+/**
+ * Tests every limit of the block format at the limit and just beyond it, for both encoding and
+ * decoding.
+ */
 class BlockBoundsTest {
   private static final long LIMIT_53 = (1L << 53) - 1;
   private static final long LIMIT_32 = (1L << 32) - 1;
@@ -209,7 +212,7 @@ class BlockBoundsTest {
   @Test
   void b5_moreThanTheLimitIsRefusedUnread() {
     assertThat(Block.decode(new byte[Block.BYTES_MAX + 1]).refusal())
-        .contains("264193 bytes, at most 264192 are read");
+        .contains("264193 bytes, at most 264192 are allowed");
     assertThat(Block.decode(new byte[Block.BYTES_MAX]).refusal().orElseThrow())
         .contains("bytes follow");
   }

@@ -12,6 +12,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests how {@link BlockStructure} validates a block against its parents. */
 class BlockStructureTest {
   private final Map<Cid, Block> known = new HashMap<>();
 

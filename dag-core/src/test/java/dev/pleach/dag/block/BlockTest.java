@@ -18,6 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the creation, encoding, decoding and ordering of {@link Block}. */
 class BlockTest {
   @Example
   void append_firstBlockStartsTheChain() {

@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import java.util.List;
 import java.util.Optional;
 
-/** Fields of a block that differ from a right one in what a test says. */
+/** Builds block fields for tests, starting from valid defaults that a test can override. */
 final class FieldsBuilder {
   Optional<Cid> back = Optional.empty();
   List<Cid> authority = List.of();

@@ -15,6 +15,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests how {@link Frontier} tracks, validates and hashes the heads of a document. */
 class FrontierTest {
   @Property(tries = 200)
   void frontier_isTheHeadsInEveryTopologicalOrder(@ForAll Random random) {
@@ -104,7 +105,10 @@ class FrontierTest {
         .isThrownBy(() -> frontier.heads().set(0, TestBlocks.cid(9)));
   }
 
-  /** Takes at random a block whose links are all taken, until none is left. */
+  /**
+   * Returns the blocks in a random topological order, by repeatedly picking a random block whose
+   * links were all picked.
+   */
   static List<Block> anotherTopologicalOrder(List<Block> blocks, Random random) {
     List<Block> left = new ArrayList<>(blocks);
     List<Block> order = new ArrayList<>();

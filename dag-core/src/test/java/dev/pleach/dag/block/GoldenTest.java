@@ -24,7 +24,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Bytes that are promised for ever: whoever changes one of these lines changes the protocol. */
+/**
+ * Tests ids, blocks and state roots against golden files. These bytes must never change, because
+ * changing any line changes the protocol.
+ */
 class GoldenTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final DatabaseId DATABASE = DatabaseId.of(counting(1));
@@ -127,7 +130,10 @@ class GoldenTest {
     Goldens.assertSame("state-roots.txt", lines);
   }
 
-  /** Alice, Bob beside her, Alice again, Bob merges: every field takes more than one value. */
+  /**
+   * Returns sample blocks in which every field has more than one value: Alice writes, Bob writes
+   * concurrently, Alice writes again, and Bob merges.
+   */
   private static List<Block> storyOfTwo() {
     ScopeSecret secret = DATABASE.scopeSecret("todos");
     DocumentId document =

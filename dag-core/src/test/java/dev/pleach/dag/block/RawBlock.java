@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Writes a map like a block's, without any of its checks. */
+/**
+ * Encodes a CBOR map with the keys of a block but without any validation, so that tests can build
+ * invalid blocks.
+ */
 final class RawBlock {
   static final List<String> KEYS =
       List.of("a", "b", "c", "d", "h", "l", "n", "o", "p", "s", "t", "v");

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** Tests {@link SignedBlock}, {@link Tip}, {@link Rejection} and {@link StateRoot}. */
 class SmallValuesTest {
   @Test
   void signedBlock_isVerifiedOnlyByItsAuthorsSignatureOverItsCid() {

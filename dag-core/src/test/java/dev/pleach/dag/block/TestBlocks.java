@@ -17,11 +17,14 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Keys, documents and graphs that are the same in every run. */
+/** Creates deterministic keys, document ids, blocks and graphs for tests. */
 final class TestBlocks {
   static final DocumentId DOCUMENT = document("a document");
 
-  /** Making a key costs as much as signing, and tests ask for the same ones all the time. */
+  /**
+   * Keys are cached, because creating a key costs as much as signing and tests request the same
+   * keys repeatedly.
+   */
   private static final Map<Integer, SigningKey> KEYS = new ConcurrentHashMap<>();
 
   private TestBlocks() {}
@@ -63,8 +66,8 @@ final class TestBlocks {
   }
 
   /**
-   * A random graph in an order in which parents come first. The parents of a block are any earlier
-   * ones, not only heads, as a careless writer might choose them.
+   * Returns a random graph in topological order. The parents of a block are arbitrary earlier
+   * blocks and not only heads, as a careless writer might choose them.
    */
   static List<Block> randomGraph(Random random, int count, int authors) {
     List<Block> blocks = new ArrayList<>();
@@ -90,7 +93,7 @@ final class TestBlocks {
     return blocks;
   }
 
-  /** The heads by their definition: blocks that nobody links to. */
+  /** Computes the heads from their definition: the blocks that no other block links to. */
   static Frontier headsByDefinition(List<Block> blocks) {
     TreeSet<Cid> heads = new TreeSet<>();
     blocks.forEach(block -> heads.add(block.cid()));
