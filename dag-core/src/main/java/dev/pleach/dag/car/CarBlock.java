@@ -3,10 +3,10 @@ package dev.pleach.dag.car;
 import dev.pleach.dag.Cid;
 
 /**
- * One section of an archive.
+ * One section of a CAR archive.
  *
- * @param cid its name
- * @param bytes what it names; not to be changed
+ * @param cid the CID of the section
+ * @param bytes the content that the CID identifies; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // a view of raw bytes, never compared
 public record CarBlock(Cid cid, byte[] bytes) {}

@@ -14,18 +14,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads an archive that anybody may have written, section by section; memory is bounded by one
- * section. Bytes that are no archive are refused with a reason; only a failure of the stream itself
- * throws. For one thread.
+ * Reads an untrusted CAR archive section by section. Memory use is bounded by the size of one
+ * section. Invalid input is rejected with a reason, and only a failure of the stream throws an
+ * exception.
+ *
+ * <p>Not thread-safe.
  */
 public final class CarReader {
-  /** The version that is read and written. */
+  /** The CAR version that is read and written. */
   public static final int VERSION = 1;
 
-  /** Longest header. */
+  /** The maximum length of the header, in bytes. */
   public static final int HEADER_BYTES_MAX = 65_536;
 
-  /** Longest section, its CID included. */
+  /** The maximum length of a section including its CID, in bytes. */
   public static final int SECTION_BYTES_MAX = 2 << 20;
 
   private static final int HEADER_NESTING_MAX = 3;
@@ -39,7 +41,7 @@ public final class CarReader {
   }
 
   /**
-   * Reads the header.
+   * Opens an archive and reads its header.
    *
    * @throws IOException if the stream fails
    */
@@ -49,18 +51,19 @@ public final class CarReader {
       reader.roots = reader.header();
       return new Decoded.Ok<>(reader);
     } catch (MalformedException e) {
-      return new Decoded.Bad<>("no CAR archive: " + e.getMessage());
+      return new Decoded.Bad<>("not a CAR archive: " + e.getMessage());
     }
   }
 
-  /** Returns the roots that the header names. */
+  /** Returns the roots that the header lists. */
   public List<Cid> roots() {
     return roots;
   }
 
   /**
-   * Reads the next section; empty at the end. Bytes that a SHA-256 names (version 1, dag-cbor or
-   * raw) are hashed and refused if they are others; sections under other names come unchecked.
+   * Reads the next section, or returns an empty optional at the end of the archive. If the CID is a
+   * SHA-256 CID (version 1, dag-cbor or raw), the bytes are hashed and rejected if the hash does
+   * not match. Sections with other CIDs are returned unverified.
    *
    * @throws IOException if the stream fails
    */
@@ -82,7 +85,7 @@ public final class CarReader {
         DagCbor.decodeOpen(
             take((int) length), HEADER_BYTES_MAX, HEADER_NESTING_MAX, CarReader::readHeader);
     if (roots.refusal().isPresent()) {
-      throw new MalformedException("its header is wrong: " + roots.refusal().get());
+      throw new MalformedException("its header is invalid: " + roots.refusal().get());
     }
     return roots.orThrow();
   }
@@ -109,7 +112,7 @@ public final class CarReader {
     byte[] bytes = Arrays.copyOfRange(section, at, section.length);
     boolean isNamedBySha256 = cid.isBlock() || cid.isRawSha256();
     if (isNamedBySha256 && !cid.digest().equals(Digest.sha256(bytes))) {
-      throw new MalformedException("the bytes under " + cid + " are others");
+      throw new MalformedException("the bytes stored under " + cid + " do not match that CID");
     }
     return new CarBlock(cid, bytes);
   }
@@ -122,7 +125,7 @@ public final class CarReader {
     }
   }
 
-  /** Finds where the CID ends that the section begins with. */
+  /** Returns the length of the CID at the start of a section. */
   private static int cidLength(byte[] section) {
     if (section.length > 1 && section[0] == 0x12 && section[1] == 0x20) {
       return Math.min(34, section.length); // version 0
@@ -148,7 +151,7 @@ public final class CarReader {
     return at + (int) digestBytes;
   }
 
-  /** Reads a length; -1 at the end of the stream. */
+  /** Reads a length prefix. Returns -1 at the end of the stream. */
   private long length(String what, int max) throws IOException {
     long value = 0;
     for (int i = 0; i < UVARINT_BYTES_MAX; i++) {
@@ -170,7 +173,7 @@ public final class CarReader {
   private static long checked(String what, long value, int max, boolean isPadded) {
     if (isPadded || value > max || value == 0) {
       throw new MalformedException(
-          "a " + what + " of " + value + " bytes, 1.." + max + " are read");
+          "a " + what + " of " + value + " bytes, 1.." + max + " are allowed");
     }
     return value;
   }

@@ -7,10 +7,10 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Writes an archive, section by section, and keeps nothing of it. For one thread.
+ * Writes a CAR archive section by section, without keeping any section in memory. Not thread-safe.
  *
- * <p>Layout: {@code uvarint length, header, (uvarint length, CID, bytes)*}; the header is the
- * DAG-CBOR map of {@code roots}, a list of links, and {@code version}, 1.
+ * <p>The layout is {@code uvarint length, header, (uvarint length, CID, bytes)*}. The header is a
+ * DAG-CBOR map with the keys {@code roots}, a list of links, and {@code version}, which is 1.
  */
 public final class CarWriter {
   private final OutputStream out;
@@ -20,9 +20,9 @@ public final class CarWriter {
   }
 
   /**
-   * Begins an archive.
+   * Starts an archive by writing its header.
    *
-   * @param roots what it is about; the sections should hold them
+   * @param roots the root CIDs of the archive, which the sections should contain
    * @throws IOException if the stream fails
    */
   public static CarWriter begin(OutputStream out, List<Cid> roots) throws IOException {

@@ -19,7 +19,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Archives: those of others, our own, and bytes that are none. */
+/**
+ * Tests reading and writing CAR archives, with public examples, generated archives and malformed
+ * input.
+ */
 class CarTest {
   private static final String FOLDER = "car/ipld-spec/carv1-basic/";
 
@@ -56,7 +59,7 @@ class CarTest {
     byte[] data = {1, 2, 3};
     for (Cid cid : List.of(Cid.ofDagCbor(data), Cid.ofRaw(data))) {
       assertThat(only(cid, data).value()).isPresent();
-      assertThat(only(cid, new byte[] {1, 2, 4}).refusal().orElseThrow()).contains("are others");
+      assertThat(only(cid, new byte[] {1, 2, 4}).refusal().orElseThrow()).contains("do not match");
     }
   }
 
