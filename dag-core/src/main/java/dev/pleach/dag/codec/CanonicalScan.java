@@ -5,12 +5,14 @@ import dev.pleach.dag.Cid;
 import java.util.Arrays;
 
 /**
- * Judges in one pass whether bytes are exactly one item of canonical DAG-CBOR, without building
- * anything: the same verdict as decoding, writing again and comparing, at a fraction of the cost.
+ * Checks in one pass, without building any values, whether bytes are exactly one canonical DAG-CBOR
+ * item. The result is the same as that of decoding, re-encoding and comparing, at a fraction of the
+ * cost.
  *
- * <p>One loop over the heads, no recursion; per level it remembers how many items are still to come
- * and where the last key stands. The items still owed over all levels are never more than the bytes
- * left, so false counts end at once and nothing is allocated on their word.
+ * <p>The scan is a single loop over the item headers, without recursion. For each nesting level,
+ * the scan tracks the number of remaining items and the position of the last key. The remaining
+ * items on all levels may never outnumber the remaining bytes, so a false count fails immediately
+ * and no memory is allocated based on a declared count.
  */
 final class CanonicalScan {
   private static final int BYTES = 2;
@@ -21,25 +23,31 @@ final class CanonicalScan {
   private static final int OTHER = 7;
   private static final int LINK_TAG = 42;
 
-  /** A byte string of {@code 00} and the CID of a block. */
+  /** The length of a byte string that contains {@code 00} and the CID of a block. */
   private static final int BLOCK_LINK_BYTES = Cid.BLOCK_BYTES + 1;
 
   private final byte[] bytes;
   private final int nestingMax;
 
-  /** Per level: items still to come, keys and values counted apart; level 0 is the whole. */
+  /**
+   * The number of remaining items per level. Keys and values are counted separately. Level 0 is the
+   * top level.
+   */
   private final long[] left;
 
   private final boolean[] isMap;
 
-  /** Per level of a map: where its last key begins and ends; equal before the first. */
+  /**
+   * The start and end offsets of the last key, per level that is a map. Both are equal before the
+   * first key.
+   */
   private final int[] keyFrom;
 
   private final int[] keyTo;
   private int level;
   private int at;
 
-  /** Items still to come on all levels together. */
+  /** The number of remaining items on all levels together. */
   private long owed = 1;
 
   private CanonicalScan(byte[] bytes, int nestingMax) {
@@ -53,10 +61,11 @@ final class CanonicalScan {
   }
 
   /**
-   * Judges bytes of any length.
+   * Validates bytes of any length.
    *
-   * @param nestingMax deepest nesting; a scalar has depth 0
-   * @throws MalformedException if they are anything but one canonical item, saying why
+   * @param nestingMax the maximum nesting depth; a scalar has depth 0
+   * @throws MalformedException if the bytes are not exactly one canonical item; the message gives
+   *     the reason
    */
   static void check(byte[] bytes, int nestingMax) {
     new CanonicalScan(bytes, nestingMax).run();
@@ -93,7 +102,7 @@ final class CanonicalScan {
       case TAG -> link(head);
       case OTHER -> other(head);
       default -> {
-        long unused = argument(head); // an integer is all head
+        long unused = argument(head); // an integer consists only of its header
       }
     }
   }
@@ -102,14 +111,14 @@ final class CanonicalScan {
     int from = at;
     int head = next();
     if (head >> 5 != TEXT) {
-      throw new MalformedException("not canonical: a key that is no text");
+      throw new MalformedException("not canonical: a key that is not a string");
     }
     long length = argument(head);
     int textFrom = at;
     text(length);
     boolean isFirst = keyTo[level] == 0;
     if (!isFirst && compareKeys(keyFrom[level], keyTo[level], textFrom, at) >= 0) {
-      throw new MalformedException("not canonical: keys out of order, or one twice, at " + from);
+      throw new MalformedException("not canonical: unsorted or duplicate keys at " + from);
     }
     keyFrom[level] = textFrom;
     keyTo[level] = at;
@@ -152,7 +161,7 @@ final class CanonicalScan {
     }
     int bytesHead = next();
     if (bytesHead >> 5 != BYTES) {
-      throw new MalformedException("tag 42 before other than bytes; it belongs before bytes");
+      throw new MalformedException("tag 42 must be followed by a byte string");
     }
     int from = skip(argument(bytesHead));
     if (at - from < 1 || bytes[from] != 0) {
@@ -187,7 +196,8 @@ final class CanonicalScan {
       case 27 -> float64();
       case 25, 26 -> throw new MalformedException("a float of other than 64 bits");
       case 23 -> throw new MalformedException("undefined");
-      case 31 -> throw new MalformedException("not CBOR: a break without a beginning");
+      case 31 ->
+          throw new MalformedException("not CBOR: a break outside an indefinite-length item");
       default -> throw new MalformedException("a simple value");
     }
   }
@@ -195,11 +205,14 @@ final class CanonicalScan {
   private void float64() {
     double value = Double.longBitsToDouble(bigEndian(Long.BYTES));
     if (!Double.isFinite(value)) {
-      throw new MalformedException("the float " + value + ", which DAG-CBOR has not");
+      throw new MalformedException("the float " + value + ", which DAG-CBOR does not allow");
     }
   }
 
-  /** Takes the number that belongs to a head; unsigned, so the greatest show as negative. */
+  /**
+   * Reads the argument of an item header. The argument is unsigned, so the greatest values appear
+   * as negative longs.
+   */
   private long argument(int head) {
     int info = head & 0x1f;
     if (info < 24) {
@@ -241,7 +254,7 @@ final class CanonicalScan {
     return bytes[at++] & 0xff;
   }
 
-  /** Passes over so many bytes and returns where they begin. */
+  /** Skips the given number of bytes and returns their start offset. */
   private int skip(long length) {
     if (length < 0 || length > bytes.length - at) {
       throw endsEarly();

@@ -18,12 +18,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads CBOR from memory, piece by piece, against an expected shape.
+ * Reads CBOR items from a byte array one at a time, checking each against the type that the caller
+ * expects.
  *
- * <p>It refuses foreign tags, keys that stand twice and nesting without end. In other ways it is
- * lenient, as its library is: it takes forms that are not canonical. Whoever decodes foreign bytes
- * goes through {@link DagCbor#decode}, which writes the result again and compares. Every method
- * throws {@link MalformedException} where the bytes have another shape. For one thread.
+ * <p>The reader rejects unsupported tags, duplicate keys and unbounded nesting. In other respects
+ * it is as lenient as the underlying library and accepts non-canonical encodings. To decode
+ * untrusted bytes, use {@link DagCbor#decode}, which re-encodes the result and compares the bytes.
+ * Every method throws {@link MalformedException} if the input does not have the expected structure.
+ *
+ * <p>Not thread-safe.
  */
 public final class CborReader {
   private static final int LINK_TAG = 42;
@@ -50,22 +53,25 @@ public final class CborReader {
     return token == JsonToken.START_ARRAY;
   }
 
-  /** Returns true if the list or map that is open has no further item. */
+  /** Returns true if the current list or map has no more items. */
   public boolean atEnd() {
     return token == JsonToken.END_ARRAY || token == JsonToken.END_OBJECT;
   }
 
-  /** Opens a list. */
+  /** Reads the start of a list. */
   public void startList() {
     take(JsonToken.START_ARRAY, "a list");
   }
 
-  /** Closes the list, which must be at its end. */
+  /** Reads the end of the current list, which must have no more items. */
   public void endList() {
     take(JsonToken.END_ARRAY, "the end of a list");
   }
 
-  /** Skips what is left of the open list, nested items included, and closes it. */
+  /**
+   * Skips the remaining items of the current list, including nested items, and reads the end of the
+   * list.
+   */
   public void skipToEndOfList() {
     while (token != JsonToken.END_ARRAY) {
       value(DagCbor.NESTING_MAX);
@@ -73,22 +79,22 @@ public final class CborReader {
     endList();
   }
 
-  /** Opens a map. */
+  /** Reads the start of a map. */
   public void startMap() {
     take(JsonToken.START_OBJECT, "a map");
   }
 
-  /** Closes the map, which must be at its end. */
+  /** Reads the end of the current map, which must have no more entries. */
   public void endMap() {
     take(JsonToken.END_OBJECT, "the end of a map");
   }
 
-  /** Returns true if the next entry of the map that is open has this key. */
+  /** Returns true if the next entry of the current map has this key. */
   public boolean atKey(String expected) {
     return token == JsonToken.FIELD_NAME && expected.equals(name());
   }
 
-  /** Takes the key of the next entry, which must be this one. */
+  /** Reads the key of the next entry, which must equal the expected key. */
   public void key(String expected) {
     if (!atKey(expected)) {
       throw new MalformedException("key '" + expected + "' expected, " + found() + " found");
@@ -96,7 +102,7 @@ public final class CborReader {
     advance();
   }
 
-  /** Takes an integer of 64 bits. */
+  /** Reads a 64-bit integer. */
   public long int64() {
     expect(JsonToken.VALUE_NUMBER_INT, "an integer");
     try {
@@ -111,7 +117,10 @@ public final class CborReader {
     }
   }
 
-  /** Takes an integer between the bounds, both included; {@code what} names it in the reason. */
+  /**
+   * Reads an integer within the given inclusive bounds. The label names the integer in the error
+   * message.
+   */
   public long int64(String what, long least, long greatest) {
     long value = int64();
     if (value < least || value > greatest) {
@@ -120,7 +129,7 @@ public final class CborReader {
     return value;
   }
 
-  /** Takes a byte string of at most so many bytes. */
+  /** Reads a byte string of at most {@code max} bytes. */
   public byte[] bytes(String what, int max) {
     if (token == JsonToken.VALUE_EMBEDDED_OBJECT && isLink()) {
       throw new MalformedException(what + " as bytes expected, a link found");
@@ -128,7 +137,7 @@ public final class CborReader {
     return rawBytes(what, max);
   }
 
-  /** Takes a byte string of exactly so many bytes. */
+  /** Reads a byte string of exactly {@code length} bytes. */
   public byte[] bytesOf(String what, int length) {
     byte[] bytes = bytes(what, length);
     if (bytes.length != length) {
@@ -137,7 +146,7 @@ public final class CborReader {
     return bytes;
   }
 
-  /** Takes text of at most so many UTF-16 units. */
+  /** Reads a string of at most {@code max} UTF-16 code units. */
   public String text(String what, int max) {
     expect(JsonToken.VALUE_STRING, what + " as text");
     try {
@@ -152,7 +161,7 @@ public final class CborReader {
     }
   }
 
-  /** Takes a truth value. */
+  /** Reads a boolean. */
   public boolean bool() {
     boolean value = token == JsonToken.VALUE_TRUE;
     if (!value && token != JsonToken.VALUE_FALSE) {
@@ -162,12 +171,12 @@ public final class CborReader {
     return value;
   }
 
-  /** Takes null. */
+  /** Reads a null. */
   public void nil() {
     take(JsonToken.VALUE_NULL, "null");
   }
 
-  /** Takes a link. */
+  /** Reads a link. */
   public Cid link() {
     if (token != JsonToken.VALUE_EMBEDDED_OBJECT || !isLink()) {
       throw new MalformedException("a link expected, " + found() + " found");
@@ -183,7 +192,7 @@ public final class CborReader {
     }
   }
 
-  /** Takes a link or null. */
+  /** Reads a link, or reads a null and returns empty. */
   public Optional<Cid> linkOrNull() {
     if (atNull()) {
       nil();
@@ -192,7 +201,10 @@ public final class CborReader {
     return Optional.of(link());
   }
 
-  /** Takes any value nested at most so deep; a scalar has depth 0. A loop, not a recursion. */
+  /**
+   * Reads any value that is nested at most {@code nestingMax} levels deep. A scalar has depth 0.
+   * The implementation uses a loop instead of recursion.
+   */
   public Value value(int nestingMax) {
     if (token != JsonToken.START_ARRAY && token != JsonToken.START_OBJECT) {
       return scalar();
@@ -241,7 +253,7 @@ public final class CborReader {
     };
   }
 
-  /** A list or map of which more items may come. */
+  /** Collects the items of a list or map that has not been read completely. */
   private interface OpenValue {
     void key(String next);
 
@@ -281,7 +293,7 @@ public final class CborReader {
     @Override
     public void add(Value value) {
       if (entries.put(key, value) != null) {
-        throw new MalformedException("a key stands twice in a map");
+        throw new MalformedException("a key occurs twice in a map");
       }
     }
 
@@ -291,14 +303,14 @@ public final class CborReader {
     }
   }
 
-  /** Requires that nothing follows. */
+  /** Checks that no input remains. */
   void end() {
     if (token != null) {
       throw new MalformedException("bytes follow after the end");
     }
   }
 
-  /** Gives the buffers back to the library's pool. */
+  /** Returns the buffers to the library's pool. */
   void release() {
     try {
       parser.close();
@@ -338,7 +350,11 @@ public final class CborReader {
     }
   }
 
-  /** The library shows a bignum as an integer and forgets its tag; plain ones have 64 bits here. */
+  /**
+   * Reads an integer that does not fit in a long. The library presents a bignum as an integer and
+   * drops its tag. A plain integer has a bit length of exactly 64 here, which distinguishes it from
+   * a bignum.
+   */
   private BigInteger wideInteger() throws IOException {
     BigInteger big = parser.getBigIntegerValue();
     if (big.bitLength() != Long.SIZE) {
@@ -411,7 +427,10 @@ public final class CborReader {
     checkTags();
   }
 
-  /** Refuses a tag as soon as it is read; tags of 2^31 and more show as negative numbers. */
+  /**
+   * Rejects an unsupported tag as soon as it is read. The library reports tags of 2^31 and above as
+   * negative numbers.
+   */
   private void checkTags() {
     CBORParser.TagList tags = parser.getCurrentTags();
     if (tags.isEmpty()) {

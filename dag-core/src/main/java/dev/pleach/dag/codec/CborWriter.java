@@ -16,15 +16,20 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Writes canonical DAG-CBOR into memory, piece by piece.
+ * Writes canonical DAG-CBOR items to memory one at a time.
  *
- * <p>Lengths are definite, integers shortest, floats 64 bits, links tag 42. The order of map keys
- * is the caller's duty here ({@link Value#KEY_ORDER}); {@link #value} keeps it. For one thread.
+ * <p>The output uses definite lengths, the shortest form of integers, 64-bit floats, and tag 42 for
+ * links. The caller must write map keys in {@link Value#KEY_ORDER}; {@link #value} does so
+ * automatically.
+ *
+ * <p>Not thread-safe.
  */
 public final class CborWriter {
   private static final int LINK_TAG = 42;
 
-  /** The keys of blocks and most messages; each keeps its bytes once they are encoded. */
+  /**
+   * The single-character keys that blocks and most messages use. Each key caches its encoded bytes.
+   */
   private static final SerializedString[] ONE_LETTER_KEYS = new SerializedString[128];
 
   static {
@@ -40,9 +45,10 @@ public final class CborWriter {
   }
 
   /**
-   * Returns the bytes that the body writes: exactly one item.
+   * Returns the bytes that the body writes. The body must write exactly one item.
    *
-   * @throws IllegalStateException if the body left something open or wrote no item or several
+   * @throws IllegalStateException if the body left a list or map unfinished, or did not write
+   *     exactly one item
    */
   public static byte[] write(int sizeHint, Consumer<CborWriter> body) {
     return run(sizeHint, body).toByteArray();
@@ -59,7 +65,7 @@ public final class CborWriter {
       body.accept(writer);
       JsonStreamContext context = writer.generator.getOutputContext();
       if (!context.inRoot() || context.getEntryCount() != 1) {
-        throw new IllegalStateException("exactly one whole item must be written");
+        throw new IllegalStateException("exactly one complete item must be written");
       }
       writer.generator.close();
       return writer.out;
@@ -68,22 +74,22 @@ public final class CborWriter {
     }
   }
 
-  /** Opens a list of exactly so many items. */
+  /** Starts a list of exactly {@code size} items. */
   public CborWriter startList(int size) {
     return call(() -> generator.writeStartArray(null, size));
   }
 
-  /** Closes the list. */
+  /** Ends the current list. */
   public CborWriter endList() {
     return call(generator::writeEndArray);
   }
 
-  /** Opens a map of exactly so many entries. */
+  /** Starts a map of exactly {@code size} entries. */
   public CborWriter startMap(int size) {
     return call(() -> generator.writeStartObject(null, size));
   }
 
-  /** Closes the map. */
+  /** Ends the current map. */
   public CborWriter endMap() {
     return call(generator::writeEndObject);
   }
@@ -108,12 +114,14 @@ public final class CborWriter {
   }
 
   /**
-   * Writes text. The string call of the library would chunk long text; the byte call does not.
+   * Writes a string. The string is passed to the library as bytes, because the library's string
+   * method would split a long string into chunks.
    *
-   * @throws IllegalArgumentException if it has an unpaired surrogate, which UTF-8 cannot hold
+   * @throws IllegalArgumentException if the string has an unpaired surrogate, which UTF-8 cannot
+   *     encode
    */
   public CborWriter text(String text) {
-    // The JDK would write a question mark for it.
+    // Reject unpaired surrogates, which the JDK would replace with a question mark.
     int ignored = Utf8.encodedLength(text);
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     return call(() -> generator.writeUTF8String(utf8, 0, utf8.length));
@@ -136,7 +144,7 @@ public final class CborWriter {
     return call(generator::writeNull);
   }
 
-  /** Writes a truth value. */
+  /** Writes a boolean. */
   public CborWriter bool(boolean value) {
     return call(() -> generator.writeBoolean(value));
   }
@@ -144,16 +152,16 @@ public final class CborWriter {
   /**
    * Writes any value.
    *
-   * @throws IllegalArgumentException if it is nested deeper than {@link DagCbor#NESTING_MAX}, for
-   *     then nobody could read it
+   * @throws IllegalArgumentException if the value is nested deeper than {@link
+   *     DagCbor#NESTING_MAX}, because no reader would accept it
    */
   public CborWriter value(Value value) {
     return value(value, DagCbor.NESTING_MAX);
   }
 
   /**
-   * Writes any value, however deep, for what is hashed and never read. Its depth must be bounded
-   * elsewhere, by what a stack holds.
+   * Writes a value of any depth, for data that is only hashed and never decoded. The caller must
+   * limit the depth so that the recursion does not overflow the stack.
    */
   public CborWriter valueOfAnyDepth(Value value) {
     return value(value, Integer.MAX_VALUE);
@@ -207,8 +215,9 @@ public final class CborWriter {
   }
 
   /**
-   * The library would write a bignum here. So it writes the one integer of nine bytes it knows, and
-   * head and number are laid over it.
+   * Writes an integer that does not fit in a long. The library would write a bignum, so this method
+   * has the library write a nine-byte placeholder integer, and then overwrites the header and the
+   * number.
    */
   private void wideInteger(BigInteger value) {
     call(

@@ -7,24 +7,26 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Strict, canonical DAG-CBOR.
+ * Encodes and decodes strict, canonical DAG-CBOR.
  *
- * <p>The library underneath reads many forms that DAG-CBOR forbids: unsorted keys, long integers,
- * short floats, indefinite lengths, foreign tags, bad UTF-8, bytes after the end. Most checks
- * cannot be added to it from outside. One rule catches them all: <b>decode, encode again, compare
- * the bytes</b>. Where the shape is known or not all of it is, one pass over the bytes gives the
- * same verdict ({@link #decodeOpen}). Nothing is ever repaired.
+ * <p>The underlying library accepts many encodings that DAG-CBOR forbids: unsorted keys,
+ * non-minimal integers, short floats, indefinite lengths, unsupported tags, invalid UTF-8 and
+ * trailing bytes. Most of these checks cannot be added to the library from outside. One rule
+ * detects all of them: <b>decode, re-encode, and compare the bytes</b>. A single pass over the
+ * bytes gives the same result, whether the structure is known completely or only in part ({@link
+ * #decodeOpen}). Invalid input is never repaired.
  *
- * <p>All methods are pure functions, safe for every thread. None of those that take foreign bytes
- * throws; memory is bounded by a small multiple of the input's length, whatever lengths it claims.
+ * <p>All methods are pure functions and thread-safe. The methods that accept untrusted bytes never
+ * throw. Their memory use is bounded by a small multiple of the input length, regardless of the
+ * lengths that the input declares.
  *
  * @see <a href="https://ipld.io/specs/codecs/dag-cbor/spec/">DAG-CBOR specification</a>
  */
 public final class DagCbor {
-  /** Deepest nesting of a general value; a scalar has depth 0. */
+  /** The maximum nesting depth of a general value. A scalar has depth 0. */
   public static final int NESTING_MAX = 128;
 
-  /** Longest item that {@link #checkHex} reads. */
+  /** The maximum length of an item that {@link #checkHex} accepts, in bytes. */
   public static final int CHECKED_BYTES_MAX = 1 << 22;
 
   private DagCbor() {}
@@ -32,25 +34,26 @@ public final class DagCbor {
   /**
    * Returns the canonical bytes of a value.
    *
-   * @throws IllegalArgumentException if it is nested deeper than {@link #NESTING_MAX}
+   * @throws IllegalArgumentException if the value is nested deeper than {@link #NESTING_MAX}
    */
   public static byte[] encode(Value value) {
     return ValueWriter.write(value);
   }
 
-  /** Reads exactly one value, at most so many bytes long. */
+  /** Decodes exactly one value of at most {@code bytesMax} bytes. */
   public static Decoded<Value> decode(byte[] bytes, int bytesMax) {
     return decode(
         bytes, bytesMax, reader -> reader.value(NESTING_MAX), (writer, v) -> writer.value(v));
   }
 
   /**
-   * Reads bytes of a known shape and accepts them only if writing the result gives them back.
+   * Decodes bytes with a known structure, and accepts them only if re-encoding the result
+   * reproduces the bytes.
    *
-   * @param bytes what a stranger sent
-   * @param bytesMax refused unread above this length
-   * @param read takes exactly one item from the reader
-   * @param write writes the one canonical form of what was read
+   * @param bytes the untrusted input
+   * @param bytesMax longer input is rejected without being read
+   * @param read reads exactly one item from the reader
+   * @param write writes the canonical form of the decoded value
    */
   public static <T> Decoded<T> decode(
       byte[] bytes,
@@ -64,14 +67,15 @@ public final class DagCbor {
   }
 
   /**
-   * Reads bytes whose shape need not be written again to be judged: it may hold more than this
-   * version knows ({@link CborReader#skipToEndOfList}). One pass over the bytes finds whether they
-   * are canonical as a whole, skipped parts included; they are read only if so.
+   * Decodes bytes with an extensible structure, which may contain fields that this version does not
+   * know ({@link CborReader#skipToEndOfList}). Instead of re-encoding, one pass checks that all
+   * bytes are canonical, including the parts that are skipped. The bytes are decoded only if this
+   * check passes.
    *
-   * @param bytes what a stranger sent
-   * @param bytesMax refused unread above this length
-   * @param nestingMax refused if nested deeper
-   * @param read takes exactly one item from the reader
+   * @param bytes the untrusted input
+   * @param bytesMax longer input is rejected without being read
+   * @param nestingMax input that is nested deeper is rejected
+   * @param read reads exactly one item from the reader
    */
   public static <T> Decoded<T> decodeOpen(
       byte[] bytes, int bytesMax, int nestingMax, Function<CborReader, ? extends T> read) {
@@ -87,8 +91,8 @@ public final class DagCbor {
   }
 
   /**
-   * Reads bytes of a known shape without asking for the canonical form: only for what we wrote
-   * ourselves and never hash.
+   * Decodes bytes with a known structure without requiring the canonical form. Use this method only
+   * for data that this software wrote and never hashes.
    */
   public static <T> Decoded<T> decodeLenient(
       byte[] bytes, int bytesMax, Function<CborReader, ? extends T> read) {
@@ -104,16 +108,19 @@ public final class DagCbor {
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      // The library's or a value's own refusal of something no check of ours foresaw.
+      // The library or a value's constructor rejected input that the checks above did not
+      // anticipate.
       return new Decoded.Bad<>("malformed: " + e.getMessage());
     }
   }
 
   /**
-   * Reads the one value that fills the bytes from an index on, without asking for the canonical
-   * form: for what we wrote ourselves, or write again and compare.
+   * Decodes the single value that extends from an offset to the end of the array, without requiring
+   * the canonical form. Use this method for data that this software wrote, or that the caller
+   * re-encodes and compares.
    *
-   * @param nestingMax refused if nested deeper, or deeper than {@link #NESTING_MAX}
+   * @param nestingMax input that is nested deeper than this limit or than {@link #NESTING_MAX} is
+   *     rejected
    */
   public static Decoded<Value> decodeValueLenient(byte[] bytes, int from, int nestingMax) {
     try {
@@ -124,9 +131,9 @@ public final class DagCbor {
   }
 
   /**
-   * Checks one line of hexadecimal digits, as {@code pleach codec check} does: the CID of the bytes
-   * if they are one item of strict DAG-CBOR, else the reason why not. Digits of either case; blanks
-   * around the line do not count.
+   * Validates one line of hexadecimal digits, as {@code pleach codec check} does. Returns the CID
+   * of the bytes if they are one strict DAG-CBOR item, and otherwise the reason for the rejection.
+   * The digits may be in upper or lower case, and surrounding whitespace is ignored.
    */
   public static Decoded<Cid> checkHex(String line) {
     String digits = line.strip();
@@ -142,7 +149,7 @@ public final class DagCbor {
   }
 
   private static <T> Decoded<T> tooLong(byte[] bytes, int bytesMax) {
-    return new Decoded.Bad<>(bytes.length + " bytes, at most " + bytesMax + " are read");
+    return new Decoded.Bad<>(bytes.length + " bytes, at most " + bytesMax + " are allowed");
   }
 
   private static <T> boolean writesBack(

@@ -4,29 +4,30 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What became of foreign bytes: the value they say, or why they say none. Never an exception.
+ * The result of decoding untrusted bytes: either the decoded value or the reason for the rejection.
+ * Decoders return this type instead of throwing an exception.
  *
- * @param <T> what the bytes should say
+ * @param <T> the type of the decoded value
  */
 public sealed interface Decoded<T> {
 
-  /** The bytes are exactly the canonical form of this value. */
+  /** A successful result: the bytes are exactly the canonical form of this value. */
   record Ok<T>(T get) implements Decoded<T> {}
 
-  /** The bytes are refused, for a reason that is fit for a log line. */
+  /** A rejection, with a reason that is suitable for a log line. */
   record Bad<T>(String reason) implements Decoded<T> {}
 
-  /** Returns the value, or nothing if the bytes were refused. */
+  /** Returns the value, or empty if the bytes were rejected. */
   default Optional<T> value() {
     return this instanceof Ok<T> ok ? Optional.of(ok.get()) : Optional.empty();
   }
 
-  /** Returns why the bytes were refused, or nothing if they were not. */
+  /** Returns the reason for the rejection, or empty if the bytes were accepted. */
   default Optional<String> refusal() {
     return this instanceof Bad<T> bad ? Optional.of(bad.reason()) : Optional.empty();
   }
 
-  /** Returns the function's result for a value, the same refusal otherwise. */
+  /** Applies the function to the value. A rejection is returned unchanged. */
   default <R> Decoded<R> map(Function<? super T, ? extends R> function) {
     if (this instanceof Bad<T> bad) {
       return new Bad<>(bad.reason());
@@ -35,13 +36,16 @@ public sealed interface Decoded<T> {
   }
 
   /**
-   * Returns the value of bytes that we made ourselves.
+   * Returns the value. Use this method for bytes that this software produced.
    *
-   * @throws IllegalStateException if they are refused: our own broken invariant
+   * @throws IllegalStateException if the bytes were rejected, which indicates a broken internal
+   *     invariant
    */
   default T orThrow() {
     return value()
         .orElseThrow(
-            () -> new IllegalStateException("own bytes do not decode: " + refusal().orElse("")));
+            () ->
+                new IllegalStateException(
+                    "locally written bytes cannot be decoded: " + refusal().orElse("")));
   }
 }

@@ -6,30 +6,35 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 
 /**
- * The one factory of the CBOR library. Its limits back up ours; strictness comes from comparing.
+ * Provides the shared Jackson CBOR factory. The factory's limits are a fallback for the limits of
+ * this package; strictness comes from re-encoding and comparing.
  *
- * <p>Keys are neither interned nor kept in the library's table of symbols: strangers choose them,
- * the table is shared by all parsers and refuses keys that collide under its random seed, so a
- * verdict would depend on chance and on what was read before.
+ * <p>Keys are neither interned nor stored in Jackson's symbol table. Untrusted peers choose the
+ * keys, and the table is shared by all parsers and rejects keys that collide under its random seed.
+ * With the table, the result of decoding would depend on randomness and on earlier input.
  */
 final class Jackson {
-  /** Deepest nesting that the library itself lets pass; callers are stricter. */
+  /** The maximum nesting depth that the library accepts. Callers apply stricter limits. */
   static final int NESTING_MAX = 256;
 
-  /** Longest bignum: refused anyway, but the library builds it before we see its tag. */
+  /**
+   * The maximum length of a bignum. Bignums are always rejected, but the library builds the number
+   * before the reader can see its tag.
+   */
   private static final int NUMBER_BYTES_MAX = 64;
 
   static final CBORFactory FACTORY =
       CBORFactory.builder()
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-          // Else they would pass for null and for integers.
+          // Otherwise these would be read as null and as integers.
           .enable(CBORParser.Feature.READ_UNDEFINED_AS_EMBEDDED_OBJECT)
           .enable(CBORParser.Feature.READ_SIMPLE_VALUE_AS_EMBEDDED_OBJECT)
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(NESTING_MAX)
-                  // Bounded by the input, which is in memory and was measured before.
+                  // These lengths are bounded by the input, which is in memory and has a checked
+                  // length.
                   .maxNameLength(Integer.MAX_VALUE)
                   .maxStringLength(Integer.MAX_VALUE)
                   .maxNumberLength(NUMBER_BYTES_MAX)

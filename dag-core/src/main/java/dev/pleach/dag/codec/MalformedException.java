@@ -1,13 +1,14 @@
 package dev.pleach.dag.codec;
 
 /**
- * Foreign bytes do not have the expected shape. It never leaves a decoder: {@link DagCbor#decode}
- * turns it into {@link Decoded.Bad}. Without a stack trace, because strangers can cause it at will.
+ * Signals that untrusted bytes do not have the expected structure. The exception never escapes a
+ * decoder: {@link DagCbor#decode} converts it to {@link Decoded.Bad}. The exception has no stack
+ * trace, because untrusted peers can trigger it at will.
  */
 public final class MalformedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what is wrong, fit for a log line. */
+  /** Creates an exception with a reason that is suitable for a log line. */
   public MalformedException(String reason) {
     super(reason, null, false, false);
   }

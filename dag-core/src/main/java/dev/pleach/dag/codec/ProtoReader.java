@@ -3,9 +3,11 @@ package dev.pleach.dag.codec;
 import java.util.Arrays;
 
 /**
- * Reads the fields of one protobuf message. Who switches on {@link #tag} passes over unknown fields
- * and those of an unexpected type, as protobuf asks; groups, which nobody writes any more, are
- * refused. For one thread.
+ * Reads the fields of one protobuf message. A caller that switches on {@link #tag} skips unknown
+ * fields and fields with an unexpected wire type, as protobuf requires. Groups, which are obsolete,
+ * are rejected.
+ *
+ * <p>Not thread-safe.
  */
 public final class ProtoReader {
   private final byte[] bytes;
@@ -14,15 +16,18 @@ public final class ProtoReader {
   private long number;
   private int from;
 
-  /** Reads an array, which stays the caller's and must not change meanwhile. */
+  /**
+   * Creates a reader for an array. The array is not copied and must not be modified while it is
+   * read.
+   */
   public ProtoReader(byte[] bytes) {
     this.bytes = bytes;
   }
 
   /**
-   * Moves to the next field; false at the end.
+   * Advances to the next field. Returns false at the end of the message.
    *
-   * @throws MalformedException if this is no protobuf message
+   * @throws MalformedException if the bytes are not a protobuf message
    */
   public boolean next() {
     if (at == bytes.length) {
@@ -48,24 +53,25 @@ public final class ProtoReader {
     return true;
   }
 
-  /** Returns the tag of the field, as {@link ProtoWriter} makes it. */
+  /** Returns the tag of the current field, in the form that {@link ProtoWriter} creates. */
   public int tag() {
     return tag;
   }
 
-  /** Returns the value of a field of bytes, a fresh copy. */
+  /** Returns a copy of the value of the current length-delimited field. */
   public byte[] bytes() {
     return Arrays.copyOfRange(bytes, from, at);
   }
 
-  /** Returns the value of a field of a whole number. */
+  /** Returns the value of the current varint field. */
   public long number() {
     return number;
   }
 
   private void skip(long length) {
     if (length < 0 || length > bytes.length - at) {
-      throw new MalformedException("a field of " + length + " bytes, and " + rest() + " are left");
+      throw new MalformedException(
+          "a field of " + length + " bytes, but only " + rest() + " are left");
     }
     at += (int) length;
   }
@@ -83,6 +89,6 @@ public final class ProtoReader {
         return value;
       }
     }
-    throw new MalformedException("a number without an end");
+    throw new MalformedException("an unterminated varint");
   }
 }

@@ -3,20 +3,22 @@ package dev.pleach.dag.codec;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Writes the fields of one protobuf message, in the order of the calls. A tag is the number of the
- * field times eight, plus the wire type. For one thread.
+ * Writes the fields of one protobuf message in the order of the calls. A tag is the field number
+ * times eight, plus the wire type.
+ *
+ * <p>Not thread-safe.
  *
  * @see <a href="https://protobuf.dev/programming-guides/encoding/">Encoding</a>
  */
 public final class ProtoWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  /** Returns the tag of a field of bytes, or of a message. */
+  /** Returns the tag of a length-delimited field, such as bytes or a nested message. */
   public static int bytesTag(int field) {
     return field << 3 | 2;
   }
 
-  /** Returns the tag of a field of a whole number, or of a bool. */
+  /** Returns the tag of a varint field, such as an integer or a bool. */
   public static int numberTag(int field) {
     return field << 3;
   }
@@ -30,7 +32,7 @@ public final class ProtoWriter {
     return Math.max(1, (38 - Integer.numberOfLeadingZeros(value)) / 7);
   }
 
-  /** Writes a field of bytes, of text, or a message. */
+  /** Writes a length-delimited field: bytes, a string or a nested message. */
   public ProtoWriter bytes(int tag, byte[] value) {
     varint(tag);
     varint(value.length);
@@ -38,7 +40,7 @@ public final class ProtoWriter {
     return this;
   }
 
-  /** Writes a field of a whole number, or of a bool. */
+  /** Writes a varint field: an integer or a bool. */
   public ProtoWriter number(int tag, long value) {
     varint(tag);
     varint(value);
@@ -54,7 +56,7 @@ public final class ProtoWriter {
     out.write((int) left);
   }
 
-  /** Returns what was written up to now. */
+  /** Returns the bytes written so far. */
   public byte[] toBytes() {
     return out.toByteArray();
   }

@@ -21,14 +21,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads back what {@link ValueWriter} writes, for the same reason: most of a query is reading rows.
- * Other bytes are refused or read as some value, which is not written to the same bytes again.
+ * Decodes the output of {@link ValueWriter} without the CBOR library. This is for speed, because a
+ * query spends most of its time reading rows. Any other input is either rejected or decoded to a
+ * value that does not re-encode to the same bytes.
  */
 final class ValueReader {
   private final byte[] bytes;
   private int at;
 
-  /** Items that open lists and maps still wait for: each takes a byte, so claims are bounded. */
+  /**
+   * The number of items that the unfinished lists and maps still expect. Each item takes at least
+   * one byte, which bounds the declared counts.
+   */
   private long owed;
 
   private ValueReader(byte[] bytes, int from) {
@@ -37,10 +41,11 @@ final class ValueReader {
   }
 
   /**
-   * Reads the one value that fills the bytes from an index on.
+   * Decodes the single value that extends from an offset to the end of the array.
    *
-   * @throws MalformedException if there is none
-   * @throws IllegalArgumentException if it holds what no {@link Value} can
+   * @throws MalformedException if the bytes are not exactly one value
+   * @throws IllegalArgumentException if the bytes contain data that a {@link Value} cannot
+   *     represent
    */
   static Value read(byte[] bytes, int from, int nestingMax) {
     ValueReader reader = new ValueReader(bytes, from);
@@ -96,14 +101,14 @@ final class ValueReader {
     Value[] values = new Value[size];
     for (int i = 0; i < size; i++) {
       owed -= 2;
-      keys[i] = text(length(TEXT, "a key that is no text"));
+      keys[i] = text(length(TEXT, "a key that is not a string"));
       values[i] = value(nestingMax);
     }
     return Value.of(keys, values);
   }
 
   private Value link(long tag) {
-    int from = skip(length(BYTES, "a tag before other than bytes"));
+    int from = skip(length(BYTES, "a tag that is not followed by a byte string"));
     if (tag != LINK_TAG || from == at || bytes[from] != 0) {
       throw new MalformedException("only tag 42 before 00 and a CID is allowed");
     }
@@ -151,7 +156,7 @@ final class ValueReader {
     return bytes[skip(1)] & 0xff;
   }
 
-  /** Passes over so many bytes and returns where they begin. */
+  /** Skips the given number of bytes and returns their start offset. */
   private int skip(long length) {
     if (length < 0 || length > bytes.length - at) {
       throw new MalformedException("the bytes end early");

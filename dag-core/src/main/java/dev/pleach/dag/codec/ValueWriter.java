@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes one whole value, to the bytes of {@link CborWriter#value}. A value is whole and in order
- * by its making, so nothing is left to check, and setting up the library's generator takes longer
- * than writing a key or a small document: a commit writes dozens of these.
+ * Encodes one complete value without the CBOR library, producing the same bytes as {@link
+ * CborWriter#value}. A value is complete and sorted by construction, so nothing needs to be
+ * checked. Setting up the library's generator takes longer than encoding a key or a small document,
+ * and a commit encodes dozens of those.
  */
 final class ValueWriter {
   static final int UNSIGNED = 0;
@@ -103,7 +104,7 @@ final class ValueWriter {
     put(utf8);
   }
 
-  /** Writes the shortest head for an unsigned number (RFC 8949, 4.2.1). */
+  /** Writes the shortest item header for an unsigned number (RFC 8949, 4.2.1). */
   private void head(int type, long number) {
     if (number >>> 32 != 0) {
       put(type << 5 | 27, number, Long.BYTES);

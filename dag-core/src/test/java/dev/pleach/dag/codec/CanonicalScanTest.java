@@ -15,7 +15,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** The one-pass judge gives the verdict of decoding, writing again and comparing. */
+/**
+ * Tests that the one-pass {@link CanonicalScan} gives the same result as decoding, re-encoding and
+ * comparing.
+ */
 class CanonicalScanTest {
   private static final int ANY_LENGTH = 1 << 26;
 

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Bytes made to cost time or memory. */
+/** Tests that CBOR input crafted to consume time or memory is handled within limits. */
 class CborLimitsTest {
   private static final int ANY_LENGTH = 1 << 26;
 
@@ -114,12 +114,13 @@ class CborLimitsTest {
     byte[] text = DagCbor.encode(Value.of("a".repeat(100)));
     assertThat(DagCbor.decode(text, text.length).refusal()).isEmpty();
     assertThat(DagCbor.decode(text, text.length - 1).refusal().orElseThrow())
-        .isEqualTo("102 bytes, at most 101 are read");
+        .isEqualTo("102 bytes, at most 101 are allowed");
   }
 
   @Test
   void keysThatCollideInEveryHashTableOfStrings_stayCheap() {
-    // "Aa" and "BB" have one String.hashCode, and so have all their sequences of one length.
+    // "Aa" and "BB" have the same String.hashCode, and so do all their concatenations of equal
+    // length.
     List<String> keys = List.of("");
     for (int i = 0; i < 14; i++) {
       keys = keys.stream().flatMap(k -> List.of(k + "Aa", k + "BB").stream()).toList();

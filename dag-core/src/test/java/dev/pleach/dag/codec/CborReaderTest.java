@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Reading against a shape: what is taken, and what is said where the shape is another. */
+/**
+ * Tests which items {@link CborReader} accepts, and its error messages for input with an unexpected
+ * structure.
+ */
 class CborReaderTest {
   private static final int ANY_LENGTH = 1_000;
 

@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Each class of bytes that the library underneath takes, or refuses, as a test of its own. */
+/**
+ * Tests strict DAG-CBOR validation, with one test for each class of input that the underlying
+ * library accepts or rejects.
+ */
 class CborStrictnessTest {
   private static final String BLOCK_CID = "01711220" + "ab".repeat(32);
 
@@ -214,8 +217,8 @@ class CborStrictnessTest {
   @Test
   void link_notACid() {
     assertRefused(link("0271" + "1220" + "ab".repeat(32)), "unknown CID version 2");
-    assertRefused(link("01711220" + "ab".repeat(31)), "digest of 32 bytes and holds 31");
-    assertRefused(link("01711220" + "ab".repeat(33)), "digest of 32 bytes and holds 33");
+    assertRefused(link("01711220" + "ab".repeat(31)), "digest of 32 bytes but contains 31");
+    assertRefused(link("01711220" + "ab".repeat(33)), "digest of 32 bytes but contains 33");
     assertRefused(link("8100711220" + "ab".repeat(32)), "not minimal");
   }
 

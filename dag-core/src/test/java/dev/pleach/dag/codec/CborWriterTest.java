@@ -13,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that {@link CborWriter} and {@link DagCbor#encode} write canonical encodings and reject
+ * misuse.
+ */
 class CborWriterTest {
   @Test
   void text_ofAnyLengthHasADefiniteHead() {

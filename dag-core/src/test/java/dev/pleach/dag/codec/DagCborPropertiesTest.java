@@ -19,6 +19,7 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the properties of {@link DagCbor} with random values and random bytes. */
 class DagCborPropertiesTest {
   private static final int ANY_LENGTH = 1 << 20;
 
@@ -106,13 +107,16 @@ class DagCborPropertiesTest {
     judge(bytes);
   }
 
-  /** The one law of the codec: what is accepted is written back byte by byte. */
+  /**
+   * Asserts the central property of the codec: accepted input re-encodes to exactly the same bytes.
+   */
   private static void judge(byte[] bytes) {
     Decoded<Value> verdict = DagCbor.decode(bytes, ANY_LENGTH);
     verdict.value().ifPresent(value -> assertThat(DagCbor.encode(value)).isEqualTo(bytes));
     verdict.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
     DagCbor.decodeLenient(bytes, ANY_LENGTH, reader -> reader.value(128));
-    // Payloads are read so and written again: their verdict must be that of the library's reader.
+    // Payloads are decoded this way and then re-encoded. The result must match that of the
+    // library's reader.
     assertThat(
             DagCbor.decodeValueLenient(bytes, 0, DagCbor.NESTING_MAX)
                 .value()

@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the DAG-CBOR codec against the IPLD fixtures and the examples of RFC 8949. */
 class PublicVectorsTest {
   private static final int ANY_LENGTH = 1 << 24;
 
-  /** First bytes of floats of 16 and 32 bits, undefined, and simple values without a name. */
+  /** The first bytes of 16-bit and 32-bit floats, of undefined, and of unassigned simple values. */
   private static final Set<Integer> FOREIGN_SIMPLES = Set.of(0xf9, 0xfa, 0xf7, 0xf0, 0xf8);
 
   @Test
@@ -64,7 +65,7 @@ class PublicVectorsTest {
     assertThat(refused).isEqualTo(43);
   }
 
-  /** Says from the row itself what DAG-CBOR allows. */
+  /** Determines from the test vector alone whether DAG-CBOR allows it. */
   private static boolean isDagCbor(JsonNode row) {
     String hex = row.get("hex").asText();
     int head = Integer.parseInt(hex.substring(0, 2), 16);
