@@ -19,50 +19,55 @@ import java.util.Optional;
 import java.util.zip.Deflater;
 
 /**
- * Blocks of one document in few bytes: like things lie beside each other, as columns, and are
- * deflated. Links within the blocks are distances, and no block carries its own digest: whoever
- * reads writes the canonical bytes anew and hashes them.
+ * Encodes the blocks of one document in a compact columnar format. Fields of the same kind are
+ * stored together as columns and then deflated. Links between the blocks are stored as distances.
+ * The digest of a block is not stored: the reader rebuilds the canonical bytes and hashes them.
  *
- * <p>Layout, numbers big-endian:
+ * <p>All numbers in the layout are big-endian:
  *
- * <table>
- * <caption>Bytes</caption>
- * <tr><td>8 bytes</td><td>check: the beginning of SHA-256 over the CID of each block and its signature,
- * if it has one</td></tr>
+ * <table> <caption>Bytes</caption>
+ * <tr><td>8 bytes</td><td>checksum: the first bytes of the SHA-256 over the CID of each block and
+ * its signature, if it has one</td></tr>
  * <tr><td>int32</td><td>number of signatures</td></tr>
- * <tr><td>for each 4 + 64 bytes</td><td>index of the block, rising; the signature</td></tr>
- * <tr><td>int32</td><td>length of the columns, inflated; -1 before it if their repeats are taken out</td></tr>
- * <tr><td>the rest</td><td>the columns, raw deflate (RFC 1951), at most 64:1; docs/spec/columns.md
- * describes them</td></tr>
+ * <tr><td>4 + 64 bytes per signature</td><td>index of the block, in ascending order, and the
+ * signature</td></tr>
+ * <tr><td>int32</td><td>inflated length of the columns; preceded by -1 if long repeats were removed
+ * from the columns</td></tr>
+ * <tr><td>the rest</td><td>the columns as raw deflate (RFC 1951), with a ratio of at most 64:1;
+ * docs/spec/columns.md describes the columns</td></tr>
  * </table>
  */
 public final class BlockColumns {
   private static final int CHECK_BYTES = 8;
   private static final int SIGNED_BYTES = 4 + Signature.BYTES;
 
-  /** Longest columns, inflated. */
+  /** The maximum inflated length of the columns. */
   private static final int RAW_BYTES_MAX = 1 << 30;
 
-  /** Stands before the length of columns whose repeats are taken out. */
+  /** The marker that precedes the length if long repeats were removed from the columns. */
   private static final int WITHOUT_REPEATS = -1;
 
   private BlockColumns() {}
 
   /**
-   * Writes blocks.
+   * Encodes blocks.
    *
-   * @param blocks of one document, each after those of them that it stands on; any number. What
-   *     they stand on besides need not be among them.
-   * @return bytes of which {@link #read} makes equal blocks in the same order, each with the
-   *     signature that it has here
-   * @throws IllegalArgumentException if the blocks are of several documents, or their payloads make
-   *     more than about 1 GiB
+   * @param blocks any number of blocks of one document, each after the blocks in the list that it
+   *     depends on. The list need not contain all dependencies.
+   * @return bytes from which {@link #read} restores equal blocks, in the same order and with the
+   *     same signatures
+   * @throws IllegalArgumentException if the blocks belong to several documents, or their payloads
+   *     total more than about 1 GiB
    */
   public static byte[] write(List<SignedBlock> blocks) {
     byte[] columns = ColumnsWriter.write(blocks.stream().map(SignedBlock::block).toList());
     if (columns.length > RAW_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "blocks of " + columns.length + " bytes, at most " + RAW_BYTES_MAX + " go together");
+          "blocks of "
+              + columns.length
+              + " bytes, at most "
+              + RAW_BYTES_MAX
+              + " can be encoded together");
     }
     byte[] deflated = deflate(columns, blocks.size());
     int signed = (int) blocks.stream().filter(block -> block.signature().isPresent()).count();
@@ -77,11 +82,11 @@ public final class BlockColumns {
     return out.put(deflated).array();
   }
 
-  /** Returns the columns deflated, behind their length. */
+  /** Returns the deflated columns, preceded by their inflated length. */
   private static byte[] deflate(byte[] columns, int blocks) {
     Optional<byte[]> shorter = Repeats.takeOut(columns);
     byte[] raw = shorter.orElse(columns);
-    // In much pasted text the best level finds a hundredth more, in three times the time.
+    // For large amounts of pasted text, the best level saves 1% more but takes three times as long.
     boolean isPasted = raw.length > (256 << 10) + 64L * blocks;
     int level = isPasted ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
     byte[] deflated = RawDeflate.deflate(raw, level, columns.length);
@@ -90,7 +95,7 @@ public final class BlockColumns {
     return out.putInt(raw.length).put(deflated).array();
   }
 
-  /** Takes all that is left, and returns the columns. */
+  /** Consumes the rest of the buffer and returns the inflated columns. */
   private static byte[] inflate(ByteBuffer in) {
     boolean lacksRepeats = in.remaining() >= 4 && in.getInt(in.position()) == WITHOUT_REPEATS;
     take(in, lacksRepeats ? 4 : 0);
@@ -102,12 +107,12 @@ public final class BlockColumns {
   }
 
   /**
-   * Reads what {@link #write} made. What comes out are well-formed blocks; whether their authors
-   * wrote them is for the signatures to say. It takes memory in proportion to the bytes, whatever
-   * they say.
+   * Decodes the output of {@link #write}. The returned blocks are well-formed, but only their
+   * signatures can prove that their authors wrote them. Memory use is proportional to the input
+   * length, regardless of the content.
    *
-   * @param document the document that the blocks are of
-   * @throws MalformedException if the bytes are damaged, or the blocks are of another document
+   * @param document the document that the blocks belong to
+   * @throws MalformedException if the bytes are corrupt, or the blocks belong to another document
    */
   public static List<SignedBlock> read(DocumentId document, byte[] columns) {
     ByteBuffer in = ByteBuffer.wrap(columns);
@@ -169,7 +174,7 @@ public final class BlockColumns {
       }
       return Arrays.copyOf(hash.digest(), CHECK_BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform must offer SHA-256", e);
+      throw new IllegalStateException("every Java platform must provide SHA-256", e);
     }
   }
 }

@@ -1,2 +1,2 @@
-/** The blocks of one document in few bytes. */
+/** Encodes the blocks of one document in a compact columnar format. */
 package dev.pleach.dag.history;

@@ -18,14 +18,18 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Blocks as columns: what is written comes back, and damage is never taken for blocks. */
+/**
+ * Tests that blocks round-trip through {@link BlockColumns}, and that corrupt bytes never decode to
+ * other blocks.
+ */
 class BlockColumnsTest {
 
-  // ---- goldens ----
+  // ---- golden files ----
 
   @Test
   void columns_areGolden() {
-    // What deflate makes of them depends on the zlib of the JDK.
+    // Only the uncompressed columns are compared, because the deflated bytes depend on the JDK's
+    // zlib.
     byte[] columns = ColumnsWriter.write(blocks(RandomRuns.GOLDEN));
     assertThat(hex(columns)).isEqualTo(golden("columns"));
   }
@@ -54,7 +58,7 @@ class BlockColumnsTest {
     return HexFormat.of().formatHex(bytes);
   }
 
-  // ---- what was written comes back ----
+  // ---- round trips ----
 
   @Property(tries = 500)
   void anyRun_comesBack(@ForAll long seed) {
@@ -105,7 +109,7 @@ class BlockColumnsTest {
         .hasMessageContaining(other.cid().toString());
   }
 
-  // ---- damage ----
+  // ---- corruption ----
 
   @Test
   void theSameBytesForAnotherDocument_areRefused() {

@@ -15,11 +15,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Runs of blocks of one document: all that can be written, and some that only a liar writes. */
+/**
+ * Generates sequences of blocks of one document. The sequences cover all valid forms, and some
+ * forms that only a malicious peer would write.
+ */
 final class RandomRuns {
   static final DocumentId DOCUMENT = document(1);
 
-  /** Payloads of type 0 with their numbers of ops; crdt has the same among its goldens. */
+  /**
+   * Payloads of type 0, each preceded by its number of ops. The golden files of the crdt module
+   * contain the same payloads.
+   */
   private static final List<String> PAYLOADS =
       List.of(
           "0 ",
@@ -55,7 +61,10 @@ final class RandomRuns {
     return AuthorId.of(Digest.sha256(new byte[] {(byte) number}).bytes());
   }
 
-  /** Every payload above by two authors in turns, then a fork with all that is rare. */
+  /**
+   * Returns one block for each sample payload, written by two alternating authors, followed by a
+   * fork that uses all rare features.
+   */
   private static List<SignedBlock> golden() {
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < PAYLOADS.size(); i++) {
@@ -97,7 +106,7 @@ final class RandomRuns {
 
   static List<SignedBlock> draw(Random random) {
     List<SignedBlock> all = draw(random, random.nextInt(40));
-    // Blocks of which some stand on what is not there.
+    // Drop a prefix, so that some blocks depend on blocks outside the list.
     return all.subList(all.isEmpty() ? 0 : random.nextInt(all.size()), all.size());
   }
 
@@ -144,7 +153,10 @@ final class RandomRuns {
     return damaged;
   }
 
-  /** An authority frontier, any type, heights and numbers that follow from nothing. */
+  /**
+   * Returns a copy of the block with random authority heads, a random payload type, and a height,
+   * Lamport number and sequence number that may be inconsistent with its links.
+   */
   private static Block adorned(Random random, Block block) {
     boolean isFirst = block.back().isEmpty();
     List<Cid> authority = new ArrayList<>();
