@@ -6,11 +6,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Numbers and bytes in a row: written at the end, read from the beginning. */
+/**
+ * A growable byte buffer for varints and raw bytes, which is written at the end and read from the
+ * start.
+ */
 public final class Column {
   private static final int UVARINT_BYTES_MAX = 9;
 
-  /** Most texts are typed letter by letter. */
+  /** Cached single-character ASCII strings, because most text is typed one character at a time. */
   private static final String[] LETTERS = new String[128];
 
   static {
@@ -28,7 +31,10 @@ public final class Column {
     this(new byte[64], 0, 0);
   }
 
-  /** A column of given bytes, which must not change while it is read. */
+  /**
+   * Creates a column backed by the given bytes, which must not be modified while the column is
+   * read.
+   */
   public Column(byte[] bytes, int from, int to) {
     this.bytes = bytes;
     this.at = from;
@@ -37,7 +43,7 @@ public final class Column {
 
   // ---- writing ----
 
-  /** Becomes another column, without a copy. */
+  /** Replaces the content of this column with the content of another column, without copying. */
   public void take(Column other) {
     bytes = other.bytes;
     at = other.at;
@@ -60,14 +66,14 @@ public final class Column {
     end += more.length;
   }
 
-  /** Appends what is left of another column. */
+  /** Appends the unread bytes of another column. */
   public void put(Column more) {
     room(more.left());
     System.arraycopy(more.bytes, more.at, bytes, end, more.left());
     end += more.left();
   }
 
-  /** Appends a uvarint; the value is not negative. */
+  /** Appends a uvarint. The value must not be negative. */
   public void putNumber(long value) {
     room(UVARINT_BYTES_MAX);
     long rest = value;
@@ -78,7 +84,7 @@ public final class Column {
     bytes[end++] = (byte) rest;
   }
 
-  /** Appends a number of either sign, zigzag. */
+  /** Appends a signed number in zigzag encoding. */
   public void putSigned(long value) {
     putNumber(zigzag(value));
   }
@@ -94,27 +100,27 @@ public final class Column {
     return Math.max(1, (70 - Long.numberOfLeadingZeros(value)) / 7);
   }
 
-  /** Returns a number of either sign as one that is short if it is near 0. */
+  /** Zigzag-encodes a signed number, so that numbers near 0 have short varints. */
   public static long zigzag(long value) {
     return value << 1 ^ value >> 63;
   }
 
-  /** Takes {@link #zigzag} back. */
+  /** Reverses {@link #zigzag}. */
   public static long unzigzag(long value) {
     return value >>> 1 ^ -(value & 1);
   }
 
-  /** Returns a reader of all that was ever written. */
+  /** Returns a view of all bytes that were written, including the bytes that were already read. */
   public Column whole() {
     return new Column(bytes, 0, end);
   }
 
-  /** Remembers the end. */
+  /** Marks the current write position for {@link #undo}. */
   public void mark() {
     mark = end;
   }
 
-  /** Takes back what was written since the mark, which all readers had reached. */
+  /** Discards the bytes written since the mark. All readers must have reached the mark. */
   public void undo() {
     at = Math.min(at, mark);
     end = mark;
@@ -142,10 +148,11 @@ public final class Column {
   }
 
   /**
-   * Takes a uvarint.
+   * Reads a uvarint.
    *
-   * @param what names it in the refusal
-   * @throws MalformedException if it ends early, is longer than need be, or passes {@code max}
+   * @param what the name of the number in the error message
+   * @throws MalformedException if the number is truncated, is not minimally encoded, or exceeds
+   *     {@code max}
    */
   public long number(String what, long max) {
     long value = 0;
@@ -154,7 +161,7 @@ public final class Column {
       value |= (next & 0x7fL) << shift;
       if (next < 0x80) {
         if (next == 0 && shift > 0) {
-          throw new MalformedException(what + " is longer than need be");
+          throw new MalformedException(what + " is not minimally encoded");
         }
         if (value > max) {
           throw new MalformedException(what + " is " + value + ", at most " + max);
@@ -165,7 +172,7 @@ public final class Column {
     throw new MalformedException(what + " has more than " + UVARINT_BYTES_MAX + " bytes");
   }
 
-  /** Takes a number that is to fit an int. */
+  /** Reads a uvarint of at most {@code max} as an int. */
   public int count(int max) {
     return (int) number(max);
   }
@@ -174,7 +181,7 @@ public final class Column {
     return unzigzag(number(Long.MAX_VALUE));
   }
 
-  /** Takes so many bytes as a column of their own. */
+  /** Reads the given number of bytes and returns them as a separate column. */
   public Column slice(long length) {
     if (length > left()) {
       throw new MalformedException("the bytes end early");
@@ -183,15 +190,15 @@ public final class Column {
     return new Column(bytes, at - (int) length, at);
   }
 
-  /** Returns another reader, which begins where this one is. */
+  /** Returns an independent reader that starts at the current read position. */
   public Column ahead() {
     return new Column(bytes, at, end);
   }
 
   /**
-   * Takes all that is left as text.
+   * Reads all remaining bytes as a string.
    *
-   * @throws MalformedException if it is not strict UTF-8
+   * @throws MalformedException if the bytes are not strictly valid UTF-8
    */
   public String text() {
     int ascii = at;
@@ -215,7 +222,10 @@ public final class Column {
     }
   }
 
-  /** Takes so many characters of UTF-8, each as long as its first byte says. */
+  /**
+   * Reads the given number of UTF-8 characters. The first byte of each character determines its
+   * length.
+   */
   public Column characters(long count) {
     int from = at;
     for (long i = 0; i < count; i++) {
@@ -228,12 +238,12 @@ public final class Column {
     return new Column(bytes, from, at);
   }
 
-  /** Returns a copy of what is left. */
+  /** Returns a copy of the unread bytes. */
   public byte[] toBytes() {
     return Arrays.copyOfRange(bytes, at, end);
   }
 
-  /** Takes so many bytes into an array, and returns how many. */
+  /** Reads {@code length} bytes into an array and returns {@code length}. */
   public int takeInto(byte[] target, int offset, int length) {
     System.arraycopy(bytes, slice(length).at, target, offset, length);
     return length;

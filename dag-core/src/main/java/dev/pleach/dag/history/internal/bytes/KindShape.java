@@ -1,8 +1,8 @@
 package dev.pleach.dag.history.internal.bytes;
 
 /**
- * Which columns of a payload a kind of op draws from. The upper six bits of its number say so, and
- * therefore kinds of later releases can be read and written as well.
+ * Determines from the kind of an op which payload columns the op uses. The upper six bits of the
+ * kind encode this information, so kinds that later releases add can also be read and written.
  */
 public final class KindShape {
   public static final int POSITION = 0x80;
@@ -18,7 +18,7 @@ public final class KindShape {
     return (kind & flag) != 0;
   }
 
-  /** True if the kind is a run of ops, one per element. */
+  /** Returns true if the kind represents a run of ops, with one op per element. */
   public static boolean isRun(int kind) {
     return (kind & (LENGTH | WIDE)) == LENGTH;
   }
@@ -39,7 +39,8 @@ public final class KindShape {
   }
 
   /**
-   * Where the next run in the same container is expected: where the cursor stands after this one.
+   * Returns the expected position of the next run in the same container, which is the cursor
+   * position after this run.
    */
   public static long nextPosition(int kind, long position, long length) {
     boolean removes = isRun(kind) && !has(kind, VALUE | TEXT);

@@ -3,23 +3,28 @@ package dev.pleach.dag.history.internal.bytes;
 import dev.pleach.dag.codec.MalformedException;
 
 /**
- * The run-length form that payloads of type 0 have for four of their columns: groups of a uvarint x
- * and values. x odd: one value, repeated x &gt;&gt; 1 times; x even: x &gt;&gt; 1 values. Three or
- * more equal neighbours are a repeat. Values are single bytes or uvarints.
+ * Encodes and decodes the run-length format that payloads of type 0 use for four of their columns.
+ * The format is a sequence of groups, each with a uvarint x followed by values. If x is odd, one
+ * value follows and is repeated x &gt;&gt; 1 times. If x is even, x &gt;&gt; 1 values follow. Three
+ * or more consecutive equal values are encoded as a repeat. Values are single bytes or uvarints.
  */
 public final class RunLengths {
   private static final int REPEAT_MIN = 3;
 
   private RunLengths() {}
 
-  /** Reads exactly so many values, for which the caller has room. */
+  /** Reads exactly {@code count} values. The array must be large enough. */
   public static void read(Column in, boolean isBytes, long[] values, int count) {
     int at = 0;
     while (at < count) {
       int group = in.count(Integer.MAX_VALUE);
       int length = group >>> 1;
       if (length == 0 || length > count - at) {
-        throw new MalformedException("a group of " + length + " values of " + (count - at));
+        throw new MalformedException(
+            "a group of "
+                + length
+                + " values, but the number of remaining values is "
+                + (count - at));
       }
       boolean isRepeat = (group & 1) == 1;
       for (int i = 0; i < length; i++) {

@@ -1,5 +1,6 @@
 /**
- * Numbers and bytes in a row, and how payloads of type 0 lie in them: {@code crdt}, which knows
- * what ops mean, reads and writes them by it, and so do the columns of histories, which do not ask.
+ * Provides byte buffers for varints and raw bytes, and the byte layout of payloads of type 0. The
+ * {@code crdt} module, which interprets ops, uses this package to read and write payloads. The
+ * columnar history format also uses this package, without interpreting ops.
  */
 package dev.pleach.dag.history.internal.bytes;
