@@ -9,30 +9,31 @@ import dev.pleach.dag.history.internal.columns.ColumnsReader.Author;
 import java.util.List;
 
 /**
- * Writes the compact body of packs and pushes: blocks in one row, of each only what cannot be
- * predicted.
+ * Encodes the compact body of packs and pushes as a sequence of records, one per block, which omit
+ * every field that can be predicted.
  *
- * <p>Layout: {@code uvarint number of authors, 32 bytes each, record*}. A record is a byte of flags
- * and then, in this order:
+ * <p>The layout is {@code uvarint number of authors, 32 bytes each, record*}. A record is a flags
+ * byte followed by these fields, in this order:
  *
- * <table>
- * <caption>Record</caption>
- * <tr><td>01</td><td>uvarint row of the author; else the author of the record before, at first row
- * 0</td></tr>
- * <tr><td>02</td><td>uvarint s, then, if it is not 1, the link b; else b is the author's previous
- * record and s one more</td></tr>
- * <tr><td>04</td><td>uvarint number, 1..16, then the links p; else none</td></tr>
- * <tr><td>08</td><td>uvarint number, 0..16, then digests c; else as in the author's previous record,
- * at first none</td></tr>
- * <tr><td>10</td><td>uvarint n; else 1</td></tr>
- * <tr><td>20</td><td>uvarint t; else 0</td></tr>
- * <tr><td>if a link is not in the pack</td><td>uvarint h, uvarint l; else both follow from the links</td></tr>
+ * <table> <caption>Record</caption>
+ * <tr><td>01</td><td>uvarint index of the author; if absent, the author of the previous record,
+ * initially index 0</td></tr>
+ * <tr><td>02</td><td>uvarint s, followed by the link b unless s is 1; if absent, b is the author's
+ * previous record and s is one greater</td></tr>
+ * <tr><td>04</td><td>uvarint count, 1..16, followed by the links p; if absent, there are
+ * none</td></tr>
+ * <tr><td>08</td><td>uvarint count, 0..16, followed by the digests c; if absent, the same as in the
+ * author's previous record, initially none</td></tr>
+ * <tr><td>10</td><td>uvarint n; if absent, 1</td></tr>
+ * <tr><td>20</td><td>uvarint t; if absent, 0</td></tr>
+ * <tr><td>if a linked block is not in the pack</td><td>uvarint h, uvarint l; otherwise both are
+ * computed from the links</td></tr>
  * <tr><td>always</td><td>uvarint length of the payload, payload</td></tr>
  * </table>
  *
- * <p>A link is the uvarint distance back to a record of this pack, or 0 and a digest. So a pack is
- * read without anything else at hand, in whatever order packs come. A distance counts records, also
- * those that say a block once more.
+ * <p>A link is either the uvarint distance back to a record of this pack, or 0 followed by a
+ * digest. A pack can therefore be decoded without any other data, regardless of the order in which
+ * packs arrive. A distance counts all records, including records that repeat a block.
  */
 public final class BlockRow {
   private final Column authors = new Column();
@@ -47,14 +48,18 @@ public final class BlockRow {
   }
 
   /**
-   * Returns true if the block can be said in this form behind those that were added: its height and
-   * lamport number are what follows from its links. Of a block that was judged they are.
+   * Returns true if the block can be encoded after the blocks that were already added. This
+   * requires that its height and Lamport number match the values computed from its links, which is
+   * always the case for a validated block.
    */
   public boolean canSay(Block block) {
     return fields.hasLinkOutside(block) || fields.follows(block);
   }
 
-  /** Adds a block if the row stays within so many bytes; the first one always. */
+  /**
+   * Adds a block if the encoding stays within {@code bytesMax} bytes, and returns whether the block
+   * was added. The first block is always added.
+   */
   public boolean addIfRoom(Block block, long bytesMax) {
     records.mark();
     fields.write(block, true);
@@ -74,7 +79,7 @@ public final class BlockRow {
     return true;
   }
 
-  /** Returns the length of the row. */
+  /** Returns the length of the encoding, in bytes. */
   public long length() {
     return Column.numberLength(fields.authorCount()) + (long) authors.left() + records.left();
   }
@@ -90,10 +95,10 @@ public final class BlockRow {
   }
 
   /**
-   * Reads a row of one block at least.
+   * Decodes a sequence of one or more blocks.
    *
-   * @param blocksMax refuses more
-   * @throws MalformedException if it is anything but records of well-formed blocks
+   * @param blocksMax input with more blocks is rejected
+   * @throws MalformedException if the bytes are not a sequence of records of well-formed blocks
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
     Column row = new Column(bytes, 0, bytes.length);

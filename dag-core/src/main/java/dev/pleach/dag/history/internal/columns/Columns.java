@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The columns of a run of blocks. Each is a queue: what is written first is read first. Their
- * layout is in docs/spec/columns.md.
+ * The set of columns that encodes a sequence of blocks. Each column is a first-in, first-out queue.
+ * docs/spec/columns.md describes the layout.
  */
 final class Columns {
-  /** A byte for each block that says what else is there of it. */
+  /** One flags byte per block, which indicates the fields that are present. */
   final Column flags;
 
-  /** Rows of authors, links, and numbers that do not follow. */
+  /** Author indexes, links, and numbers that cannot be derived. */
   final Column numbers;
 
-  /** How many runs of ops each payload has. */
+  /** The number of op runs in each payload. */
   final Column runs;
 
   final Column kinds;
@@ -24,7 +24,10 @@ final class Columns {
   final Column positions;
   final Column lengths;
 
-  /** Lengths in the columns from {@link #references} to {@link #tables} and {@link #payloads}. */
+  /**
+   * The lengths of the items in the columns from {@link #references} to {@link #tables}, and in
+   * {@link #payloads}.
+   */
   final Column sizes;
 
   final Column references;
@@ -32,15 +35,15 @@ final class Columns {
   final Column tables;
   final Column text;
 
-  /** Payloads that lie whole. */
+  /** Payloads that are stored verbatim instead of being split into columns. */
   final Column payloads;
 
-  /** Authors and digests. */
+  /** Author ids and digests. */
   final Column ids;
 
   private final List<Column> all;
 
-  /** True if all columns are one, in which what belongs to a block lies together. */
+  /** True if all columns share one buffer, so that the fields of each block are stored together. */
   final boolean isRow;
 
   Columns() {
@@ -87,12 +90,12 @@ final class Columns {
                 ids);
   }
 
-  /** Remembers where all columns end, for {@link #undo}. */
+  /** Marks the write position of all columns for {@link #undo}. */
   void mark() {
     all.forEach(Column::mark);
   }
 
-  /** Takes back what was written since the mark. */
+  /** Discards the bytes written since the mark. */
   void undo() {
     all.forEach(Column::undo);
   }
@@ -106,7 +109,10 @@ final class Columns {
     return true;
   }
 
-  /** Returns all that was written, read or not: each column behind its length. */
+  /**
+   * Returns all written bytes, whether or not they were read. Each column is preceded by its
+   * length.
+   */
   byte[] toBytes() {
     Column out = new Column();
     for (Column column : all) {
@@ -122,7 +128,7 @@ final class Columns {
     Columns columns = new Columns();
     columns.all.forEach(column -> column.take(in.slice(in.count(in.left()))));
     if (!in.isRead()) {
-      throw new MalformedException("bytes behind the last column");
+      throw new MalformedException("trailing bytes after the last column");
     }
     return columns;
   }

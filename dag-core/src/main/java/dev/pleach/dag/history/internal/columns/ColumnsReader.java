@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads blocks out of columns, one after the other. It writes the canonical bytes anew and hashes
- * them, so whatever comes out is a well-formed block.
+ * Decodes blocks from columns one at a time. The reader rebuilds and hashes the canonical bytes of
+ * each block, so every returned block is well-formed.
  */
 public final class ColumnsReader {
   static final int AUTHOR = 0x01;
@@ -27,16 +27,16 @@ public final class ColumnsReader {
   static final int HEIGHT = 0x40;
   static final int WHOLE = 0x80;
 
-  /** In a row the others go without saying. */
+  /** The flags that the row layout stores. The other flags are implied in that layout. */
   static final int FLAGS_IN_ROW = 0x3f;
 
-  /** An author and where its chain is. */
+  /** The decoding state of one author's chain. */
   static final class Author {
     final AuthorId id;
     final int row;
     @Nullable Block newest;
 
-    /** Where its next op is thought to be. */
+    /** The predicted position of the author's next op. */
     long position;
 
     Author(AuthorId id, int row) {
@@ -63,7 +63,7 @@ public final class ColumnsReader {
 
   private @Nullable Author last;
 
-  // What belongs to the block being read.
+  // The state of the block that is being read.
   private @Nullable Author author;
   private long position;
   private long height;
@@ -78,10 +78,10 @@ public final class ColumnsReader {
   }
 
   /**
-   * Reads what {@link ColumnsWriter#write} made.
+   * Decodes the output of {@link ColumnsWriter#write}.
    *
-   * @param blocksMax refuses more
-   * @throws MalformedException if the bytes are anything but columns of well-formed blocks
+   * @param blocksMax input with more blocks is rejected
+   * @throws MalformedException if the bytes are not columns of well-formed blocks
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
     Columns columns = Columns.of(bytes);
@@ -94,12 +94,15 @@ public final class ColumnsReader {
     return reader.readAll(blocksMax);
   }
 
-  /** Returns a reader of blocks in one row, where payloads lie whole. */
+  /** Returns a reader for the row layout, in which payloads are stored verbatim. */
   static ColumnsReader ofRow(DocumentId document, Columns row) {
     return new ColumnsReader(document, row, new Links(row, false), null);
   }
 
-  /** Says an author ahead; the first one has written the first block. */
+  /**
+   * Registers an author before any block is read. The first registered author is the author of the
+   * first block.
+   */
   void begin(AuthorId author) {
     authors.add(new Author(author, authors.size()));
     last = authors.get(0);
@@ -113,12 +116,15 @@ public final class ColumnsReader {
       accept(read());
     }
     if (!columns.isRead()) {
-      throw new MalformedException("columns that are longer than their blocks");
+      throw new MalformedException("unread bytes in the columns after the last block");
     }
     return links.blocks();
   }
 
-  /** Reads a block, on which none stands before it is {@linkplain #accept accepted}. */
+  /**
+   * Reads a block. Later blocks cannot refer to the block until it is {@linkplain #accept
+   * accepted}.
+   */
   Block read() {
     int flags = columns.flags.next();
     if (columns.isRow && flags > FLAGS_IN_ROW) {
@@ -137,13 +143,17 @@ public final class ColumnsReader {
       seq = by.newest.seq() + 1;
       back = Optional.of(standOn(by.newest));
     } else {
-      throw new MalformedException("an author goes on from nothing");
+      throw new MalformedException(
+          "a block continues the chain of an author who has no previous block");
     }
     List<Cid> parents = (flags & PARENTS) != 0 ? links(this::parent) : List.of();
     return build(flags, by, seq, back, parents);
   }
 
-  /** Lets the next blocks stand on the one that was read, and returns its author. */
+  /**
+   * Accepts the block that was just read, so that later blocks can refer to it, and returns the
+   * state of its author.
+   */
   Author accept(Block block) {
     Author by = Objects.requireNonNull(author);
     if (by.row == authors.size()) {
@@ -193,7 +203,7 @@ public final class ColumnsReader {
           new BlockFields(
               by.id, back, authority, document, height, lamport, ops, payload, parents, seq, type));
     } catch (IllegalArgumentException e) {
-      throw new MalformedException("no block: " + e.getMessage());
+      throw new MalformedException("invalid block: " + e.getMessage());
     }
   }
 

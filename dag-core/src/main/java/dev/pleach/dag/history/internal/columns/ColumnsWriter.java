@@ -6,8 +6,8 @@ import dev.pleach.dag.codec.MalformedException;
 import java.util.List;
 
 /**
- * Writes blocks into columns. Each is read again at once: a payload that does not come back as it
- * was lies whole.
+ * Encodes blocks into columns. Each block is decoded again immediately, and a payload that does not
+ * survive this round trip is stored verbatim instead.
  */
 public final class ColumnsWriter {
   private final DocumentId document;
@@ -27,10 +27,10 @@ public final class ColumnsWriter {
   }
 
   /**
-   * Writes blocks, not deflated.
+   * Encodes blocks without deflating them.
    *
-   * @param blocks of one document, each after those of them that it stands on
-   * @throws IllegalArgumentException if they are of several documents
+   * @param blocks blocks of one document, each after the blocks in the list that it depends on
+   * @throws IllegalArgumentException if the blocks belong to several documents
    */
   public static byte[] write(List<Block> blocks) {
     Columns columns = new Columns();
@@ -43,14 +43,14 @@ public final class ColumnsWriter {
 
   private void add(Block block) {
     if (!block.document().equals(document)) {
-      throw new IllegalArgumentException(block + " is not of " + document);
+      throw new IllegalArgumentException(block + " does not belong to " + document);
     }
     columns.mark();
     if (block.payloadType() != Block.TYPE_OPS || !isReadAgain(block, false)) {
       columns.undo();
       links.undo();
       if (!isReadAgain(block, true)) {
-        throw new IllegalStateException(block + " does not come back from its columns");
+        throw new IllegalStateException(block + " cannot be restored from its columns");
       }
     }
   }
@@ -68,7 +68,7 @@ public final class ColumnsWriter {
       }
       return isSame;
     } catch (MalformedException e) {
-      return false; // strangers write payloads of any form
+      return false; // untrusted peers can write any payload
     }
   }
 }

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of a block, but for what follows from the blocks before it. */
+/**
+ * Writes the fields of a block, omitting the fields that can be derived from the preceding blocks.
+ */
 final class FieldWriter {
   private final Columns columns;
   private final Links links;
@@ -22,7 +24,10 @@ final class FieldWriter {
     this.links = links;
   }
 
-  /** Returns the author of a block if it has written one before. */
+  /**
+   * Returns the state of the block's author, or empty if no earlier block of this author was
+   * written.
+   */
   Optional<Author> author(Block block) {
     return Optional.ofNullable(authors.get(block.author()));
   }
@@ -31,13 +36,16 @@ final class FieldWriter {
     return authors.size();
   }
 
-  /** Lets the next blocks go on from this author's newest. */
+  /**
+   * Records the author of the block that was just written, so that later blocks can continue this
+   * author's chain.
+   */
   void accept(Author author) {
     authors.putIfAbsent(author.id, author);
     last = author;
   }
 
-  /** Writes all but a payload that does not lie whole. */
+  /** Writes all fields of a block. The payload is written only if it is stored verbatim. */
   void write(Block block, boolean isWhole) {
     Optional<Author> author = author(block);
     boolean isFirstInRow = columns.isRow && authors.isEmpty();
@@ -108,7 +116,10 @@ final class FieldWriter {
     return false;
   }
 
-  /** True if height and lamport number are what the blocks of the run below it make them. */
+  /**
+   * Returns true if the height and the Lamport number equal the values derived from the linked
+   * blocks that were already written.
+   */
   boolean follows(Block block) {
     long height = 1;
     long lamport = 1;

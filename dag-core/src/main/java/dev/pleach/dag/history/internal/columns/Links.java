@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Names of blocks in columns. A link is the distance back to a block of the run; blocks that are
- * named but not in the run stand before its first, in the order in which they were named, and 0
- * names one more by its digest.
+ * Encodes and decodes links to blocks in columns. A link is the distance back to an earlier block
+ * of the encoded sequence. External blocks, which are referenced but are not in the sequence, are
+ * numbered as if they preceded the first block, in the order of their first reference. The distance
+ * 0 introduces a new external block by its digest.
  */
 final class Links {
   static final int DIGEST_BYTES = 32;
@@ -23,7 +24,8 @@ final class Links {
   private final List<Cid> outside = new ArrayList<>();
 
   /**
-   * Where blocks stand, from 0, and those outside, down from -1; only who writes looks for them.
+   * The index of each block, counting up from 0 for blocks in the sequence and down from -1 for
+   * external blocks. Only the writer uses this map.
    */
   private final Map<Cid, Integer> places;
 
@@ -40,7 +42,10 @@ final class Links {
     return blocks;
   }
 
-  /** Ends a block: the next ones may name it, and what it named. */
+  /**
+   * Finishes a block. Later blocks can refer to this block and to the external blocks that it
+   * referenced.
+   */
   void add(Block block) {
     if (isWriting) {
       for (int i = outsideBefore; i < outside.size(); i++) {
@@ -52,12 +57,14 @@ final class Links {
     blocks.add(block);
   }
 
-  /** Forgets what a block named that is written once more. */
+  /**
+   * Discards the external references of the current block, so that the block can be written again.
+   */
   void undo() {
     outside.subList(outsideBefore, outside.size()).clear();
   }
 
-  /** Returns the block if it is one of the run. */
+  /** Returns the block with this CID, or empty if it is not in the sequence. */
   Optional<Block> find(Cid cid) {
     Integer place = places.get(cid);
     return place == null || place < 0 ? Optional.empty() : Optional.of(blocks.get(place));
@@ -90,7 +97,7 @@ final class Links {
     return columns.numbers.count(blocks.size() + (columns.isRow ? 0 : outside.size()));
   }
 
-  /** True if the block being read names one that is not in the run. */
+  /** Returns true if the block that is being read introduced an external block. */
   boolean hasLeft() {
     return outside.size() > outsideBefore;
   }

@@ -6,14 +6,15 @@ import dev.pleach.dag.history.internal.bytes.KindShape;
 import dev.pleach.dag.history.internal.bytes.RunLengths;
 
 /**
- * The runs of one payload: kind, container, and where their kinds have them, position and length.
- * Used again for each payload, as there are many small ones.
+ * The op runs of one payload. Each run has a kind and a container and, depending on the kind, a
+ * position and a length. One instance is reused for all payloads, because there are many small
+ * payloads.
  */
 final class OpRuns {
-  /** The kinds that have a short form, in the order of its numbers from 1 on. */
+  /** The kinds that have a short form, ordered by the number of the form, which starts at 1. */
   private static final int[] SHORT_KINDS = {0xc8, 0xc0, 0xc1};
 
-  /** Greatest coded step between positions. */
+  /** The upper limit of an encoded step between two positions. */
   private static final long STEP_MAX = 1L << 32;
 
   private int count;
@@ -22,12 +23,12 @@ final class OpRuns {
   private long[] kinds = new long[16];
   private long[] containers = new long[16];
 
-  /** Steps, as payloads code them. */
+  /** The steps between positions, as payloads encode them. */
   private long[] positions = new long[16];
 
   private long[] lengths = new long[16];
 
-  /** Characters of text that the runs have. */
+  /** The total number of text characters in the runs. */
   private long characters;
 
   private void begin(int runs) {
@@ -52,7 +53,7 @@ final class OpRuns {
     return characters;
   }
 
-  /** Returns the number of the short form that the runs have, or 0. */
+  /** Returns the number of the short form that can encode the runs, or 0 if there is none. */
   int shortForm() {
     int form = count == 1 && containers[0] == 0 ? SHORT_KINDS.length : 0;
     while (form > 0 && kinds[0] != SHORT_KINDS[form - 1]) {
@@ -109,11 +110,11 @@ final class OpRuns {
   // ---- from columns into a payload ----
 
   /**
-   * Reads runs.
+   * Reads the runs of one payload from the columns.
    *
-   * @param ops how many all of them have
-   * @param from where the first is thought to begin
-   * @return where the next one is thought to begin
+   * @param ops the total number of ops in the runs
+   * @param from the predicted position of the first run
+   * @return the predicted position of the next run
    */
   long read(Columns in, int ops, long from) {
     begin(in.runs.count(in.kinds.left()));
@@ -140,7 +141,10 @@ final class OpRuns {
     return next;
   }
 
-  /** The last run has all ops that are left, if it has as many ops as it is long. */
+  /**
+   * Reads the length of a run. The length of the last run is not stored if the run has one op per
+   * element: that run contains all remaining ops.
+   */
   private long length(Columns in, int run, long opsLeft) {
     boolean isSaid = run < count - 1 || !isRunOfOps(run);
     long length = isSaid ? in.lengths.number(Integer.MAX_VALUE) : opsLeft;
@@ -158,7 +162,7 @@ final class OpRuns {
     positions[positionCount++] = Column.zigzag(step);
   }
 
-  /** Writes the first four columns of a payload, each into one of its own. */
+  /** Writes the first four columns of a payload, each into a separate buffer. */
   void writePayload(Column[] parts) {
     RunLengths.write(parts[0], true, kinds, count);
     RunLengths.write(parts[1], false, containers, count);

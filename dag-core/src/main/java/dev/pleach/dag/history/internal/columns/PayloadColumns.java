@@ -5,12 +5,12 @@ import dev.pleach.dag.history.internal.bytes.Column;
 import java.util.Arrays;
 
 /**
- * Takes payloads of type 0 apart into columns and puts them together again, by their layout alone:
- * what the ops mean is not looked at. What it reads may be other than what was written, where a
- * payload is not as its layout wants it; whoever writes compares.
+ * Splits payloads of type 0 into columns and reassembles them. This class uses only the byte layout
+ * and does not interpret the ops. If a payload does not follow the layout, the reassembled payload
+ * can differ from the original, so the writer must compare the two.
  */
 final class PayloadColumns {
-  /** Columns of a payload: four that {@link OpRuns} has, and the others. */
+  /** The number of columns in a payload: the four that {@link OpRuns} handles, and the others. */
   private static final int COUNT = 9;
 
   private static final int REFERENCES = 4;
@@ -33,8 +33,9 @@ final class PayloadColumns {
   /**
    * Writes a payload.
    *
-   * @param from where its first op is thought to be
-   * @throws MalformedException if it has no such layout; part of it may be written then
+   * @param from the predicted position of the first op
+   * @throws MalformedException if the payload does not follow the layout; part of the payload may
+   *     already have been written
    */
   void write(byte[] bytes, long from) {
     if (bytes.length == 0) {
@@ -77,11 +78,11 @@ final class PayloadColumns {
   }
 
   /**
-   * Reads the next payload; {@link #payload} is it then.
+   * Reads the next payload, which {@link #payload} then returns.
    *
-   * @param ops how many the block has
-   * @param from where its first op is thought to be
-   * @return where the first op of the next payload is thought to be
+   * @param ops the number of ops in the block
+   * @param from the predicted position of the first op
+   * @return the predicted position of the first op of the next payload
    */
   long read(int ops, long from) {
     long next = runs.read(columns, ops, from);

@@ -7,29 +7,35 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
-/** Raw deflate (RFC 1951) of which a reader knows beforehand how much it can become. */
+/**
+ * Compresses and decompresses raw deflate data (RFC 1951) with a bounded compression ratio, so that
+ * a reader knows the maximum output size in advance.
+ */
 public final class RawDeflate {
-  /** Most bytes that one deflated byte may become. */
+  /** The maximum number of bytes that one deflated byte may expand to. */
   public static final int RATIO_MAX = 64;
 
-  /** A stored block of no bytes that is not the last (RFC 1951, 3.2.4). */
+  /** An empty, non-final stored block (RFC 1951, 3.2.4). */
   private static final byte[] EMPTY_BLOCK = {0, 0, 0, -1, -1};
 
   private RawDeflate() {}
 
   /**
-   * Returns the bytes deflated, so that they inflate within the ratio.
+   * Deflates bytes so that the result stays within the maximum ratio.
    *
-   * @param level of the JDK's deflater: -1, or 0 to 9
+   * @param level the level of the JDK's deflater: -1, or 0 to 9
    */
   public static byte[] deflate(byte[] raw, int level) {
     return deflate(raw, level, raw.length);
   }
 
-  /** The same for bytes that become longer yet, by their {@link Repeats}, up to a length. */
+  /**
+   * Deflates bytes whose {@link Repeats} were removed. The result stays within the maximum ratio
+   * even for {@code length}, the size after the repeats are restored.
+   */
   public static byte[] deflate(byte[] raw, int level, int length) {
     byte[] deflated = shortest(raw, level);
-    // The deflater of web pages knows no other strategy, so what is too short is filled up.
+    // The deflater in browsers has no other strategy, so output that is too short is padded.
     int lacking = (Math.max(raw.length, length) + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
     int blocks = Math.max(0, (lacking + EMPTY_BLOCK.length - 1) / EMPTY_BLOCK.length);
     ByteBuffer out = ByteBuffer.allocate(blocks * EMPTY_BLOCK.length + deflated.length);
@@ -59,10 +65,10 @@ public final class RawDeflate {
   }
 
   /**
-   * Inflates a stranger's bytes. The stated length is refused before anything is inflated if it
-   * passes the ratio or the limit; not a byte more than it is written.
+   * Inflates untrusted bytes. A declared length that exceeds the ratio or the limit is rejected
+   * before anything is inflated, and the output never exceeds the declared length.
    *
-   * @throws MalformedException if the bytes do not end exactly at the stated length
+   * @throws MalformedException if the data does not end exactly at the declared length
    */
   public static byte[] inflate(byte[] deflated, long rawLength, int rawLengthMax) {
     if (rawLength > Math.min((long) RATIO_MAX * deflated.length, rawLengthMax)) {
@@ -86,7 +92,10 @@ public final class RawDeflate {
     }
   }
 
-  /** The same for bytes that lack their {@link Repeats}: ratio and limit hold with them, too. */
+  /**
+   * Inflates untrusted bytes and restores their {@link Repeats}. The ratio and the limit also apply
+   * to the restored bytes.
+   */
   public static byte[] inflateWithRepeats(byte[] deflated, long rawLength, int lengthMax) {
     return Repeats.putBack(
         inflate(deflated, rawLength, lengthMax),

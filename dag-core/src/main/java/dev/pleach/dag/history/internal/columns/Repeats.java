@@ -6,29 +6,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says long stretches of bytes that came before by where they stood, however far back: deflate sees
- * 32 KiB, less than many a file that is pasted twice. docs/spec/columns.md has the layout.
+ * Replaces long repeated byte sequences with back-references at any distance. Deflate only has a
+ * window of 32 KiB, which is smaller than many files that are pasted twice. docs/spec/columns.md
+ * describes the layout.
  */
 public final class Repeats {
-  /** Bytes that deflate has in view. */
+  /** The size of the deflate window. */
   public static final int WINDOW_BYTES = 32 << 10;
 
-  /** Deflate says shorter ones about as well: those within its window, and those beyond. */
+  /**
+   * The minimum length of a repeat within the deflate window, followed by the minimum beyond the
+   * window. Deflate encodes shorter repeats about as well.
+   */
   private static final int NEAR_BYTES_MIN = 256;
 
   private static final int FAR_BYTES_MIN = 48;
 
-  /** Bytes by which a stretch is looked for. */
+  /** The number of bytes that are hashed to look up a repeat. */
   private static final int KEY_BYTES = 32;
 
-  /** One place in so many is remembered; a stretch that is long enough covers one with its key. */
+  /**
+   * Only one position per stride is indexed. A repeat of sufficient length always contains an
+   * indexed position and its key.
+   */
   private static final int STRIDE = 16;
 
   private static final int FACTOR = 0x9e3779b1;
 
   private final byte[] raw;
 
-  /** By the upper bits of the hash of a key: one more than the latest place that has it. */
+  /**
+   * A hash table indexed by the upper bits of a key's hash. Each slot contains the latest position
+   * with that hash, plus one.
+   */
   private final int[] places;
 
   private final int shift;
@@ -46,8 +56,8 @@ public final class Repeats {
   }
 
   /**
-   * Returns the bytes with their repeats taken out, or empty if deflate does as well by itself.
-   * Time and memory are in proportion to the bytes.
+   * Returns the bytes with their repeats removed, or empty if deflate alone compresses them as
+   * well. Time and memory are proportional to the input length.
    */
   public static Optional<byte[]> takeOut(byte[] raw) {
     if (raw.length <= WINDOW_BYTES) {
@@ -77,7 +87,10 @@ public final class Repeats {
     }
   }
 
-  /** Takes the repeat at a place out if it is long enough, and returns where it ends. */
+  /**
+   * Removes the repeat at a position if the repeat is long enough, and returns the end of the
+   * match.
+   */
   private int tryAt(int at, int distance) {
     int to = at;
     while (to < raw.length && raw[to] == raw[to - distance]) {
@@ -111,10 +124,10 @@ public final class Repeats {
   }
 
   /**
-   * Puts the repeats back into a stranger's bytes.
+   * Restores the repeats in untrusted bytes.
    *
-   * @param lengthMax refuses more, before any memory is taken
-   * @throws MalformedException if they are anything but what {@link #takeOut} may make
+   * @param lengthMax a longer result is rejected before any memory is allocated
+   * @throws MalformedException if the bytes are not a possible output of {@link #takeOut}
    */
   public static byte[] putBack(byte[] bytes, long lengthMax) {
     Column in = new Column(bytes, 0, bytes.length);
@@ -129,17 +142,18 @@ public final class Repeats {
       int end = at + lengths.count(raw.length - at);
       distance += distances.signed();
       if (distance < 1 || distance > at) {
-        throw new MalformedException("a repeat from " + distance + " bytes back, of " + at);
+        throw new MalformedException(
+            "a repeat from " + distance + " bytes back, at position " + at);
       }
       for (int from = at - (int) distance; at < end; ) {
-        int more = Math.min(end - at, at - from); // a repeat may go on into itself
+        int more = Math.min(end - at, at - from); // a repeat may overlap itself
         System.arraycopy(raw, from, raw, at, more);
         at += more;
       }
     }
     in.takeInto(raw, at, raw.length - at);
     if (!in.isRead() || !lengths.isRead() || !distances.isRead()) {
-      throw new MalformedException("repeats that are longer than they say");
+      throw new MalformedException("repeats that exceed their declared length");
     }
     return raw;
   }

@@ -1,2 +1,4 @@
-/** How blocks lie in columns, and the deflate that columns and packs go through. */
+/**
+ * Implements the columnar layout of blocks, and the deflate compression that columns and packs use.
+ */
 package dev.pleach.dag.history.internal.columns;

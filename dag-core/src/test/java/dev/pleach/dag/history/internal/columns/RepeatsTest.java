@@ -13,8 +13,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** Tests the removal and restoration of long repeats by {@link Repeats}. */
 class RepeatsTest {
-  /** The example of docs/spec/columns.md. */
+  /** The example from docs/spec/columns.md. */
   private static final byte[] EXAMPLE = HexFormat.of().parseHex("0d02020102050402040c61622d21");
 
   @Test
@@ -23,7 +24,7 @@ class RepeatsTest {
         .isEqualTo("abababa-abab!");
   }
 
-  /** Stretches of chance, and copies of earlier ones, which may reach into themselves. */
+  /** Returns random bytes mixed with copies of earlier ranges, which may overlap themselves. */
   private static byte[] drawn(Random random) {
     byte[] raw = new byte[33_000 + random.nextInt(100_000)];
     random.nextBytes(raw);
