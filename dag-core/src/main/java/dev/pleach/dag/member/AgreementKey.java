@@ -6,17 +6,18 @@ import java.util.Set;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
- * The X25519 key to which content keys are sealed: one for each device and each invite. It follows
- * from the seed of their Ed25519 key, so there is nothing more to keep.
+ * The X25519 key pair for which content keys are wrapped. Each device and each invite has one. The
+ * key is derived from the seed of the Ed25519 key of the device or invite, so nothing else needs to
+ * be stored.
  */
 final class AgreementKey {
   static final int BYTES = X25519.POINT_SIZE;
 
-  /** 2^255 - 19. */
+  /** The field prime, 2^255 - 19. */
   private static final BigInteger PRIME =
       BigInteger.ONE.shiftLeft(255).subtract(BigInteger.valueOf(19));
 
-  /** The coordinates of all points whose order divides 8, on the curve and its twist. */
+  /** The coordinates of all points whose order divides 8, on the curve and on its twist. */
   private static final Set<BigInteger> SMALL_ORDER =
       Set.of(
           BigInteger.ZERO,
@@ -33,7 +34,7 @@ final class AgreementKey {
     X25519.generatePublicKey(scalar, 0, point, 0);
   }
 
-  /** Makes the key that follows from a 32-byte seed. */
+  /** Derives the key from a 32-byte seed. */
   static AgreementKey ofSeed(byte[] seed) {
     return new AgreementKey(Hmac.derive(seed, "pleach x25519 1"));
   }
@@ -46,20 +47,23 @@ final class AgreementKey {
     return point.clone();
   }
 
-  /** Returns the name by which a public key finds what is sealed to it: its first 8 bytes. */
+  /**
+   * Returns the recipient id of a public key, which is its first 8 bytes. A recipient uses this id
+   * to find the keys that are wrapped for it.
+   */
   static long nameOf(byte[] point) {
     return ByteBuffer.wrap(point).getLong();
   }
 
   /**
-   * Returns false for the few points of small order: nothing can be sealed to them, and whoever
-   * makes a new key would fail at them.
+   * Returns false for the few points of small order. No key can be wrapped for such a point, so
+   * creating a new content key would fail for that recipient.
    */
   static boolean isUsable(byte[] point) {
     return !SMALL_ORDER.contains(coordinate(point));
   }
 
-  /** The point as X25519 reads it: little-endian, without the highest bit, modulo the prime. */
+  /** Decodes a point as X25519 does: little-endian, ignoring the highest bit, modulo the prime. */
   private static BigInteger coordinate(byte[] point) {
     byte[] bigEndian = new byte[BYTES];
     for (int i = 0; i < BYTES; i++) {

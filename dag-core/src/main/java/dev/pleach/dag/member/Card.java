@@ -9,16 +9,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a device says of itself when it signs a block by an author key that the log does not know:
- * its peer key vouches for the author key and for the key to which contents are sealed.
+ * A certificate that binds an author key and an X25519 key to a device. A device presents the
+ * certificate when it signs a block with an author key that the member log does not know yet. The
+ * device's peer key signs the author key and the X25519 key for which content keys are wrapped.
  *
- * <p>Layout, 128 bytes: peer key (32), X25519 key (32), signature by the peer key (64) over "pleach
- * device 1", database id, author key, X25519 key.
+ * <p>The layout has 128 bytes: the peer key (32), the X25519 key (32), and the signature (64) of
+ * the peer key over "pleach device 1", the database id, the author key and the X25519 key.
  */
 record Card(PublicKey device, byte[] point, Signature signature) {
   static final int BYTES = 128;
 
-  /** Stands for the database in the card of the founder, on which the id of the database rests. */
+  /**
+   * The placeholder for the database id in the creator's certificate. The real id is not known yet,
+   * because it is derived from the entry that contains this certificate.
+   */
   static final DatabaseId NO_DATABASE = DatabaseId.of(new byte[32]);
 
   static Card of(byte[] bytes) {
@@ -47,7 +51,7 @@ record Card(PublicKey device, byte[] point, Signature signature) {
     return signedBytes("pleach device 1", database, author.bytes(), point);
   }
 
-  /** Returns a label and some values of 32 bytes in a row. */
+  /** Returns the concatenation of a label, the database id and the given 32-byte values. */
   static byte[] signedBytes(String label, DatabaseId database, byte[]... values) {
     ByteBuffer out = ByteBuffer.allocate(label.length() + 32 * (1 + values.length));
     out.put(label.getBytes(StandardCharsets.US_ASCII)).put(database.bytes());

@@ -12,14 +12,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log says of the keys of collections, if there are any: who was given which. And, in every
- * database, whether the current content key is older than a decision. Immutable.
+ * The state of per-collection keys in a member log: which keys were shared with which recipients.
+ * In every database, this record also tracks whether the current content key predates a permission
+ * change. Immutable.
  *
- * @param isUsed false if the database seals everything under the content key itself
- * @param shares the latest share; those before follow
- * @param decisions those that no other decision was made in sight of
- * @param isKeyOutdated whether the current content key was made without sight of some decision:
- *     whoever has not heard of that may still share it with somebody who has lost the right
+ * @param isUsed false if the database encrypts everything directly with the content key
+ * @param shares a linked list of the share entries, latest first
+ * @param decisions the permission changes that are not an ancestor of another permission change
+ * @param isKeyOutdated whether some permission change is not an ancestor of the entry that created
+ *     the current content key. A device that has not received that change may still share the key
+ *     with a member who has lost access.
  */
 record CollectionKeys(
     boolean isUsed, @Nullable Shares shares, List<PlacedEntry> decisions, boolean isKeyOutdated) {
@@ -28,7 +30,10 @@ record CollectionKeys(
 
   record Shares(Entry.Share latest, @Nullable Shares before) {}
 
-  /** A device or invite of a limited reader, and the ids of the keys of a collection it lacks. */
+  /**
+   * A device or invite of a limited reader, with the ids of the keys that it is missing for one
+   * collection.
+   */
   record Lack(DeviceRow reader, ScopeId scope, Set<Integer> keys) {}
 
   private record Holder(long name, ScopeId scope) {}
@@ -41,7 +46,7 @@ record CollectionKeys(
     boolean readsOn =
         decision.entry() instanceof Entry.Decide decide
             && decide.role().filter(Role::mayRead).isPresent();
-    if (readsOn && !isUsed) { // where all read the same, it takes nothing from anybody
+    if (readsOn && !isUsed) { // with a single key, this revokes no read access
       return this;
     }
     List<PlacedEntry> latest = new ArrayList<>(decisions);
@@ -56,7 +61,8 @@ record CollectionKeys(
   }
 
   /**
-   * Returns what limited readers lack: each is due all keys of each of its collections.
+   * Returns the keys that limited readers are missing. Each limited reader is entitled to all keys
+   * of each of its collections.
    *
    * @param keys the ids of all content keys
    */

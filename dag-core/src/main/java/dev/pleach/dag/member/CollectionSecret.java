@@ -9,16 +9,19 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What names one collection of a database with a key per collection, and tells nothing of others.
- * The scope follows from both parts, so nobody can pass off another name or secret as a scope's.
+ * The name and the secret of one collection in a database with a key per collection. The value
+ * reveals nothing about other collections. The scope is derived from both components, so a false
+ * name or secret cannot be presented for a given scope.
  *
- * @param name of the collection
- * @param documents the secret of the ids of its documents
+ * @param name the name of the collection
+ * @param documents the secret from which the ids of the collection's documents are derived
  */
 public record CollectionSecret(String name, ScopeSecret documents) {
   private static final int SECRET_BYTES = 32;
 
-  /** Key id, synthetic IV, secret, and the longest name. */
+  /**
+   * The maximum encrypted length: the key id, the synthetic IV, the secret and the longest name.
+   */
   static final int SEALED_BYTES_MAX = SealedName.BYTES_MAX + SECRET_BYTES;
 
   /** Returns the secret of the collection's scope. */
@@ -27,14 +30,15 @@ public record CollectionSecret(String name, ScopeSecret documents) {
   }
 
   /**
-   * Returns the secret of the catalogue's scope in such a database. It follows from the address:
-   * all members keep its blocks, also those who cannot read them.
+   * Returns the secret of the catalogue scope, which lists the collections, in a database with a
+   * key per collection. The secret is derived from the database address, because all members store
+   * the catalogue's blocks, including members who cannot read them.
    */
   public static ScopeSecret catalogue(DatabaseId database) {
     return database.scopeSecret("");
   }
 
-  /** Seals this under a key of its collection. */
+  /** Encrypts the name and the secret with a key of this collection. */
   byte[] seal(ContentKey key, ScopeId scope) {
     byte[] text = SealedName.utf8(name);
     byte[] both =

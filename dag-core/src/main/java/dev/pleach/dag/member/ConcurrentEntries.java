@@ -16,11 +16,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The part of the log in which entries were made apart, above the last one that all others stand on
- * or under. It says which of them count.
+ * Decides which of the concurrent entries of a member log take effect, and merges them. The class
+ * examines the entries after the last entry that is an ancestor or a descendant of all other
+ * entries.
  *
- * <p>Seniors are judged first: what takes a right away strikes what was done by that right apart
- * from it by somebody less senior, and what rests on that. So a verdict needs no second look.
+ * <p>Entries of senior members are processed first. An entry that revokes a permission invalidates
+ * the concurrent entries that less senior members wrote with that permission, and all entries that
+ * depend on those entries. Because of this order, no decision needs to be revisited.
  */
 final class ConcurrentEntries implements PriorEntries {
   private final List<PlacedEntry> places = new ArrayList<>();
@@ -47,7 +49,7 @@ final class ConcurrentEntries implements PriorEntries {
     judge();
   }
 
-  /** Returns what the log says after several entries and all that they stand on. */
+  /** Returns the member state after the given entries and all their ancestors. */
   static MemberState merge(List<PlacedEntry> heads, Function<PlacedEntry, MemberState> after) {
     ConcurrentEntries region = new ConcurrentEntries(heads);
     MemberState state = after.apply(region.below);
@@ -104,7 +106,7 @@ final class ConcurrentEntries implements PriorEntries {
     return struck.addAll(apart);
   }
 
-  /** Returns what was written with this in sight. */
+  /** Returns the given entry and its descendants. */
   private Set<PlacedEntry> after(PlacedEntry earlier) {
     Set<PlacedEntry> after = new HashSet<>(Set.of(earlier));
     for (PlacedEntry place : places) {
@@ -115,7 +117,10 @@ final class ConcurrentEntries implements PriorEntries {
     return after;
   }
 
-  /** One pass will do, since what an entry rests on comes before it. */
+  /**
+   * Invalidates the entries whose permission depends on an invalidated entry. One pass is enough,
+   * because the prerequisites of an entry come before the entry.
+   */
   private void strikeWhatRests(List<PlacedEntry> byRight) {
     for (PlacedEntry place : byRight) {
       if (place.right().orElseThrow().warrants().stream().anyMatch(struck::contains)) {
@@ -137,7 +142,7 @@ final class ConcurrentEntries implements PriorEntries {
     return before(later, earlier.height()).contains(earlier);
   }
 
-  /** Returns what this was written with in sight, down to a height and no farther than here. */
+  /** Returns the ancestors of an entry within the concurrent region, down to the given height. */
   private Set<PlacedEntry> before(PlacedEntry later, long height) {
     Set<PlacedEntry> before = new HashSet<>();
     Deque<PlacedEntry> open = new ArrayDeque<>(List.of(later));

@@ -13,12 +13,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A key under which the contents of a closed database are sealed. What it seals is bound to its
- * document, author and place in the author's chain, so it says nothing in another block. Immutable,
- * for any thread.
+ * A key that encrypts the content of a private database. Each ciphertext is bound to its document,
+ * its author and its position in the author's chain, so it cannot be decrypted as part of another
+ * block.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class ContentKey {
-  /** By how many bytes a payload grows, at most: key id, synthetic IV, payload type. */
+  /**
+   * The maximum number of bytes that encryption adds to a payload: the key id, the synthetic IV and
+   * the payload type.
+   */
   public static final int SEALED_BYTES_MORE = 4 + SyntheticIv.BYTES_MORE + 9;
 
   static final int BYTES = 32;
@@ -34,14 +39,17 @@ public final class ContentKey {
     this(secret, ByteBuffer.wrap(Hmac.derive(secret, "pleach key id 1")).getInt());
   }
 
-  /** Makes the key of a collection, which goes by the id of the content key it follows from. */
+  /**
+   * Creates the key of a collection, which has the same id as the content key that it is derived
+   * from.
+   */
   ContentKey(byte[] secret, int id) {
     this.secret = secret.clone();
     this.id = id;
     this.contents = new SyntheticIv(Hmac.derive(secret, "pleach contents 1"));
   }
 
-  /** Returns the four bytes by which blocks name this key. */
+  /** Returns the four-byte id by which blocks refer to this key. */
   public int id() {
     return id;
   }
@@ -50,39 +58,46 @@ public final class ContentKey {
     return secret.clone();
   }
 
-  /** Returns the key of one collection; it tells nothing of this one, or of another's. */
+  /**
+   * Derives the key of one collection. The derived key reveals nothing about this key or about the
+   * keys of other collections.
+   */
   ContentKey of(ScopeId scope) {
     byte[] use = "pleach collection 1".getBytes(StandardCharsets.US_ASCII);
     return new ContentKey(new Hmac(secret).of(use, scope.bytes()), id);
   }
 
-  /** Returns what seals the names of members, or that of a collection. */
+  /** Returns the cipher for the names of members, or for the name of a collection. */
   SyntheticIv names() {
     return new SyntheticIv(Hmac.derive(secret, "pleach names 1"));
   }
 
-  /** Returns what seals former keys under this one. */
+  /** Returns the cipher that encrypts former keys under this key. */
   SyntheticIv formerKeys() {
     return new SyntheticIv(Hmac.derive(secret, "pleach former keys 1"));
   }
 
-  /** Returns the secret of messages among those who have this key, 32 bytes. */
+  /** Returns the 32-byte secret for messages between the holders of this key. */
   public byte[] messages() {
     return Hmac.derive(secret, "pleach messages 1");
   }
 
-  /** Returns the secret below which collections and documents are named, if this is the first. */
+  /**
+   * Returns the secret from which the ids of collections and documents are derived. Only the first
+   * content key of a database is used for this purpose.
+   */
   DatabaseId ids() {
     return DatabaseId.of(Hmac.derive(secret, "pleach ids 1"));
   }
 
   /**
-   * Returns the same block with a sealed payload, deflated if that is shorter; on one machine equal
-   * blocks give equal ones.
+   * Returns a copy of the block with an encrypted payload. The payload is deflated first if that
+   * makes it shorter. On the same machine, equal blocks produce equal results.
    *
-   * @param authority the heads of the member log under which the block is written, {@link
-   *     MemberLog#heads}: its field {@code c}
-   * @throws IllegalArgumentException if the payload has no room for {@link #SEALED_BYTES_MORE}
+   * @param authority the heads of the member log under which the block is written ({@link
+   *     MemberLog#heads}), which become the block's field {@code c}
+   * @throws IllegalArgumentException if the payload is too long to grow by {@link
+   *     #SEALED_BYTES_MORE}
    */
   public Block seal(Block clear, List<Cid> authority) {
     BlockFields fields = clear.fields();
@@ -93,8 +108,8 @@ public final class ContentKey {
   }
 
   /**
-   * Returns the fields of a sealed block, with the payload and its type as they were; empty if it
-   * is not what this key sealed for this place.
+   * Decrypts a block and returns its fields with the original payload and payload type. Returns
+   * empty if this key did not encrypt the payload for this document, author and sequence number.
    */
   public Optional<BlockFields> open(Block sealed) {
     OptionalInt named = idOf(sealed);
@@ -108,7 +123,10 @@ public final class ContentKey {
         .flatMap(text -> untyped(fields, text));
   }
 
-  /** Returns the id of the key that a block is sealed under; empty if it is not sealed. */
+  /**
+   * Returns the id of the key that a block is encrypted with, or empty if the block is not
+   * encrypted.
+   */
   public static OptionalInt idOf(Block sealed) {
     if (sealed.payloadType() != Block.TYPE_SEALED) {
       return OptionalInt.empty();
@@ -127,7 +145,7 @@ public final class ContentKey {
         .array();
   }
 
-  /** Puts the type before the payload, as an unsigned LEB128. */
+  /** Prepends the payload type to the payload as an unsigned LEB128. */
   private static byte[] typed(long type, byte[] payload) {
     int length = Math.max(1, (70 - Long.numberOfLeadingZeros(type)) / 7);
     ByteBuffer out = ByteBuffer.allocate(length + payload.length);

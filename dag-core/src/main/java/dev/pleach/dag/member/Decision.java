@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A role that a member was given, or none, and the collections it is limited to, all if there are
- * none. Of decisions that were made apart the least stands.
+ * The assignment of a role, or of no role, to a member, with the collections that the role is
+ * limited to. An empty set of collections means all collections. Among concurrent assignments, the
+ * one that grants the least access wins.
  */
 record Decision(PlacedEntry place, Optional<Role> role, SortedSet<ScopeId> only)
     implements Comparable<Decision> {

@@ -9,16 +9,17 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Longer contents are deflated (RFC 1951) before they are sealed, where that makes them shorter:
- * nobody can do it later. Such a text begins with the bytes 80 00, as no type of payload does.
+ * Deflates long plaintexts (RFC 1951) before encryption if that makes them shorter, because
+ * ciphertext cannot be compressed later. A deflated plaintext starts with the bytes 80 00, which no
+ * encoded payload type starts with.
  */
 final class Deflated {
-  /** Below it costs more time than the room is worth. */
+  /** The minimum length to deflate. For shorter input, the saved space is not worth the time. */
   private static final int WORTH_BYTES = 1_000;
 
   private static final int HEAD_BYTES = 2;
 
-  /** The type of a payload stands before it. */
+  /** The maximum length of a plaintext, which is a payload preceded by its type. */
   private static final int TEXT_BYTES_MAX = Block.PAYLOAD_BYTES_MAX + 9;
 
   private Deflated() {}
@@ -40,7 +41,10 @@ final class Deflated {
     }
   }
 
-  /** Returns the text, or empty if it cannot be had from these bytes. */
+  /**
+   * Returns the plaintext, inflating it if necessary. Returns empty if the bytes cannot be
+   * inflated.
+   */
   static Optional<byte[]> text(byte[] stored) {
     boolean isDeflated = stored.length >= HEAD_BYTES && stored[0] == (byte) 0x80 && stored[1] == 0;
     return isDeflated ? inflate(stored) : Optional.of(stored);

@@ -5,15 +5,17 @@ import dev.pleach.dag.PublicKey;
 import java.util.List;
 
 /**
- * A device of a member.
+ * A device that belongs to a member of a private database.
  *
- * @param key its peer key
- * @param authors the keys by which it has signed blocks, in the order in which they came
- * @param name what it calls itself, sealed; {@link MemberEntries#nameOf} reads it
- * @param isOut whether it was taken out
+ * @param key the peer key of the device
+ * @param authors the keys with which the device has signed blocks, in the order in which they were
+ *     added
+ * @param name the encrypted name that the device gave itself; {@link MemberEntries#nameOf} decrypts
+ *     it
+ * @param isOut whether the device was removed
  */
 public record Device(PublicKey key, List<AuthorId> authors, SealedName name, boolean isOut) {
-  /** Takes a copy of the list. */
+  /** Copies the list. */
   public Device {
     authors = List.copyOf(authors);
   }

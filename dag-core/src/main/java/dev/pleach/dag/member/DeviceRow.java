@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A device as the log has it, or an invite: that is a key, too, which belongs to a member and to
- * which content keys are sealed.
+ * The state of a device or an invite in the member log. An invite is treated like a device, because
+ * it also is a key that belongs to a member and receives wrapped content keys.
  *
- * @param key its peer key, or the invite's public key
- * @param point its X25519 key
- * @param name what it calls itself
- * @param changes joins and removals that no later one replaces
- * @param authors the keys by which it signs blocks, in the order in which they came
- * @param isInvite whether it is an invite
- * @param expiresMillis until when the invite holds
- * @param used by which devices the invite was used
- * @param wasIn whether it has ever been in
- * @param seen what those who took it out had of it
+ * @param key the peer key of the device, or the public key of the invite
+ * @param point the X25519 public key
+ * @param name the name that the device gave itself
+ * @param changes the joins and removals that no later change supersedes
+ * @param authors the keys with which the device signs blocks, in the order in which they were added
+ * @param isInvite whether this is an invite
+ * @param expiresMillis the expiry time of the invite
+ * @param used the devices that used the invite
+ * @param wasIn whether the device has ever been active
+ * @param seen the blocks of the device that the members who removed it had received
  */
 record DeviceRow(
     PublicKey key,
@@ -36,11 +36,12 @@ record DeviceRow(
     List<SeenBlocks> seen) {
 
   /**
-   * The device joined a member or was taken out.
+   * A join or a removal of a device.
    *
-   * @param place the entry that says so
-   * @param member whose device it is
-   * @param invite the invite it came by; empty for the founder's
+   * @param place the entry that made the change
+   * @param member the member that the device belongs to
+   * @param invite the invite with which the device joined; empty for the device that created the
+   *     database
    */
   record Change(PlacedEntry place, boolean isIn, Cid member, Optional<PlacedEntry> invite) {}
 
@@ -110,7 +111,10 @@ record DeviceRow(
         seen);
   }
 
-  /** Returns true for an invite by which nobody joins any more: only a lasting one serves again. */
+  /**
+   * Returns true for an invite that was used and cannot be used again. Only a reusable invite can
+   * be used more than once.
+   */
   boolean isSpent() {
     return isInvite && !used.isEmpty() && !isLasting();
   }
@@ -139,13 +143,14 @@ record DeviceRow(
   }
 
   /**
-   * Returns true unless it was taken out; of a removal and a join made apart the removal stands.
+   * Returns true unless the device was removed. If a removal and a join are concurrent, the removal
+   * wins.
    */
   boolean isIn() {
     return changes.stream().allMatch(Change::isIn);
   }
 
-  /** Returns the change by which it belongs to its member. */
+  /** Returns the change that assigns the device to its member. */
   Change stands() {
     return changes.get(0);
   }

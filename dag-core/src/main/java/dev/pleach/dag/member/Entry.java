@@ -10,9 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 
-/** What one block of the member log says; {@link EntryCodec} has the layout. */
+/** The decoded payload of one block of the member log. {@link EntryCodec} defines the layout. */
 sealed interface Entry {
-  /** Founds the database, with its first member and content key. */
+  /**
+   * The genesis entry, which creates the database with its first member and its first content key.
+   */
   record Begin(boolean hasKeyPerCollection, Card card, SealedName name, HandedKey handed)
       implements Entry {}
 
@@ -28,42 +30,57 @@ sealed interface Entry {
       implements Entry {}
 
   /**
-   * Invites a further device of the author's member, or as many as come: an archive is restored
-   * again and again.
+   * Invites one more device of the author's member. A reusable invite admits any number of devices,
+   * because an archive can be restored repeatedly.
    */
   record InviteDevice(
       boolean isLasting, OptionalLong expiresMillis, PublicKey key, byte[] point, HandedKey handed)
       implements Entry {}
 
-  /** A device joins by an invite, whose key has signed the device's. */
+  /**
+   * Adds a device that joins with an invite. The key of the invite has signed the key of the
+   * device.
+   */
   record Join(Cid invite, Signature proof, Card card, SealedName name, HandedKey handed)
       implements Entry {}
 
-  /** Binds a fresh author key to a device that has joined. */
+  /** Binds a new author key to a device that has joined. */
   record Author(Card card) implements Entry {}
 
-  /** Gives a member a role, or none. */
+  /** Assigns a role to a member, or removes the member if the role is empty. */
   record Decide(Cid member, Optional<Role> role, SortedSet<ScopeId> only, SeenBlocks seen)
       implements Entry {}
 
-  /** Takes a device out. */
+  /** Removes a device. */
   record Out(PublicKey device, SeenBlocks seen) implements Entry {}
 
-  /** Takes an invite back, and out whoever used it apart from that. */
+  /** Revokes an invite, and removes the devices that used the invite concurrently. */
   record TakeBack(Cid invite, SeenBlocks seen) implements Entry {}
 
-  /** Brings a new content key, or hands one that is known to more; former ones are under it. */
+  /**
+   * Introduces a new content key, or wraps a known key for more recipients. The entry includes
+   * former keys, encrypted under that key.
+   */
   record Key(HandedKey handed, List<FormerKey> former) implements Entry {}
 
-  /** Tells relays the secret of a collection. */
+  /** Publishes the scope secret of a collection for relays. */
   record Scope(ScopeSecret secret) implements Entry {}
 
-  /** Tells those who have a collection's keys its {@link CollectionSecret}. */
+  /**
+   * Publishes the {@link CollectionSecret} of a collection, encrypted for the holders of the
+   * collection's keys.
+   */
   record Label(ScopeId scope, byte[] sealed) implements Entry {}
 
-  /** Gives limited readers keys of one collection, sealed under a key that serves nothing else. */
+  /**
+   * Shares the keys of one collection with limited readers. The keys are encrypted under a
+   * single-use key.
+   */
   record Share(ScopeId scope, HandedKey handed, List<FormerKey> keys) implements Entry {}
 
-  /** A content key sealed under a later one: id (4 bytes), synthetic IV (16), key (32). */
+  /**
+   * A content key that is encrypted under a later key. The layout is the id (4 bytes), the
+   * synthetic IV (16) and the key (32).
+   */
   record FormerKey(int id, byte[] sealed) {}
 }

@@ -21,8 +21,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Entries as payloads: a list in canonical DAG-CBOR whose first item says which entry it is. Bytes
- * that are not written again as they are read are no entry.
+ * Encodes and decodes member log entries as block payloads. A payload is a canonical DAG-CBOR list
+ * whose first item is the kind of the entry. A payload that does not re-encode to the same bytes is
+ * rejected.
  */
 final class EntryCodec {
   private static final int BEGIN = 0;
@@ -146,15 +147,15 @@ final class EntryCodec {
   }
 
   private static Card card(CborReader in) {
-    return Card.of(in.bytesOf("device card", Card.BYTES));
+    return Card.of(in.bytesOf("device certificate", Card.BYTES));
   }
 
   private static SealedName name(CborReader in, PublicKey subject) {
-    return new SealedName(subject, in.bytes("sealed name", SealedName.BYTES_MAX));
+    return new SealedName(subject, in.bytes("encrypted name", SealedName.BYTES_MAX));
   }
 
   private static HandedKey handed(CborReader in) {
-    return HandedKey.of(in.bytes("sealed key", Block.PAYLOAD_BYTES_MAX));
+    return HandedKey.of(in.bytes("wrapped key", Block.PAYLOAD_BYTES_MAX));
   }
 
   private static PublicKey publicKey(CborReader in) {

@@ -13,7 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One entry added to a state: what the log says after it. */
+/** Applies one entry to a member state and computes the resulting state. */
 final class EntryEffect {
   private static final SortedSet<ScopeId> ALL_SCOPES = new TreeSet<>();
 
@@ -40,7 +40,7 @@ final class EntryEffect {
     this.told = before.told();
   }
 
-  /** Returns the state after an entry; the same if it does nothing. */
+  /** Returns the state after an entry, or the unchanged state if the entry has no effect. */
   static MemberState after(MemberState before, PlacedEntry place, PriorEntries past) {
     Entry entry = place.entry();
     boolean isTaking =
@@ -146,8 +146,8 @@ final class EntryEffect {
   }
 
   /**
-   * A device that is in stays where it is. One that comes by an invite that was taken back apart
-   * from that, or that does not count, is noted and not in.
+   * Applies a join. A device that is already active stays with its member. If the invite was
+   * revoked concurrently or has no effect, the device is recorded but is not active.
    */
   private void join(Entry.Join join) {
     DeviceRow invite = present(invites.get(join.invite()));
@@ -166,8 +166,8 @@ final class EntryEffect {
   }
 
   /**
-   * A device takes those invites with it that it has the secrets of: the one it came by and those
-   * it made, unless they are spent.
+   * Removes a device and revokes the invites whose secrets the device knows: the invite that it
+   * joined with and the invites that it created, unless they are spent.
    */
   private void takeOut(DeviceRow device, SeenBlocks seen) {
     DeviceRow.Change stands = device.stands();
@@ -187,7 +187,7 @@ final class EntryEffect {
         || device.authors().contains(invite.stands().invite().orElseThrow().author());
   }
 
-  /** An invite takes those with it who used it apart from this. */
+  /** Revokes an invite and removes the devices that used the invite concurrently. */
   private void takeBack(Cid id, SeenBlocks seen) {
     DeviceRow invite = present(invites.get(id));
     DeviceRow.Change stands = invite.stands();
@@ -205,7 +205,10 @@ final class EntryEffect {
     devices = devices.put(device.key(), device.with(change, seen, past));
   }
 
-  /** An author key speaks for one device: the first that the log binds it to. */
+  /**
+   * Binds the entry's author key to a device. An author key belongs only to the first device that
+   * the log binds it to.
+   */
   private void bind(Card card) {
     if (!authors.has(place.author())) {
       authors = authors.put(place.author(), card.device());

@@ -13,8 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges an entry by the state before it: why nobody takes it, or empty. The same for what others
- * wrote and for what this device is about to write.
+ * Validates a member log entry against the state before the entry. The checks return the reason for
+ * a rejection, or empty if the entry is valid. The same rules apply to received entries and to
+ * entries that this device is about to write.
  */
 final class EntryRules {
   private static final Optional<String> WELCOME = Optional.empty();
@@ -29,13 +30,16 @@ final class EntryRules {
     this.author = author;
   }
 
-  /** Returns what is wrong with a block around an entry, whatever it says. */
+  /**
+   * Checks the fields of the block that contains an entry, regardless of the entry's content.
+   * Returns the reason for a rejection, or empty.
+   */
   static Optional<String> refusal(Block block) {
     if (block.payloadType() != Block.TYPE_MEMBERS) {
       return no("payload type " + block.payloadType() + ", not that of a member log");
     }
     return block.opCount() != 1 || !block.fields().authority().isEmpty()
-        ? no("an entry is one op, and names no authority")
+        ? no("an entry must have exactly one op and no authority")
         : WELCOME;
   }
 
@@ -48,13 +52,16 @@ final class EntryRules {
     }
     Optional<Right> right = right(entry);
     if (right.isEmpty()) {
-      return no("author " + author.hex() + " is no member here; join by an invite first");
+      return no(
+          "author "
+              + author.hex()
+              + " is not a member of this database; join with an invite first");
     }
     Role own = right.get().role();
     if (own.compareTo(right.get().needed()) < 0) {
       return no(
           String.format(
-              "a member with the role '%s' cannot do this; it takes '%s'",
+              "a member with the role '%s' cannot do this; it requires '%s'",
               own.word(), right.get().needed().word()));
     }
     if (entry instanceof Entry.Invite invite) {
@@ -78,11 +85,14 @@ final class EntryRules {
           .or(() -> entry instanceof Entry.Share share ? share(share, right.get()) : WELCOME);
     }
     return entry instanceof Entry.Key key && key.handed().isNone()
-        ? no("an entry about a key without one")
+        ? no("a key entry without a key")
         : WELCOME;
   }
 
-  /** Returns by what right the author does this; empty if it is no member, or of no right here. */
+  /**
+   * Returns the authorization with which the author writes the entry. Returns empty if the author
+   * is not a member or has no role in this state.
+   */
   Optional<Right> right(Entry entry) {
     PublicKey key = before.authors().get(author);
     Optional<Role> role = before.role(author);
@@ -111,7 +121,8 @@ final class EntryRules {
   }
 
   /**
-   * Returns the least role that may do this; empty for what any member may with what is its own.
+   * Returns the lowest role that may write the entry. Returns empty if the entry only affects the
+   * author's own member, so that any role is sufficient.
    */
   private Optional<Role> needed(Entry entry, Cid own, Role role) {
     if (entry instanceof Entry.Invite invite) {
@@ -141,8 +152,9 @@ final class EntryRules {
   }
 
   /**
-   * Nobody chooses which collections they read: made apart from an admin's choice, theirs might be
-   * the one that stands.
+   * Returns true if a member's assignment to itself does not increase its access. A member may not
+   * choose which collections it reads, because that choice could win against a concurrent choice of
+   * an admin.
    */
   private boolean isNoMore(Entry.Decide decide, Role role) {
     if (decide.role().equals(Optional.of(Role.READ)) && !decide.only().isEmpty()) {
@@ -179,15 +191,15 @@ final class EntryRules {
     return before.hasKeyPerCollection()
         ? WELCOME
         : no(
-            "this database seals all collections under one key, so a reader reads all of them;"
-                + " create one with a key per collection (database create --closed"
-                + " --key-per-collection), and move the documents there");
+            "this database encrypts all collections with one key, so a reader can read all"
+                + " of them; create a database with a key per collection (database create"
+                + " --closed --key-per-collection), and move the documents there");
   }
 
   private Optional<String> share(Entry.Share share, Right right) {
     if (share.handed().isNone()
         || !share.keys().stream().allMatch(key -> before.keys().knows(key.id()))) {
-      return no("shares no key, or one that the log does not know");
+      return no("the entry shares no key, or a key that the member log does not know");
     }
     if (right.role().mayWrite()) {
       return WELCOME;
@@ -195,7 +207,7 @@ final class EntryRules {
     Set<Long> own = before.recipientsOf(right.member());
     for (long name : share.handed().recipients()) {
       if (!own.contains(name)) {
-        return no("who may not write shares keys with its own devices alone");
+        return no("a member without write access may share keys only with its own devices");
       }
     }
     return WELCOME;
@@ -204,13 +216,13 @@ final class EntryRules {
   private Optional<String> invite(byte[] point, HandedKey handed) {
     return AgreementKey.isUsable(point)
         ? handed(handed)
-        : no("nothing can be sealed to the invite's X25519 key");
+        : no("the X25519 key of the invite cannot be used for encryption");
   }
 
   private Optional<String> handed(HandedKey handed) {
     return handed.isNone() || before.keys().knows(handed.id())
         ? WELCOME
-        : no("hands over a content key that the log does not know");
+        : no("the entry wraps a content key that the member log does not know");
   }
 
   private Optional<String> join(Entry.Join join) {
@@ -222,12 +234,12 @@ final class EntryRules {
       return no("another device has used this invite; ask for a new one");
     }
     if (!invite.isIn() || roleOf(invite.member()).isEmpty()) {
-      return no("the invite was taken back; ask for a new one");
+      return no("the invite was revoked; ask for a new one");
     }
     PublicKey device = join.card().device();
     DeviceRow known = before.devices().get(device);
     if (known != null && known.isIn()) {
-      return no("device " + device.hex() + " is a member's already");
+      return no("device " + device.hex() + " already belongs to a member");
     }
     byte[] proven = Card.signedBytes("pleach join 1", database, device.bytes());
     if (!invite.key().verifies(proven, join.proof())) {
@@ -239,18 +251,23 @@ final class EntryRules {
   private Optional<String> author(Card card) {
     DeviceRow device = before.devices().get(card.device());
     return device == null || !device.isIn()
-        ? no("device " + card.device().hex() + " is no member's; join by an invite first")
+        ? no(
+            "device "
+                + card.device().hex()
+                + " does not belong to a member; join with an invite first")
         : card(card);
   }
 
   private Optional<String> card(Card card) {
     PublicKey bound = before.authors().get(author);
     if (bound != null && !bound.equals(card.device())) {
-      return no("author " + author.hex() + " speaks for another device");
+      return no("author " + author.hex() + " belongs to another device");
     }
     return card.isOf(database, author)
         ? WELCOME
-        : no("the device's card is not signed by it, or nothing can be sealed to it");
+        : no(
+            "the device certificate is not signed by the device, or its X25519 key cannot"
+                + " be used for encryption");
   }
 
   private Optional<String> decide(Entry.Decide decide) {
@@ -289,11 +306,11 @@ final class EntryRules {
     }
     return invite.used().isEmpty()
         ? WELCOME
-        : no("the invite was used; take out the device that did");
+        : no("the invite was already used; remove the device that used it");
   }
 
   private static Optional<String> noOwner() {
-    return no("this would leave no owner; make somebody else one first");
+    return no("this would leave no owner; make another member an owner first");
   }
 
   private static Optional<String> no(String reason) {

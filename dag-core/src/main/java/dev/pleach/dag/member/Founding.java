@@ -3,9 +3,9 @@ package dev.pleach.dag.member;
 import dev.pleach.dag.DatabaseId;
 
 /**
- * The first entry of a member log, and the database that it founds.
+ * The genesis entry of a member log, together with the id of the database that the entry creates.
  *
- * @param database commits to the entry
+ * @param database the database id, which is a hash of the entry
  * @param entry the payload of the first block, which has no links
  */
 @SuppressWarnings("ArrayRecordComponent")

@@ -13,16 +13,20 @@ import org.bouncycastle.crypto.hpke.HPKE;
 import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
 
 /**
- * A content key, sealed to some devices and invites; or none.
+ * A content key that is encrypted for a list of devices and invites, or the absence of such a key.
  *
- * <p>Layout: the key's id (4 bytes), then for each recipient 88 bytes: the first 8 of its X25519
- * key, by which it finds its own, the encapsulated key (32) and the sealed key (48) of HPKE (RFC
- * 9180) in base mode with X25519, HKDF-SHA-256 and ChaCha20-Poly1305. No bytes at all for none.
+ * <p>The layout is the key id (4 bytes), followed by 88 bytes for each recipient: the first 8 bytes
+ * of the recipient's X25519 key, by which the recipient finds its item, the encapsulated key (32),
+ * and the encrypted key (48). The encryption is HPKE (RFC 9180) in base mode with X25519,
+ * HKDF-SHA-256 and ChaCha20-Poly1305. An absent key is encoded as an empty array.
  */
 final class HandedKey {
   static final HandedKey NONE = new HandedKey(new byte[0]);
 
-  /** So many fit into one entry, with room for whatever else it says. */
+  /**
+   * The number of recipients that fit into one entry, leaving space for the other fields of the
+   * entry.
+   */
   static final int RECIPIENTS_MAX = 2_900;
 
   private static final int NAME_BYTES = 8;
@@ -37,19 +41,22 @@ final class HandedKey {
   }
 
   /**
-   * Reads the layout.
+   * Parses the encoded form.
    *
-   * @throws IllegalArgumentException if it is not one
+   * @throws IllegalArgumentException if the bytes do not have the layout of a wrapped key
    */
   static HandedKey of(byte[] bytes) {
     int recipients = bytes.length - ContentKey.ID_BYTES;
     if (bytes.length > 0 && (recipients < 0 || recipients % RECIPIENT_BYTES != 0)) {
-      throw new IllegalArgumentException("a handed key of " + bytes.length + " bytes");
+      throw new IllegalArgumentException("a wrapped key of " + bytes.length + " bytes");
     }
     return new HandedKey(bytes.clone());
   }
 
-  /** Seals a key to X25519 keys, at most {@link #RECIPIENTS_MAX}. */
+  /**
+   * Wraps a key for the given X25519 public keys, of which there may be at most {@link
+   * #RECIPIENTS_MAX}.
+   */
   static HandedKey seal(
       DatabaseId database, ContentKey key, List<byte[]> recipients, Consumer<byte[]> random) {
     HPKE hpke = hpke();
@@ -75,7 +82,7 @@ final class HandedKey {
           .put(sealed)
           .array();
     } catch (InvalidCipherTextException e) {
-      throw new IllegalStateException("sealing a key failed", e);
+      throw new IllegalStateException("wrapping a key failed", e);
     }
   }
 
@@ -101,7 +108,7 @@ final class HandedKey {
     return bytes.clone();
   }
 
-  /** Returns the names of those whom it is sealed to. */
+  /** Returns the recipient ids of the devices and invites that the key is wrapped for. */
   long[] recipients() {
     long[] names = new long[bytes.length / RECIPIENT_BYTES];
     for (int i = 0; i < names.length; i++) {
@@ -110,7 +117,10 @@ final class HandedKey {
     return names;
   }
 
-  /** Returns the key, if it is sealed to this one and is what its id says. */
+  /**
+   * Unwraps the key. Returns empty if the key is not wrapped for this recipient or does not match
+   * its id.
+   */
   Optional<ContentKey> open(DatabaseId database, AgreementKey recipient) {
     long[] names = recipients();
     Optional<ContentKey> key = Optional.empty();
@@ -133,7 +143,7 @@ final class HandedKey {
       byte[] secret = hpke.setupBaseR(encapsulated, pair, info(database)).open(new byte[0], sealed);
       return Optional.of(new ContentKey(secret)).filter(key -> key.id() == id());
     } catch (InvalidCipherTextException | RuntimeException e) {
-      // A member sealed something else, or to a point that is none.
+      // A member encrypted other data, or used an invalid point.
       return Optional.empty();
     }
   }

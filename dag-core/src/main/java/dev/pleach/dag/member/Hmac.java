@@ -7,13 +7,16 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** HMAC-SHA-256 under one key, for any thread. */
+/** Computes HMAC-SHA-256 under one key. Thread-safe. */
 final class Hmac {
   private static final String ALGORITHM = "HmacSHA256";
 
   private final SecretKeySpec key;
 
-  /** Never fed: a copy of it costs less than another one that takes in the key. */
+  /**
+   * A prototype that is only cloned and never updated. Cloning is cheaper than initialising a new
+   * instance with the key.
+   */
   private final Mac fresh;
 
   Hmac(byte[] key) {
@@ -29,7 +32,10 @@ final class Hmac {
     return mac.doFinal();
   }
 
-  /** Returns a secret for one use, which tells nothing of the key or of those for other uses. */
+  /**
+   * Derives a secret for one purpose. The result reveals nothing about the key or about the secrets
+   * for other purposes.
+   */
   static byte[] derive(byte[] secret, String use) {
     return new Hmac(secret).of(use.getBytes(StandardCharsets.US_ASCII));
   }
@@ -53,6 +59,6 @@ final class Hmac {
   }
 
   static IllegalStateException impossible(GeneralSecurityException e) {
-    return new IllegalStateException("the JDK must offer HmacSHA256 and AES/CTR", e);
+    return new IllegalStateException("the JDK must provide HmacSHA256 and AES/CTR", e);
   }
 }

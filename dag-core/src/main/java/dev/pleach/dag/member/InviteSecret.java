@@ -4,11 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes whoever has an invite a member of a closed database: 32 bytes. An immutable value;
- * compares by content.
+ * The 32-byte secret of an invite, which lets its holder become a member of a private database.
+ * Immutable. Instances are compared by content.
  */
 public final class InviteSecret {
-  /** Its length. */
+  /** The length of the secret, in bytes. */
   public static final int BYTES = 32;
 
   private final byte[] bytes;
@@ -18,9 +18,9 @@ public final class InviteSecret {
   }
 
   /**
-   * Wraps a copy of the bytes.
+   * Creates a secret from a copy of the bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly {@value #BYTES}
+   * @throws IllegalArgumentException if the length is not exactly {@value #BYTES}
    */
   public static InviteSecret of(byte[] bytes) {
     if (bytes.length != BYTES) {
@@ -30,7 +30,7 @@ public final class InviteSecret {
     return new InviteSecret(bytes.clone());
   }
 
-  /** Returns a fresh copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }
@@ -45,7 +45,7 @@ public final class InviteSecret {
     return Arrays.hashCode(bytes);
   }
 
-  /** Says nothing of the bytes, which are a secret. */
+  /** Returns a constant string that does not reveal the secret bytes. */
   @Override
   public String toString() {
     return "InviteSecret(secret)";

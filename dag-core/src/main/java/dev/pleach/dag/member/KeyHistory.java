@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content keys that the log names: which one writers use, who has been handed it, and which
- * former keys can be had from which. Immutable.
+ * Tracks the content keys of a member log: which key writers use, which recipients have received
+ * that key, and which former keys can be decrypted with which key. Immutable.
  */
 final class KeyHistory {
   static final KeyHistory EMPTY = new KeyHistory(SharedMap.empty(), OptionalInt.empty(), null);
@@ -19,10 +19,10 @@ final class KeyHistory {
   private final OptionalInt current;
   private final @Nullable Handing handings;
 
-  /** A key, and the former keys that are sealed under it. */
+  /** A key id, with the ids of the former keys that are encrypted under that key. */
   private record Known(int id, Set<Integer> former) {}
 
-  /** The current key was handed to some; what was before follows. */
+  /** A linked list of the groups of recipients that received the current key, latest first. */
   private record Handing(long[] names, @Nullable Handing before) {}
 
   private KeyHistory(
@@ -33,10 +33,10 @@ final class KeyHistory {
   }
 
   /**
-   * Returns the history with one more entry that hands a key over. A key that was not known is the
-   * one that writers use from there on.
+   * Returns the history after one more entry that contains a wrapped key. A key that was unknown
+   * before becomes the key that writers use.
    *
-   * @param giver the name of the device that wrote the entry, and has the key
+   * @param giver the recipient id of the device that wrote the entry, which also has the key
    */
   KeyHistory with(HandedKey handed, long giver, Set<Integer> sealedUnderIt) {
     if (handed.isNone()) {
@@ -66,7 +66,7 @@ final class KeyHistory {
     return current;
   }
 
-  /** Returns the names of all who were handed the current key. */
+  /** Returns the recipient ids of all devices and invites that received the current key. */
   Set<Long> holders() {
     Set<Long> names = new HashSet<>();
     for (Handing handing = handings; handing != null; handing = handing.before) {
@@ -83,7 +83,10 @@ final class KeyHistory {
     return all;
   }
 
-  /** Returns the keys that who has the current one cannot have. */
+  /**
+   * Returns the ids of the keys that cannot be decrypted, directly or indirectly, with the current
+   * key.
+   */
   Set<Integer> apart() {
     Set<Integer> apart = all();
     Deque<Integer> open = new ArrayDeque<>();

@@ -4,13 +4,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is wrong with the current content key.
+ * The problems with the distribution of keys that require a new key entry or share entry.
  *
- * @param isKnownTooWidely whether somebody holds it who may not read all, or may come to
- * @param lacking devices that may read and lack it
- * @param lackingInvites invites that nobody has used, the same; no need by themselves
- * @param apart keys that who has the current one cannot have: they were made apart from it
- * @param unshared keys of collections that limited readers lack
+ * @param isKnownTooWidely whether a recipient who may not read all collections has the current
+ *     content key, or may still receive it
+ * @param lacking the devices that may read but do not have the current key
+ * @param lackingInvites the unused invites that may read but do not have the current key; these
+ *     alone do not require a new entry
+ * @param apart the keys that cannot be decrypted with the current key, because they were created
+ *     concurrently with it
+ * @param unshared the collection keys that limited readers are missing
  */
 record KeyNeeds(
     boolean isKnownTooWidely,

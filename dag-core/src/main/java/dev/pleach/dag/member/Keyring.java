@@ -16,15 +16,18 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
-/** The content keys that this device can read, of one database. For one thread. */
+/** Stores the content keys of one database that this device can decrypt. Not thread-safe. */
 public final class Keyring {
-  /** So many keys of collections are kept that follow from content keys. */
+  /** The maximum number of cached collection keys, which are derived from content keys. */
   private static final int DERIVED_MAX = 1_024;
 
   private final List<AgreementKey> own = new ArrayList<>();
   private final Map<Integer, ContentKey> keys = new HashMap<>();
 
-  /** Former keys that stand under one that this device does not have yet. */
+  /**
+   * Former keys that are encrypted under a key that this device does not have yet, by the id of
+   * that key.
+   */
   private final Map<Integer, List<Entry.FormerKey>> locked = new HashMap<>();
 
   private final SharedKeys shared = new SharedKeys();
@@ -43,23 +46,26 @@ public final class Keyring {
 
   private record Derived(int id, ScopeId scope) {}
 
-  /** Makes the keyring of the device with this peer key, without any content key. */
+  /** Creates an empty keyring for the device with this peer key. */
   public Keyring(SigningKey peerKey) {
     own.add(AgreementKey.ofSeed(peerKey.seed()));
   }
 
   /**
-   * Opens what is sealed to an invite, too. The device needs the seed until its own join is in the
-   * log, which hands the key over to it.
+   * Lets the keyring also unwrap the keys that are wrapped for an invite. The device needs the seed
+   * until its own join entry is in the log, because that entry wraps the key for the device.
    *
-   * @param seed the 32 bytes that stand in the link
+   * @param seed the 32 bytes contained in the invite link
    */
   public void addInvite(byte[] seed) {
     own.add(AgreementKey.ofSeed(seed));
     read = 0;
   }
 
-  /** Takes the keys out of what has come to the log since; returns true if there are new ones. */
+  /**
+   * Extracts the keys from the entries that were added to the log since the last call. Returns true
+   * if new keys were found.
+   */
   public boolean read(MemberLog log) {
     int before = keys.size();
     for (PlacedEntry place : log.from(read)) {
@@ -103,7 +109,7 @@ public final class Keyring {
     }
   }
 
-  /** Takes a key with all that are sealed under it, one below the other. */
+  /** Adds a key and, transitively, all former keys that are encrypted under it. */
   private void unlock(ContentKey top) {
     List<ContentKey> open = new ArrayList<>(List.of(top));
     while (!open.isEmpty()) {
@@ -124,7 +130,7 @@ public final class Keyring {
     return key.formerKeys().open(idBytes(former.id()), former.sealed(), 0);
   }
 
-  /** Seals a key under a later one. */
+  /** Encrypts a former key under a later key. */
   static Entry.FormerKey under(ContentKey key, ContentKey former) {
     return new Entry.FormerKey(
         former.id(), key.formerKeys().seal(idBytes(former.id()), former.secret()));
@@ -162,12 +168,18 @@ public final class Keyring {
     return found;
   }
 
-  /** Returns the keys that may be the one with this id in a collection: mostly one, or none. */
+  /**
+   * Returns the candidates for the key with this id in a collection. There is usually one candidate
+   * or none.
+   */
   List<ContentKey> keys(ScopeId scope, int id) {
     return key(id).map(key -> List.of(of(key, scope))).orElseGet(() -> shared.of(scope, id));
   }
 
-  /** Returns the clear fields of a sealed block of a collection, if this device can read it. */
+  /**
+   * Decrypts a block of a collection and returns its plaintext fields. Returns empty if this device
+   * cannot decrypt the block.
+   */
   public Optional<BlockFields> open(ScopeId scope, Block sealed) {
     OptionalInt id = ContentKey.idOf(sealed);
     for (ContentKey key : id.isEmpty() ? List.<ContentKey>of() : keys(scope, id.getAsInt())) {
@@ -184,7 +196,9 @@ public final class Keyring {
     return keys.containsKey(id) || !shared.of(scope, id).isEmpty();
   }
 
-  /** Returns the ids of the keys of a state that this device lacks for a collection, sorted. */
+  /**
+   * Returns the sorted ids of the keys in a state that this device does not have for a collection.
+   */
   public List<Integer> missing(MemberState state, ScopeId scope) {
     return state.keys().all().stream().filter(id -> !has(scope, id)).sorted().toList();
   }
@@ -192,15 +206,16 @@ public final class Keyring {
   /**
    * Returns the collections whose keys were ever shared with this device.
    *
-   * @param scopeOf gives the id of the scope with a secret; what does not name its scope is false
+   * @param scopeOf computes the scope id from a scope secret; a collection secret that does not
+   *     produce its scope id is ignored as false
    */
   public List<CollectionSecret> shared(Function<ScopeSecret, ScopeId> scopeOf) {
     return shared.collections(scopeOf);
   }
 
   /**
-   * Returns the secret below which collections and documents are named. It follows from the first
-   * content key; empty while this device cannot read that.
+   * Returns the secret from which the ids of collections and documents are derived. The secret is
+   * derived from the first content key, so the result is empty until this device has that key.
    */
   public Optional<DatabaseId> names() {
     return first.flatMap(this::key).map(ContentKey::ids);

@@ -8,18 +8,20 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A person or machine with the devices it has.
+ * A member of a private database, which is a person or a machine, together with its devices.
  *
- * @param id the block of the entry by which it came: the first of the log, or its invite
- * @param name its name, sealed; {@link MemberEntries#nameOf} reads it
- * @param role its role; empty if it was taken out
- * @param only the collections that a writer may write or a reader read, by scope; empty if all
- * @param devices its devices, in the order in which they joined
- * @param expiresMillis until when the invite holds, in milliseconds since 1970; empty if it holds
- *     for ever or was used
- * @param invitedBy the member who invited it; empty for the founder
- * @param invites invites by which devices of it can join; {@link MemberEntries#takeBack} takes one
- *     back
+ * @param id the CID of the entry that added the member: the first entry of the log, or the member's
+ *     invite
+ * @param name the encrypted name; {@link MemberEntries#nameOf} decrypts it
+ * @param role the role, or empty if the member was removed
+ * @param only the scopes of the collections that a writer may write or a reader may read; empty
+ *     means all collections
+ * @param devices the devices, in the order in which they joined
+ * @param expiresMillis the expiry time of the invite, in milliseconds since 1970; empty if the
+ *     invite never expires or was used
+ * @param invitedBy the member who created the invite; empty for the creator of the database
+ * @param invites the invites with which devices of this member can join; {@link
+ *     MemberEntries#takeBack} revokes an invite
  */
 public record Member(
     Cid id,
@@ -30,14 +32,14 @@ public record Member(
     OptionalLong expiresMillis,
     Optional<Cid> invitedBy,
     List<Cid> invites) {
-  /** Takes copies of the collections. */
+  /** Copies the collections. */
   public Member {
     only = Set.copyOf(only);
     devices = List.copyOf(devices);
     invites = List.copyOf(invites);
   }
 
-  /** Returns true if this is an invite that no device has used. */
+  /** Returns true if the member was invited but no device has used the invite. */
   public boolean isOpen() {
     return devices.isEmpty();
   }

@@ -20,18 +20,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Writes entries: payloads of blocks of type {@link dev.pleach.dag.block.Block#TYPE_MEMBERS} with
- * one op, which the given author signs, on the heads of the state they are written at. For one
- * thread.
+ * Creates member log entries on behalf of one device. Each entry is the payload of a block of type
+ * {@link dev.pleach.dag.block.Block#TYPE_MEMBERS} with one op. The given author signs the block,
+ * and its parents are the heads of the state that the entry was created for. Not thread-safe.
  *
  * <p>All methods that take a state throw an {@link IllegalStateException} with the reason if this
- * device may not do what is asked.
+ * device is not allowed to perform the operation.
  */
 public final class MemberEntries {
-  /** Leaves room for the rest of a decision in its block. */
+  /**
+   * The maximum size of the cutoff in one entry, which leaves space for the rest of a role
+   * assignment in the block.
+   */
   private static final int SEEN_BYTES_MAX = 200_000;
 
-  /** So many keys, and so many recipients, fit into one share together. */
+  /** The number of keys, and the number of recipients, that together fit into one share entry. */
   private static final int SHARED_MAX = 1_500;
 
   private final DatabaseId database;
@@ -41,10 +44,10 @@ public final class MemberEntries {
   private final Consumer<byte[]> random;
 
   /**
-   * Writes entries for one device.
+   * Creates an instance for one device.
    *
    * @param author the key that will sign the blocks
-   * @param random fills an array with bytes that nobody can guess
+   * @param random fills an array with cryptographically secure random bytes
    */
   public MemberEntries(
       DatabaseId database,
@@ -60,10 +63,10 @@ public final class MemberEntries {
   }
 
   /**
-   * Founds a closed database whose one member is an owner with this device.
+   * Creates the genesis entry of a private database whose only member is an owner with this device.
    *
    * @param name the member's name, at most {@link SealedName#NAME_BYTES_MAX} bytes
-   * @param random fills an array with bytes that nobody can guess
+   * @param random fills an array with cryptographically secure random bytes
    */
   public static Founding found(
       SigningKey peerKey, AuthorId author, String name, Consumer<byte[]> random) {
@@ -71,9 +74,11 @@ public final class MemberEntries {
   }
 
   /**
-   * As the other.
+   * Creates the genesis entry of a private database, optionally with a key per collection.
+   * Otherwise behaves like {@link #found(SigningKey, AuthorId, String, Consumer)}.
    *
-   * @param hasKeyPerCollection whether each collection is sealed under a key of its own, for ever
+   * @param hasKeyPerCollection whether each collection is encrypted with its own key; this cannot
+   *     be changed later
    */
   public static Founding found(
       SigningKey peerKey,
@@ -94,12 +99,13 @@ public final class MemberEntries {
   }
 
   /**
-   * Invites a new member. Call {@link #newKey} afterwards.
+   * Creates an entry that invites a new member. Call {@link #newKey} afterwards.
    *
-   * @param only the collections that a writer may write, or a reader read, who needs a {@link
-   *     #label} of each; none if all
-   * @param expiresMillis until when the invite holds, in milliseconds since 1970; empty for ever
-   * @param inviteSeed 32 random bytes, which stand in the link and nowhere else
+   * @param only the collections that a writer may write or a reader may read; empty means all
+   *     collections. A reader needs a {@link #label} for each collection.
+   * @param expiresMillis the expiry time of the invite, in milliseconds since 1970; empty if the
+   *     invite never expires
+   * @param inviteSeed 32 random bytes, which are stored only in the invite link
    */
   public byte[] invite(
       MemberState now,
@@ -123,14 +129,14 @@ public final class MemberEntries {
             readsAll ? handed(now, point) : HandedKey.NONE));
   }
 
-  /** Invites a further device of this device's member. */
+  /** Creates an entry that invites another device of this device's member. */
   public byte[] inviteOwnDevice(MemberState now, OptionalLong expiresMillis, byte[] inviteSeed) {
     return inviteDevice(now, false, expiresMillis, inviteSeed);
   }
 
   /**
-   * Invites all devices of this device's member that have the seed, until it is taken back: it goes
-   * into archives, which may be restored more than once.
+   * Creates a reusable invite that adds every device with the seed to this device's member, until
+   * the invite is revoked. The seed is stored in archives, which may be restored more than once.
    */
   public byte[] inviteByArchive(MemberState now, byte[] inviteSeed) {
     return inviteDevice(now, true, OptionalLong.empty(), inviteSeed);
@@ -150,10 +156,11 @@ public final class MemberEntries {
   }
 
   /**
-   * Joins by an invite, and hands the content key over to this device.
+   * Creates the entry with which this device joins by an invite. The entry also wraps the content
+   * key for this device.
    *
-   * @param name what the device calls itself
-   * @throws IllegalStateException if the invite is not in the log, was used, or was taken back
+   * @param name the name that the device gives itself
+   * @throws IllegalStateException if the invite is not in the log, was already used, or was revoked
    */
   public byte[] join(MemberLog log, byte[] inviteSeed, String name) {
     keys.addInvite(inviteSeed);
@@ -178,22 +185,23 @@ public final class MemberEntries {
   }
 
   /**
-   * Binds a fresh author key to this device. One that is bound already does no harm, and makes one
-   * head of up to 16.
+   * Creates an entry that binds a new author key to this device. If the key is already bound, the
+   * entry is harmless and merges up to 16 heads into one.
    */
   public byte[] author() {
     return EntryCodec.encode(new Entry.Author(Card.sign(database, peerKey, author)));
   }
 
   /**
-   * Gives a member another role, or takes it out. Call {@link #newKey} afterwards.
+   * Creates the entries that change the role of a member or remove the member. Call {@link #newKey}
+   * afterwards.
    *
-   * @param role empty to take it out
-   * @param only as for {@link #invite}
-   * @param tips for each collection that is here, the newest blocks of the member's authors; an
-   *     empty list if there are none. Whatever else they write there does not count while the
-   *     member may not; a collection that is not named is not limited
-   * @return entries to be written one after the other, in one batch
+   * @param role the new role, or empty to remove the member
+   * @param only the same as for {@link #invite}
+   * @param tips for each local collection, the newest blocks of the member's authors, or an empty
+   *     list if there are none. Later blocks of these authors in that collection have no effect
+   *     while the member may not write. A collection that is not in the map is not restricted.
+   * @return the entries, which must be written in order and in one batch
    */
   public List<byte[]> decide(
       MemberState now,
@@ -206,7 +214,8 @@ public final class MemberEntries {
   }
 
   /**
-   * Takes a device out, of this device's member or, for admins, of any; else as {@link #decide}.
+   * Creates the entries that remove a device. Any member may remove its own devices, and an admin
+   * may remove the devices of other members. Otherwise behaves like {@link #decide}.
    */
   public List<byte[]> removeDevice(
       MemberState now, PublicKey device, Map<ScopeId, List<Cid>> tips) {
@@ -218,12 +227,12 @@ public final class MemberEntries {
   }
 
   /**
-   * Takes an invite back that nobody has used, one's own or, for admins, any; whoever uses it apart
-   * from that is out.
+   * Creates an entry that revokes an unused invite. Any member may revoke its own invites, and an
+   * admin may revoke those of other members. A device that uses the invite concurrently is removed.
    *
    * @param invite one of {@link Member#invites()}
-   * @param scopes all collections that are here: in these nothing counts of what such a device
-   *     writes
+   * @param scopes all local collections; in these collections, no block of such a device takes
+   *     effect
    */
   public byte[] takeBack(MemberState now, Cid invite, Set<ScopeId> scopes) {
     Map<ScopeId, List<Cid>> none = new HashMap<>();
@@ -231,7 +240,10 @@ public final class MemberEntries {
     return checked(now, new Entry.TakeBack(invite, SeenBlocks.of(none, Integer.MAX_VALUE).get(0)));
   }
 
-  /** What one block does not hold goes before, in decisions that leave everything as it is. */
+  /**
+   * Splits a cutoff that does not fit into one block. The excess is written first, in role
+   * assignments that do not change the role.
+   */
   private List<byte[]> parts(
       MemberState now, Cid member, Map<ScopeId, List<Cid>> tips, Function<SeenBlocks, Entry> last) {
     List<SeenBlocks> parts = SeenBlocks.of(tips, SEEN_BYTES_MAX);
@@ -252,11 +264,12 @@ public final class MemberEntries {
   }
 
   /**
-   * Mends what {@link MemberState#needsKey()} finds: makes a new content key, or hands the one that
-   * there is to those who lack it, or shares keys of a collection with limited readers. Empty if
-   * this device can do nothing about it. One entry may not do: add it and call again.
+   * Creates an entry that fixes a problem that {@link MemberState#needsKey()} reports. The entry
+   * introduces a new content key, wraps the current key for recipients that do not have it, or
+   * shares collection keys with limited readers. Returns empty if this device cannot fix any
+   * problem. One entry may not be enough, so add the entry to the log and call this method again.
    *
-   * @param millis the time, in milliseconds since 1970: invites that have expired get no key
+   * @param millis the current time, in milliseconds since 1970; expired invites receive no key
    */
   public Optional<byte[]> newKey(MemberState now, long millis) {
     if (!now.needsKey() || now.role(author).isEmpty()) {
@@ -296,7 +309,10 @@ public final class MemberEntries {
     return reader.expiresMillis().orElse(Long.MAX_VALUE) >= millis;
   }
 
-  /** Serves the first who lacks keys that are here, and with it all who lack the same. */
+  /**
+   * Creates a share entry for the first limited reader that is missing keys that this device has,
+   * and for all readers that are missing the same keys.
+   */
   private Optional<byte[]> share(MemberState now, boolean isForAll, long millis) {
     Optional<Cid> own = now.memberId(author);
     List<CollectionKeys.Lack> lacks =
@@ -324,7 +340,10 @@ public final class MemberEntries {
     return Optional.empty();
   }
 
-  /** Under a key of the collection they would be open to whoever has had that one. */
+  /**
+   * Creates a share entry with a single-use key. If the keys were encrypted under a key of the
+   * collection, anyone who ever had that key could decrypt them.
+   */
   private Entry share(ScopeId scope, List<ContentKey> shared, List<byte[]> points) {
     ContentKey once = newContentKey(random);
     return new Entry.Share(
@@ -334,9 +353,10 @@ public final class MemberEntries {
   }
 
   /**
-   * Tells the limited readers of a collection its name and secret, present and coming ones.
+   * Creates an entry that gives the name and the secret of a collection to its current and future
+   * limited readers.
    *
-   * @param scope the id of the scope with the secret {@link CollectionSecret#scope}
+   * @param scope the id of the scope whose secret is {@link CollectionSecret#scope}
    */
   public byte[] label(MemberState now, ScopeId scope, CollectionSecret collection) {
     ContentKey key =
@@ -344,8 +364,8 @@ public final class MemberEntries {
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "this device has not got the database's key; deciding who reads takes an"
-                            + " admin that has"));
+                        "this device does not have the database's key; only an admin with the key"
+                            + " can decide who reads"));
     return checked(now, new Entry.Label(scope, collection.seal(key, scope)));
   }
 
@@ -361,17 +381,25 @@ public final class MemberEntries {
     return checked(now, new Entry.Key(HandedKey.seal(database, key, points, random), below));
   }
 
-  /** Tells relays the secret of a collection, so that they can keep it. */
+  /**
+   * Creates an entry that gives relays the scope secret of a collection, so that they can store the
+   * collection.
+   */
   public byte[] scope(ScopeSecret secret) {
     return EntryCodec.encode(new Entry.Scope(secret));
   }
 
-  /** Returns a member's name, as whoever invited it gave it, if this device can read it. */
+  /**
+   * Returns the name that the inviter gave to a member, or empty if this device cannot decrypt the
+   * name.
+   */
   public Optional<String> nameOf(Member member) {
     return member.name().open(keys);
   }
 
-  /** Returns what a device calls itself, if this device can read it. */
+  /**
+   * Returns the name that a device gave itself, or empty if this device cannot decrypt the name.
+   */
   public Optional<String> nameOf(Device device) {
     return device.name().open(keys);
   }

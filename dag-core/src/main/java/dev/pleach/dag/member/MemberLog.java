@@ -17,13 +17,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The member log of one closed database: its blocks, and what they say.
+ * Stores the entries of the member log of one private database, and computes the membership state
+ * from them.
  *
- * <p>What it says after some blocks follows from these and their ancestors alone, whatever else was
- * added and in which order. For one thread at a time; a {@link MemberState} is for any.
+ * <p>The state after a set of blocks depends only on those blocks and their ancestors, regardless
+ * of which other blocks were added and in which order.
+ *
+ * <p>Not thread-safe, but the returned {@link MemberState} instances are thread-safe.
  */
 public final class MemberLog {
-  /** What several heads say is kept for so many lists of them. */
+  /** The maximum number of cached states for lists of several heads. */
   private static final int MERGED_MAX = 256;
 
   private final DatabaseId database;
@@ -40,17 +43,20 @@ public final class MemberLog {
         }
       };
 
-  /** Makes the log of a database, without any entry. */
+  /** Creates an empty member log for a database. */
   public MemberLog(DatabaseId database) {
     this.database = database;
   }
 
-  /** Returns the database whose members these are. */
+  /** Returns the database that this log belongs to. */
   public DatabaseId database() {
     return database;
   }
 
-  /** Returns the database that a first entry founds: its id commits to the whole entry. */
+  /**
+   * Returns the id of the database that a genesis entry creates. The id is a hash of the complete
+   * entry.
+   */
   static DatabaseId founded(byte[] entry) {
     byte[] label = "pleach members 1".getBytes(StandardCharsets.US_ASCII);
     byte[] both = new byte[label.length + entry.length];
@@ -65,10 +71,11 @@ public final class MemberLog {
   }
 
   /**
-   * Returns why nobody takes this entry, judged by the log at its links, all of which are in; empty
-   * if it is valid. A pure function of the block and its ancestors.
+   * Validates an entry against the state at its links, which must all be in the log. Returns the
+   * reason for the rejection, or empty if the entry is valid. The result is a pure function of the
+   * block and its ancestors.
    *
-   * @throws IllegalArgumentException if a link is not in
+   * @throws IllegalArgumentException if a linked block is not in the log
    */
   public Optional<String> refusal(Block block) {
     Optional<String> refusal = EntryRules.refusal(block);
@@ -81,7 +88,8 @@ public final class MemberLog {
     }
     Entry entry = decoded.orThrow();
     if (entry instanceof Entry.Begin != block.links().isEmpty()) {
-      return Optional.of("the first entry has no links, and every other has some");
+      return Optional.of(
+          "the first entry must have no links, and every other entry must have links");
     }
     return entry instanceof Entry.Begin begin
         ? refusal(begin, block)
@@ -92,15 +100,15 @@ public final class MemberLog {
     return founded(block.payload()).equals(database)
             && begin.card().isOf(Card.NO_DATABASE, block.author())
         ? Optional.empty()
-        : Optional.of("the first entry is that of another database");
+        : Optional.of("the first entry belongs to another database");
   }
 
   /**
-   * Returns true for a join by an invite that has expired by this clock, or that another device has
-   * used as far as is known here. Such a block is taken from members, who have judged it when they
-   * met the device, and not from the device itself.
+   * Returns true if the block is a join with an invite that has expired by the given time, or that
+   * another device has already used according to this log. Such a block is accepted from members,
+   * who validated it when they connected to the device, but not from the device itself.
    *
-   * @param millis the time, in milliseconds since 1970
+   * @param millis the current time, in milliseconds since 1970
    */
   public boolean isLateJoin(Block block, long millis) {
     if (EntryRules.refusal(block).isPresent()
@@ -114,9 +122,10 @@ public final class MemberLog {
   }
 
   /**
-   * Adds an entry that {@link #refusal} found valid, after those it stands on; again does no harm.
+   * Adds an entry that {@link #refusal} accepted. The entries that it depends on must have been
+   * added first. Adding an entry again has no effect.
    *
-   * @throws IllegalArgumentException if a link is not in
+   * @throws IllegalArgumentException if a linked block is not in the log
    */
   public void add(Block block) {
     if (places.containsKey(block.cid())) {
@@ -149,16 +158,16 @@ public final class MemberLog {
   }
 
   /**
-   * Returns what a block written now names in {@code c}: sorted, at most {@link Block#LINKS_MAX}.
-   * For a block of a given author take {@link #heads(AuthorId)}.
+   * Returns the heads that a new block lists in its field {@code c}: sorted, and at most {@link
+   * Block#LINKS_MAX}. For a block of a given author, use {@link #heads(AuthorId)}.
    */
   public List<Cid> heads() {
     return highest(List.of());
   }
 
   /**
-   * Returns the heads for a block of this author. Where there are more than {@link
-   * Block#LINKS_MAX}, one under which the author is known is among them.
+   * Returns the heads for a block of this author. If there are more than {@link Block#LINKS_MAX}
+   * heads, the result includes a head at which the author is a member.
    */
   public List<Cid> heads(AuthorId author) {
     return highest(
@@ -181,16 +190,16 @@ public final class MemberLog {
     return chosen.stream().sorted().toList();
   }
 
-  /** Returns true if all of them are in. */
+  /** Returns true if all given blocks are in the log. */
   public boolean knows(List<Cid> some) {
     return places.keySet().containsAll(some);
   }
 
   /**
-   * Returns what the log says after these blocks and all that they stand on; nobody is a member
-   * before the first.
+   * Returns the state after the given blocks and all their ancestors. The state for an empty list
+   * has no members.
    *
-   * @throws IllegalArgumentException if one is not in
+   * @throws IllegalArgumentException if a block is not in the log
    */
   public MemberState at(List<Cid> some) {
     if (some.isEmpty()) {
@@ -208,12 +217,12 @@ public final class MemberLog {
     return found;
   }
 
-  /** Returns what the log says after all that was added. */
+  /** Returns the state after all entries that were added. */
   public MemberState now() {
     return at(List.copyOf(heads.keySet()));
   }
 
-  /** Returns the entries from this number on, in the order in which they were added. */
+  /** Returns the entries from this index on, in the order in which they were added. */
   List<PlacedEntry> from(int number) {
     return inOrderOfAdding.subList(number, inOrderOfAdding.size());
   }
@@ -221,7 +230,7 @@ public final class MemberLog {
   private PlacedEntry place(Cid cid) {
     PlacedEntry place = places.get(cid);
     if (place == null) {
-      throw new IllegalArgumentException("no entry of this member log: " + cid);
+      throw new IllegalArgumentException("not an entry of this member log: " + cid);
     }
     return place;
   }

@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A member as the log has it.
+ * The state of a member in the member log.
  *
- * @param origin the entry by which it came
- * @param invitedBy the member who invited it
- * @param standing the decisions about it that no later one replaces
- * @param since for each role up to its own the entry by which it got as much
- * @param hadRole whether it has ever had one that counts
- * @param seen what those who took rights away had of it
+ * @param origin the entry that added the member
+ * @param invitedBy the member who created the invite
+ * @param standing the role assignments for the member that no later assignment supersedes
+ * @param since for each role up to the member's own, the entry since which the member has had at
+ *     least that role
+ * @param hadRole whether a role assignment for the member has ever taken effect
+ * @param seen the blocks of the member that the members who revoked its permissions had received
  */
 record MemberRow(
     PlacedEntry origin,
@@ -27,7 +28,10 @@ record MemberRow(
     boolean hadRole,
     List<SeenBlocks> seen) {
 
-  /** Returns the member with one more decision, which replaces those it was made in sight of. */
+  /**
+   * Returns the member after one more role assignment, which supersedes the assignments that are
+   * its ancestors.
+   */
   MemberRow with(Decision decision, SeenBlocks newlySeen, PriorEntries past) {
     List<Decision> left = new ArrayList<>();
     for (Decision old : standing) {
@@ -52,24 +56,30 @@ record MemberRow(
         newlySeen.rows().isEmpty() ? seen : SeenBlocks.joined(seen, newlySeen));
   }
 
-  /** Returns its role; empty if it was taken out, or if its invite does not count. */
+  /** Returns the role, or empty if the member was removed or its invite has no effect. */
   Optional<Role> role() {
     return standing.isEmpty() ? Optional.empty() : stands().role();
   }
 
-  /** Returns the collections it is limited to; none if all. */
+  /** Returns the collections that the member is limited to. An empty set means all collections. */
   Set<ScopeId> only() {
     return standing.isEmpty() ? Set.of() : stands().only();
   }
 
-  /** Returns the entry since which it has had at least this role, if it has. */
+  /**
+   * Returns the entry since which the member has had at least this role, or empty if the member has
+   * a lower role or none.
+   */
   Optional<PlacedEntry> since(Role least) {
     return least.ordinal() < since.size()
         ? Optional.of(since.get(least.ordinal()))
         : Optional.empty();
   }
 
-  /** Returns true if it reads some collections alone, and gets no content key. */
+  /**
+   * Returns true if the member may read only some collections, and therefore receives no content
+   * key.
+   */
   boolean isLimitedReader() {
     return role().equals(Optional.of(Role.READ)) && !only().isEmpty();
   }

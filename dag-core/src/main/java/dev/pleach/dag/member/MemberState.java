@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the member log says at some place of it. Immutable, for any thread. */
+/**
+ * The members, devices, invites and keys of a private database at one point in its member log.
+ * Immutable and thread-safe.
+ */
 public final class MemberState {
   static final MemberState EMPTY =
       new MemberState(
@@ -42,10 +45,10 @@ public final class MemberState {
   private final CollectionKeys collectionKeys;
   private final @Nullable Told scopes;
 
-  /** Found when it is first asked for; another thread may find the same. */
+  /** Computed lazily. Threads that race compute the same value. */
   private @Nullable KeyNeeds needs;
 
-  /** The secret of a collection; those told before follow. */
+  /** A linked list of the scope secrets that were published for relays, latest first. */
   record Told(ScopeSecret secret, @Nullable Told before) {}
 
   MemberState(
@@ -65,28 +68,32 @@ public final class MemberState {
     this.scopes = scopes;
   }
 
-  /** Returns the role of the member whose device signs by this key; empty if there is none. */
+  /** Returns the role of the member whose device signs with this key, or empty if there is none. */
   public Optional<Role> role(AuthorId author) {
     PublicKey device = authors.get(author);
     return device == null ? Optional.empty() : role(device);
   }
 
   /**
-   * Returns the role of the member who has the device with this peer key; empty if there is none,
-   * or if the device or the member was taken out.
+   * Returns the role of the member who owns the device with this peer key. Returns empty if there
+   * is no such member, or if the device or the member was removed.
    */
   public Optional<Role> role(PublicKey device) {
     DeviceRow row = devices.get(device);
     return row == null || !row.isIn() ? Optional.empty() : row(row.member()).role();
   }
 
-  /** Returns true if each collection is sealed under a key of its own; the first entry says so. */
+  /**
+   * Returns true if each collection is encrypted with its own key. The genesis entry determines
+   * this setting.
+   */
   public boolean hasKeyPerCollection() {
     return collectionKeys.isUsed();
   }
 
   /**
-   * Returns the collections that a device reads alone; none unless it is one of a limited reader.
+   * Returns the collections that a device is limited to reading. Returns an empty set unless the
+   * device belongs to a limited reader, which is a reader of only some collections.
    */
   public Set<ScopeId> readsOnly(PublicKey device) {
     DeviceRow row = devices.get(device);
@@ -107,9 +114,10 @@ public final class MemberState {
   }
 
   /**
-   * Returns which of the author's blocks count when a document of this collection is merged: all if
-   * the author may write there; else what those had seen who took the right away. A collection that
-   * none of them had is not limited.
+   * Returns which blocks of the author take effect when a document of this collection is merged. If
+   * the author may write to the collection, all blocks take effect. Otherwise, only the blocks take
+   * effect that the members who revoked the permission had received. A collection that none of
+   * those members had is not restricted.
    */
   public Seen counting(AuthorId author, ScopeId scope) {
     PublicKey device = authors.get(author);
@@ -130,19 +138,26 @@ public final class MemberState {
     return names.isEmpty() ? Seen.ALL : Seen.of(names);
   }
 
-  /** Returns the peer key of the device that signs by this key, also if it is out. */
+  /**
+   * Returns the peer key of the device that signs with this key, even if the device was removed.
+   */
   public Optional<PublicKey> device(AuthorId author) {
     return Optional.ofNullable(authors.get(author));
   }
 
-  /** Returns the id of the member whose device signs by this key, also if it is out. */
+  /**
+   * Returns the id of the member whose device signs with this key, even if the device was removed.
+   */
   public Optional<Cid> memberId(AuthorId author) {
     PublicKey key = authors.get(author);
     DeviceRow device = key == null ? null : devices.get(key);
     return device == null ? Optional.empty() : Optional.of(device.member());
   }
 
-  /** Returns all members and open invites, in the order in which they came. */
+  /**
+   * Returns all members, including invited members who have not joined, in the order in which they
+   * were added.
+   */
   public List<Member> members() {
     Map<Cid, List<DeviceRow>> byMember = new HashMap<>();
     forEachDeviceAndInvite(
@@ -171,7 +186,7 @@ public final class MemberState {
     return Optional.of(member(row, own));
   }
 
-  /** Returns the member that the device with this peer key belongs to, also if it is out. */
+  /** Returns the member who owns the device with this peer key, even if the device was removed. */
   public Optional<Member> member(PublicKey device) {
     DeviceRow row = devices.get(device);
     return row == null ? Optional.empty() : member(row.member());
@@ -209,8 +224,8 @@ public final class MemberState {
   }
 
   /**
-   * Returns true if a device came by an invite that ends, or serves once: others may not have taken
-   * its join.
+   * Returns true if the device joined with an invite that expires or can be used only once. Other
+   * peers may have rejected such a join as too late.
    */
   public boolean mayHaveComeTooLate(PublicKey device) {
     boolean[] found = {false};
@@ -221,7 +236,10 @@ public final class MemberState {
     return found[0];
   }
 
-  /** Returns the secrets of collections that relays were told, in the order in which they came. */
+  /**
+   * Returns the scope secrets that were published for relays, in the order in which they were
+   * added.
+   */
   public List<ScopeSecret> scopes() {
     List<ScopeSecret> latestFirst = new ArrayList<>();
     for (Told told = scopes; told != null; told = told.before) {
@@ -232,10 +250,11 @@ public final class MemberState {
   }
 
   /**
-   * Returns what {@link #scopes} has more than in an earlier state, in time that follows their
-   * number; empty if this state was not made by going on from that one.
+   * Returns the secrets that were added to {@link #scopes} since an earlier state, in time
+   * proportional to their number. Returns empty if this state was not derived from the earlier
+   * state.
    */
-  @SuppressWarnings("ReferenceEquality") // states share what they have in common
+  @SuppressWarnings("ReferenceEquality") // states share their common list nodes
   public Optional<List<ScopeSecret>> scopesAfter(MemberState earlier) {
     List<ScopeSecret> more = new ArrayList<>();
     for (Told told = scopes; told != earlier.scopes; told = told.before) {
@@ -247,15 +266,16 @@ public final class MemberState {
     return Optional.of(more);
   }
 
-  /** Returns the id of the content key that writers use; empty before the log has begun. */
+  /** Returns the id of the content key that writers use, or empty if the log has no entries. */
   public OptionalInt key() {
     return keys.current();
   }
 
   /**
-   * Returns true if somebody holds the content key who may not read, or lacks it who may, or if
-   * there are two that were made apart; or if a limited reader lacks keys. Whoever writes next and
-   * sees this calls {@link MemberEntries#newKey} first.
+   * Returns true if keys must be rotated or distributed. This is the case if a recipient who may
+   * not read has the content key, if a recipient who may read does not have it, if two keys were
+   * created concurrently, or if a limited reader is missing keys. The next writer must then call
+   * {@link MemberEntries#newKey} before it writes.
    */
   public boolean needsKey() {
     return needs().isAny();
@@ -299,7 +319,10 @@ public final class MemberState {
         limited.isEmpty() ? List.of() : collectionKeys.lacks(limited, members, keys.all()));
   }
 
-  /** Whether it reads all. An invite that was used is as good as the devices that used it. */
+  /**
+   * Returns true if the device or invite may read all collections. A spent invite may read if one
+   * of the devices that used it may read.
+   */
   private boolean mayRead(DeviceRow row) {
     if (row.isSpent()) {
       return row.used().stream()
@@ -311,7 +334,9 @@ public final class MemberState {
         && row(row.member()).role().map(Role::mayRead).orElse(false);
   }
 
-  /** Returns all that a new key is sealed to: devices of readers, and invites not used yet. */
+  /**
+   * Returns all recipients of a new content key: the devices of readers, and their unused invites.
+   */
   List<DeviceRow> readers() {
     List<DeviceRow> readers = new ArrayList<>();
     forEachDeviceAndInvite(
@@ -325,8 +350,8 @@ public final class MemberState {
   }
 
   /**
-   * Returns until when an invite holds by the clocks of members, in milliseconds since 1970; empty
-   * if it does for ever, or is not known here.
+   * Returns the expiry time of an invite, in milliseconds since 1970, which members compare with
+   * their own clocks. Returns empty if the invite never expires or is unknown.
    *
    * @param inviteSeed the secret of the invite
    */
@@ -337,7 +362,7 @@ public final class MemberState {
         .max();
   }
 
-  /** Returns the names by which keys are sealed to a member's devices and invites. */
+  /** Returns the recipient ids of a member's devices and invites. */
   Set<Long> recipientsOf(Cid member) {
     Set<Long> names = new HashSet<>();
     forEachDeviceAndInvite(
@@ -349,7 +374,7 @@ public final class MemberState {
     return names;
   }
 
-  /** Returns the invites with this key, as they came. */
+  /** Returns the invites with this key, in log order. */
   List<Cid> invitesWith(PublicKey key) {
     List<PlacedEntry> found = new ArrayList<>();
     invites.forEach(
@@ -361,7 +386,7 @@ public final class MemberState {
     return found.stream().sorted().map(PlacedEntry::cid).toList();
   }
 
-  /** Returns the devices of owners; there is always one. */
+  /** Returns the devices of the owners. There is always at least one. */
   public Set<PublicKey> ownerDevices() {
     Set<PublicKey> owners = new HashSet<>();
     devices.forEach(
@@ -373,7 +398,10 @@ public final class MemberState {
     return owners;
   }
 
-  /** Returns true if a decision or removal is about an owner as things stand. */
+  /**
+   * Returns true if a role assignment, device removal or invite revocation affects a member who is
+   * an owner in this state.
+   */
   boolean concernsOwner(Entry entry) {
     Optional<Role> role = Optional.empty();
     if (entry instanceof Entry.Decide decide) {

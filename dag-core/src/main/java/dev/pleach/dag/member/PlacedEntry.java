@@ -8,10 +8,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry in its place in the log. Compares by height, then block id: what an entry stands on
- * comes before it, and of others everybody sees the same order.
+ * A member log entry together with its position in the graph of the log. Nodes are ordered by
+ * height and then by block CID, so ancestors come first and all replicas order concurrent entries
+ * identically.
  *
- * @param right the right it was written by, if it gives or takes rights itself
+ * @param right the authorization with which the entry was written, if the entry grants or revokes
+ *     permissions
  */
 record PlacedEntry(
     Cid cid,

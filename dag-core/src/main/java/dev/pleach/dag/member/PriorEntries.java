@@ -1,8 +1,14 @@
 package dev.pleach.dag.member;
 
-/** The entries that are in the log before another one is added. */
+/**
+ * Provides the causal order and the validity of the entries that are in the log when another entry
+ * is applied.
+ */
 interface PriorEntries {
-  /** All that was added so far stands before the entry, and the entry counts. */
+  /**
+   * The context without concurrency: all earlier entries are ancestors of the entry, and the entry
+   * takes effect.
+   */
   PriorEntries ALL =
       new PriorEntries() {
         @Override
@@ -16,9 +22,12 @@ interface PriorEntries {
         }
       };
 
-  /** Returns true if the later one was written with the earlier one in sight. */
+  /** Returns true if {@code earlier} is an ancestor of {@code later}. */
   boolean isBefore(PlacedEntry earlier, PlacedEntry later);
 
-  /** Returns true unless somebody more senior took the right to this entry away, apart from it. */
+  /**
+   * Returns true unless a more senior member concurrently revoked the permission to write this
+   * entry.
+   */
   boolean counts(PlacedEntry entry);
 }

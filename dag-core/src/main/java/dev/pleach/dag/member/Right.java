@@ -7,16 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * By what right somebody invited, decided or took a device out, as the log before the entry had it.
+ * The authorization with which a device wrote an invite, a role assignment or a removal, according
+ * to the state before that entry.
  *
- * @param device whose it is
- * @param member whom the device belongs to
- * @param role the member's role
- * @param needed the least role that may do this
- * @param roleSince the entry by which the member has had this role, or come if it is no admin
- * @param deviceSince the entry by which the device joined
- * @param invite the invite by which the device joined; empty for the founder's
- * @param warrants entries without which there would not have been the right
+ * @param device the device that wrote the entry
+ * @param member the member who owns the device
+ * @param role the role of the member
+ * @param needed the lowest role that may write the entry
+ * @param roleSince the entry since which the member has had this role, or the entry that added the
+ *     member if the member is not an admin or owner
+ * @param deviceSince the entry with which the device joined
+ * @param invite the invite with which the device joined; empty for the device that created the
+ *     database
+ * @param warrants the entries that the authorization depends on
  */
 record Right(
     PublicKey device,
@@ -27,7 +30,10 @@ record Right(
     PlacedEntry deviceSince,
     Optional<PlacedEntry> invite,
     List<PlacedEntry> warrants) {
-  /** Owners, then admins, then others; of equals whoever became so earlier. */
+  /**
+   * Orders members by seniority: owners, then admins, then all others. Within a group, the member
+   * who entered the group earlier is senior.
+   */
   private static final Comparator<Right> MEMBERS_FIRST =
       Comparator.comparing((Right right) -> right.role.mayInvite() ? right.role : Role.RELAY)
           .reversed()
@@ -47,9 +53,11 @@ record Right(
   }
 
   /**
-   * Orders places that have a right: seniors first, each one's own as they come. Of one member the
-   * devices that it takes out come before what it gives up, and that before all else: a stolen
-   * device gives nothing up, and who has left does nothing more.
+   * Orders entries that have an authorization: senior members first, and each member's entries in
+   * log order. Among the entries of one member, removals of its other devices come first, then
+   * entries in which it gives up its own permissions, and then all others. As a result, a stolen
+   * device cannot give up the member's permissions, and the other entries of a member who has left
+   * have no effect.
    */
   static int seniorsFirst(PlacedEntry a, PlacedEntry b) {
     return IN_TURN.compare(a, b);
@@ -61,14 +69,19 @@ record Right(
     return right.givesUp(place.entry()) ? 1 : isOwnDevice ? 0 : 2;
   }
 
-  /** Returns true if whoever has this right gives one up itself by the entry. */
+  /**
+   * Returns true if the holder of this authorization gives up one of its own permissions with the
+   * entry.
+   */
   boolean givesUp(Entry entry) {
     return entry instanceof Entry.Decide decide
         ? decide.member().equals(member)
         : entry instanceof Entry.Out out && out.device().equals(device);
   }
 
-  /** Returns true if the entry takes this right away from whoever does not know of it. */
+  /**
+   * Returns true if the entry revokes this authorization for entries that are concurrent with it.
+   */
   boolean isTakenBy(Entry entry) {
     if (entry instanceof Entry.Out out) {
       return out.device().equals(device);

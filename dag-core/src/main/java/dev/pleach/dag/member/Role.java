@@ -2,35 +2,38 @@ package dev.pleach.dag.member;
 
 import java.util.Locale;
 
-/** What a member may, from the least to the most; each may all that those before it may. */
+/**
+ * The role of a member, ordered from the fewest to the most permissions. Each role includes the
+ * permissions of the roles before it.
+ */
 public enum Role {
-  /** Keeps and serves what it cannot read. */
+  /** May store and serve encrypted data, but cannot read it. */
   RELAY,
-  /** Reads. */
+  /** May read documents. */
   READ,
-  /** Reads and writes. */
+  /** May read and write documents. */
   WRITE,
-  /** Invites, too, and gives and takes roles up to its own. */
+  /** May also invite members, and grant and revoke roles up to its own. */
   ADMIN,
-  /** The same with owners. */
+  /** Has the permissions of an admin, and may also grant and revoke the owner role. */
   OWNER;
 
-  /** Returns the role as people write it: in lower case. */
+  /** Returns the name of the role as users write it, in lower case. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns true for those who read documents. */
+  /** Returns true if this role may read documents. */
   public boolean mayRead() {
     return compareTo(READ) >= 0;
   }
 
-  /** Returns true for those who write documents. */
+  /** Returns true if this role may write documents. */
   public boolean mayWrite() {
     return compareTo(WRITE) >= 0;
   }
 
-  /** Returns true for those who invite others and decide on their roles. */
+  /** Returns true if this role may invite members and change their roles. */
   public boolean mayInvite() {
     return compareTo(ADMIN) >= 0;
   }

@@ -8,14 +8,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name that users gave, sealed under the content key of its time; {@link MemberEntries} reads it.
- * An immutable value.
+ * The user-provided name of a member or device, encrypted with the content key that was current at
+ * the time. {@link MemberEntries} decrypts the name. Immutable.
  *
- * <p>Layout: the key's id (4 bytes), the synthetic IV (16) and the name in UTF-8; no bytes at all
- * for no name. It is bound to the public key that the entry is about.
+ * <p>The layout is the key id (4 bytes), the synthetic IV (16) and the encrypted UTF-8 name. An
+ * absent name is encoded as an empty array. The ciphertext is bound to the public key that the
+ * entry refers to.
  */
 public final class SealedName {
-  /** Longest name, in bytes of UTF-8. */
+  /** The maximum length of a name, in UTF-8 bytes. */
   public static final int NAME_BYTES_MAX = 1_024;
 
   static final int BYTES_MAX = ContentKey.ID_BYTES + SyntheticIv.BYTES_MORE + NAME_BYTES_MAX;

@@ -6,22 +6,25 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which blocks of an author count. Whoever took a right away named the newest blocks that had come
- * to them; those count with all before them. Immutable, for any thread.
+ * The set of an author's blocks that take effect. A member who revokes a write permission lists the
+ * newest blocks that it has received from the author. Those blocks and all earlier blocks take
+ * effect.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Seen {
-  /** All of them. */
+  /** All blocks of the author take effect. */
   public static final Seen ALL = new Seen(true, List.of());
 
-  /** None of them. */
+  /** No block of the author takes effect. */
   public static final Seen NONE = new Seen(false, List.of());
 
-  /** A block goes by so many bytes of its digest. */
+  /** The number of digest bytes that identify a block. */
   static final int NAME_BYTES = 16;
 
   private final boolean isAll;
 
-  /** Each has names of blocks in a row, sorted. */
+  /** Each array is a sorted concatenation of digest prefixes. */
   private final List<byte[]> names;
 
   private Seen(boolean isAll, List<byte[]> names) {
@@ -33,12 +36,15 @@ public final class Seen {
     return new Seen(false, List.copyOf(names));
   }
 
-  /** Returns true if all blocks of the author count. */
+  /** Returns true if all blocks of the author take effect. */
   public boolean isAll() {
     return isAll;
   }
 
-  /** Returns true if this block counts, and so do all before it in its author's chain. */
+  /**
+   * Returns true if this block is listed, or if all blocks take effect. The block and all earlier
+   * blocks in its author's chain then take effect.
+   */
   public boolean names(Cid block) {
     if (isAll || names.isEmpty()) {
       return isAll;
@@ -73,7 +79,9 @@ public final class Seen {
     return isAll ? "Seen(all)" : "Seen(" + bytes / NAME_BYTES + " blocks)";
   }
 
-  /** Returns the first 8 bytes of an id as a number, by which a collection is found. */
+  /**
+   * Returns the first 8 bytes of a scope id as a number, which is the lookup key of a collection.
+   */
   static long scopeOf(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong();
   }

@@ -13,11 +13,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What of a member had come to the one who took a right away: for each collection there the newest
- * blocks.
+ * The newest blocks of a member, per collection, that another member had received when it revoked
+ * the member's permission.
  *
- * <p>Layout: a list of byte strings, sorted. Each has the first 8 bytes of the scope's id, then the
- * first 16 of each block's digest, sorted and without doubles; it may be none.
+ * <p>The layout is a sorted list of byte strings. Each byte string has the first 8 bytes of the
+ * scope id, followed by the first 16 bytes of the digest of each block, sorted and without
+ * duplicates. A byte string may list no blocks.
  */
 final class SeenBlocks {
   static final SeenBlocks NONE = new SeenBlocks(List.of());
@@ -35,15 +36,15 @@ final class SeenBlocks {
   }
 
   /**
-   * Reads the layout.
+   * Parses the encoded form.
    *
-   * @throws IllegalArgumentException if it is not one
+   * @throws IllegalArgumentException if the byte strings do not have the required layout
    */
   static SeenBlocks of(List<byte[]> rows) {
     for (int i = 0; i < rows.size(); i++) {
       checkRow(rows.get(i));
       if (i > 0 && compareNames(rows.get(i - 1), 0, rows.get(i), 0, SCOPE_BYTES) >= 0) {
-        throw new IllegalArgumentException("collections must be sorted and without doubles");
+        throw new IllegalArgumentException("collections must be sorted and without duplicates");
       }
     }
     return new SeenBlocks(List.copyOf(rows));
@@ -56,7 +57,7 @@ final class SeenBlocks {
     int size = Seen.NAME_BYTES;
     for (int at = SCOPE_BYTES + size; at < row.length; at += size) {
       if (compareNames(row, at - size, row, at, size) >= 0) {
-        throw new IllegalArgumentException("seen blocks must be sorted and without doubles");
+        throw new IllegalArgumentException("seen blocks must be sorted and without duplicates");
       }
     }
   }
@@ -65,7 +66,10 @@ final class SeenBlocks {
     return Arrays.compareUnsigned(a, atA, atA + length, b, atB, atB + length);
   }
 
-  /** Lays out the newest blocks by collection, in several parts of at most so many bytes each. */
+  /**
+   * Encodes the newest blocks of each collection, split into parts of at most {@code bytesMax}
+   * bytes.
+   */
   static List<SeenBlocks> of(Map<ScopeId, List<Cid>> tips, int bytesMax) {
     List<SeenBlocks> parts = new ArrayList<>();
     List<byte[]> rows = new ArrayList<>();
@@ -109,7 +113,10 @@ final class SeenBlocks {
     return rows;
   }
 
-  /** Returns the names of the blocks in a collection; empty if it is not among those named. */
+  /**
+   * Returns the concatenated digest prefixes of the blocks in a collection, or empty if the
+   * collection is not listed.
+   */
   Optional<byte[]> in(ScopeId scope) {
     return Optional.ofNullable(names.get(scope.prefix64()));
   }

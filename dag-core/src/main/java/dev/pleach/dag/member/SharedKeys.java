@@ -15,14 +15,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The keys of collections that were shared with this device. Nothing proves that one is what its id
- * says, so all are kept and tried: a false one hides no true one. None ever seals. For one thread.
+ * Stores the collection keys that were shared with this device. Nothing proves that a shared key
+ * matches its id, so all candidates are stored and tried, and a false key cannot hide the true key.
+ * These keys are never used for encryption.
+ *
+ * <p>Not thread-safe.
  */
 final class SharedKeys {
   private final Map<ScopeId, Map<Integer, List<ContentKey>>> keys = new TreeMap<>();
   private final Map<ScopeId, Set<Entry.Label>> labels = new HashMap<>();
 
-  /** Takes the keys of a share, given the key that it hands over. */
+  /** Decrypts and stores the keys of a share entry, given the entry's unwrapped key. */
   void take(Entry.Share share, ContentKey handed) {
     for (Entry.FormerKey sealed : share.keys()) {
       Keyring.secretOf(handed, sealed).ifPresent(secret -> add(share.scope(), sealed.id(), secret));
@@ -48,7 +51,10 @@ final class SharedKeys {
     return keys.getOrDefault(scope, Map.of()).getOrDefault(id, List.of());
   }
 
-  /** Returns what the labels say that these keys open, as far as it names their scopes. */
+  /**
+   * Decrypts the labels with the stored keys, and returns the collection secrets that match their
+   * scope ids.
+   */
   List<CollectionSecret> collections(Function<ScopeSecret, ScopeId> scopeOf) {
     List<CollectionSecret> found = new ArrayList<>();
     keys.keySet().forEach(scope -> collection(scope, scopeOf).ifPresent(found::add));

@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map. Putting something gives another map that shares nearly all of this one, so that
- * a log can keep what it said after each of its entries: a hash trie of up to 32 branches a node
- * (Bagwell, Ideal Hash Trees).
+ * A persistent hash map, implemented as a hash trie with up to 32 branches per node (Bagwell, Ideal
+ * Hash Trees). The map is immutable. A put returns a new map that shares almost all nodes with the
+ * old map, so a log can store its state after every entry.
  */
 final class SharedMap<K, V> {
   private static final int BITS = 5;
@@ -46,7 +46,7 @@ final class SharedMap<K, V> {
     return new SharedMap<>(root.put(0, new Leaf<>(key.hashCode(), key, value, null)));
   }
 
-  /** Passes all values, in an order that means nothing. */
+  /** Passes all values to the action, in unspecified order. */
   void forEach(Consumer<? super V> action) {
     root.forEach(action);
   }
@@ -57,7 +57,7 @@ final class SharedMap<K, V> {
     void forEach(Consumer<? super V> action);
   }
 
-  /** A key with its value; others with the same hash follow in a row. */
+  /** A key and its value. Entries with the same hash form a linked list. */
   private record Leaf<K, V>(int hash, K key, V value, @Nullable Leaf<K, V> next)
       implements Node<K, V> {
     @Override
@@ -82,7 +82,7 @@ final class SharedMap<K, V> {
     }
   }
 
-  /** Has a child for each bit that is set. */
+  /** An inner node, which has one child for each bit that is set. */
   private static final class Branch<K, V> implements Node<K, V> {
     private final int bits;
     private final Node<?, ?>[] children;

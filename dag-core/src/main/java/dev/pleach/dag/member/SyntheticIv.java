@@ -9,24 +9,27 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Deterministic authenticated encryption with a synthetic IV (Rogaway and Shrimpton, 2006; RFC 5297
- * in spirit): the first 16 bytes of HMAC-SHA-256 over context and text are both the proof and the
- * IV of AES-256 in counter mode. No number is used once by which a device that was restored from a
- * backup could give two texts away: equal texts in equal contexts look equal, and that is all.
+ * Implements deterministic authenticated encryption with a synthetic IV (Rogaway and Shrimpton,
+ * 2006; modelled on RFC 5297). The first 16 bytes of the HMAC-SHA-256 over the context and the
+ * plaintext are both the authentication tag and the IV for AES-256 in counter mode. There is no
+ * nonce that a device restored from a backup could reuse, which would expose two plaintexts. The
+ * only leak is that equal plaintexts in equal contexts have equal ciphertexts.
  *
- * <p>For any thread.
+ * <p>Thread-safe.
  */
 final class SyntheticIv {
-  /** By how much a text grows. */
+  /** The number of bytes by which a ciphertext is longer than its plaintext. */
   static final int BYTES_MORE = 16;
 
   private final Hmac proof;
   private final SecretKeySpec cipherKey;
 
-  /** Finding a cipher takes longer than using it. */
+  /** The cipher is reused, because looking up a cipher takes longer than using it. */
   private final Cipher cipher;
 
-  /** Takes the secret of one use, 32 bytes; two keys follow from it. */
+  /**
+   * Creates a cipher from a 32-byte secret for one purpose. Two keys are derived from the secret.
+   */
   SyntheticIv(byte[] secret) {
     this.proof = new Hmac(Hmac.derive(secret, "proof"));
     this.cipherKey = new SecretKeySpec(Hmac.derive(secret, "cipher"), "AES");
@@ -38,9 +41,9 @@ final class SyntheticIv {
   }
 
   /**
-   * Seals a text.
+   * Encrypts a plaintext.
    *
-   * @param context what the text belongs to; its length is the same in every call
+   * @param context the associated data, which must have the same length in every call
    */
   byte[] seal(byte[] context, byte[] text) {
     byte[] iv = iv(context, text);
@@ -49,7 +52,10 @@ final class SyntheticIv {
     return sealed;
   }
 
-  /** Returns the text from this place on, or nothing if it was not sealed so in this context. */
+  /**
+   * Decrypts the ciphertext that starts at the given offset. Returns empty if it was not encrypted
+   * with this key and context.
+   */
   Optional<byte[]> open(byte[] context, byte[] sealed, int from) {
     int length = sealed.length - from - BYTES_MORE;
     if (length < 0) {
@@ -65,7 +71,7 @@ final class SyntheticIv {
     return Arrays.copyOf(proof.of(context, text), BYTES_MORE);
   }
 
-  /** Counter mode is its own inverse. */
+  /** Applies counter mode, which both encrypts and decrypts. */
   private synchronized void count(byte[] iv, byte[] in, int from, byte[] out, int at) {
     try {
       cipher.init(Cipher.ENCRYPT_MODE, cipherKey, new IvParameterSpec(iv));

@@ -1,13 +1,15 @@
 /**
- * Closed databases: who is a member, by which role, and the keys of the contents. {@link
+ * Implements the membership, roles and content keys of private databases. {@link
  * dev.pleach.dag.member.MemberLog} reads the signed entries, {@link
- * dev.pleach.dag.member.MemberEntries} writes them, {@link dev.pleach.dag.member.Keyring} holds the
- * keys that this device can read, and a {@link dev.pleach.dag.member.ContentKey} seals blocks.
+ * dev.pleach.dag.member.MemberEntries} creates entries, {@link dev.pleach.dag.member.Keyring}
+ * stores the keys that this device can decrypt, and a {@link dev.pleach.dag.member.ContentKey}
+ * encrypts blocks.
  *
- * <p>Sealing is deterministic, since a device that goes on from a backup repeats its numbers, and a
- * cipher that needs a fresh one each time would give away what it wrote. AES-GCM-SIV (RFC 8452)
- * would do; the JDK has none, and that of BouncyCastle takes three times as long for a short
- * payload and fifteen times for a long one as what is here: an IV made by HMAC-SHA-256 of the text,
- * and AES-256 in counter mode, both by the processor's own instructions.
+ * <p>Encryption is deterministic, because a device that is restored from a backup repeats its
+ * counters, and a cipher that needs a unique nonce would then expose what the device wrote.
+ * AES-GCM-SIV (RFC 8452) would be suitable, but the JDK does not provide it. BouncyCastle's
+ * implementation takes three times as long for a short payload, and fifteen times as long for a
+ * long payload, as the construction used here: an IV computed with HMAC-SHA-256 over the plaintext,
+ * and AES-256 in counter mode, both with dedicated CPU instructions.
  */
 package dev.pleach.dag.member;

@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every history of a few decisions among four members, in all orders of who had seen what: an
- * owner, two admins and a writer take each other out, and make the writer an admin.
+ * Tests the invariants of the member log for every history of a few role changes among four
+ * members, in every causal order. An owner, two admins and a writer remove each other and promote
+ * the writer to admin.
  */
 class AllQuarrelsTest {
   private static final Comparator<Block> ORDER =
@@ -24,7 +25,7 @@ class AllQuarrelsTest {
 
   private final TestDevice ann = TestDevice.founder("ann");
 
-  /** The owner, then by the time they have been members. */
+  /** The members by seniority: the owner, and then the others in the order in which they joined. */
   private final List<TestDevice> seniorsFirst =
       List.of(
           ann,
@@ -41,7 +42,7 @@ class AllQuarrelsTest {
     return ann.now().member(device.peerKey.publicKey()).orElseThrow().id();
   }
 
-  /** A decision, and all others that its author had seen. */
+  /** A role change, with all other role changes that its author had received. */
   private record Act(
       Block block, TestDevice author, TestDevice subject, boolean isTaking, Set<Act> seen) {
     boolean isApartFrom(Act other) {
@@ -72,7 +73,10 @@ class AllQuarrelsTest {
     assertThat(histories).isGreaterThan(80_000);
   }
 
-  /** Tries each set of decisions once: in the order that all replicas agree on. */
+  /**
+   * Extends a history recursively. Each set of role changes is tried once, in the order that all
+   * replicas agree on.
+   */
   private void goOn(List<Act> acts, int more) {
     histories++;
     check(acts);
@@ -156,22 +160,30 @@ class AllQuarrelsTest {
     }
     for (TestDevice member : seniorsFirst) {
       if (objectsToAll(member, acts) && roles.get(seniorsFirst.indexOf(member)).isEmpty()) {
-        throw new AssertionError(member + " is out, who is senior and objects: " + tell(acts));
+        throw new AssertionError(
+            member + " was removed, although it is senior and removed its remover: " + tell(acts));
       }
     }
     for (Act act : acts) {
       if (isUncontested(act, acts) && roles.get(seniorsFirst.indexOf(act.subject)).isPresent()) {
-        throw new AssertionError(act.subject + " is in, whom nobody defends: " + tell(acts));
+        throw new AssertionError(
+            act.subject
+                + " is still a member, although its removal was uncontested: "
+                + tell(acts));
       }
     }
     for (Act late : acts) {
       if (acts.stream().noneMatch(act -> act.seen.contains(late)) && gains(late, acts, roles)) {
-        throw new AssertionError(late.author + " decides, who is out: " + tell(acts));
+        throw new AssertionError(
+            late.author + " changed a role, although it was removed: " + tell(acts));
       }
     }
   }
 
-  /** An admin from the start whom nobody takes out does, and nobody takes the subject in again. */
+  /**
+   * Returns true for a removal whose author was an admin from the start and is never removed, if no
+   * member later adds the subject again.
+   */
   private boolean isUncontested(Act act, List<Act> acts) {
     return act.isTaking
         && act.author != dan
@@ -182,7 +194,10 @@ class AllQuarrelsTest {
                     !other.isTaking && other.subject == act.subject && other.seen.contains(act));
   }
 
-  /** Only juniors take the member out, and it takes each of them out, apart from that. */
+  /**
+   * Returns true if only junior members remove this member, and this member concurrently removes
+   * each of them.
+   */
   private boolean objectsToAll(TestDevice member, List<Act> acts) {
     return acts.stream()
         .filter(act -> act.isTaking && act.subject == member)
@@ -198,7 +213,10 @@ class AllQuarrelsTest {
                                     && act.isApartFrom(taking)));
   }
 
-  /** Whom seniors alone took out decides nothing by what it signs on older heads. */
+  /**
+   * Returns true if a member whom only senior members removed still changes a role by writing on
+   * older heads, which must never happen.
+   */
   private boolean gains(Act late, List<Act> acts, List<Optional<Role>> roles) {
     boolean isTakenOutBySeniors =
         acts.stream()
@@ -224,7 +242,7 @@ class AllQuarrelsTest {
           .append(acts.indexOf(act))
           .append(". ")
           .append(act.author)
-          .append(act.isTaking ? " takes out " : " makes an admin of ")
+          .append(act.isTaking ? " removes " : " gives the admin role to ")
           .append(act.subject)
           .append(", having seen ")
           .append(act.seen.stream().map(acts::indexOf).sorted().toList());

@@ -19,6 +19,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
+/** Tests the encryption and decryption of block payloads with {@link ContentKey}. */
 class ContentKeyTest {
   private static final ContentKey KEY = new ContentKey(TestDevice.digest("a key"));
   private static final AuthorId ANN = AuthorId.of(TestDevice.key("ann").publicKey());
@@ -47,7 +48,7 @@ class ContentKeyTest {
             fields.payloadType()));
   }
 
-  /** A document of repeated words, and the greatest payload there is. */
+  /** Uses a document of repeated words, up to the maximum payload size. */
   @Property(tries = 50)
   void longPayload_takesLessRoomAndOpensToWhatItWas(
       @ForAll @IntRange(min = 1_000, max = Block.PAYLOAD_BYTES_MAX) int length) {

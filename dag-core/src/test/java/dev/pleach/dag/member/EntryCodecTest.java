@@ -20,6 +20,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
+/**
+ * Tests the encoding of member log entries by {@link EntryCodec}, and the rejection of invalid
+ * entries.
+ */
 class EntryCodecTest {
   private static final ScopeId NOTES = TestDevice.scope("notes");
 

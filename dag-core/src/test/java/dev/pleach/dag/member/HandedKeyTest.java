@@ -9,12 +9,16 @@ import java.util.Random;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link HandedKey} wraps and unwraps content keys with HPKE. */
 class HandedKeyTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final DatabaseId DATABASE = DatabaseId.of(TestDevice.digest("database"));
   private static final ContentKey KEY = new ContentKey(TestDevice.digest("a key"));
 
-  /** RFC 9180, A.2.1: what others seal is read here, and the other way round. */
+  /**
+   * Uses the test vector of RFC 9180, A.2.1, which proves interoperability with other
+   * implementations.
+   */
   @Test
   void sealing_isThatOfTheRfc() {
     byte[] sealed =
@@ -48,7 +52,10 @@ class HandedKeyTest {
     assertThat(HandedKey.of(other).open(DATABASE, ann)).isEmpty();
   }
 
-  /** Libsodium refuses the same; with any scalar they agree on zero. */
+  /**
+   * Libsodium rejects the same points. With any scalar, key agreement with such a point results in
+   * zero.
+   */
   @Test
   void pointOfSmallOrder_isNoKeyToSealTo() {
     String zeros = "00".repeat(31);

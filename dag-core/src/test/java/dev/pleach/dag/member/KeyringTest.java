@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who can read what, and when there is a new content key. */
+/** Tests which devices can decrypt which content keys, and when the content key is rotated. */
 class KeyringTest {
   private final TestDevice ann = TestDevice.founder("ann");
 
@@ -79,13 +79,13 @@ class KeyringTest {
     cat.take(ann);
     ann.takeOut(eve);
     newKey(ann);
-    for (int i = 0; i < 5; i++) { // his key comes last, and he has never heard of her
+    for (int i = 0; i < 5; i++) { // Ben's key sorts last; he does not know Eve
       ben.write(ben.entries.author());
     }
     ben.takeOut(dan);
     newKey(ben);
     cat.take(ben);
-    newKey(cat); // he has heard of her, and not of her removal
+    newKey(cat); // Cat knows Eve, but not her removal
     ann.take(ben);
     newKey(ann);
     int closed = current(ann).id();
@@ -209,7 +209,7 @@ class KeyringTest {
             ann.now(), ann.member().invites().get(0), Set.of(TestDevice.scope("notes"))));
     TestDevice late = ann.stranger("late");
     assertThatThrownBy(() -> late.entries.join(late.log, TestDevice.digest("link"), "late"))
-        .hasMessageContaining("taken back");
+        .hasMessageContaining("revoked");
     ann.agreeWith(phone);
     assertThat(ann.role(phone)).isEmpty();
     assertThat(phone.role(phone)).isEmpty();
@@ -254,7 +254,10 @@ class KeyringTest {
     assertThat(List.of(thief, friend, other)).allMatch(device -> ann.role(device).isEmpty());
   }
 
-  /** Whose invite does not count cannot shut others out by taking their keys for it. */
+  /**
+   * A member whose invite has no effect cannot lock others out by reusing their keys in that
+   * invite.
+   */
   @Test
   void inviteByTheKeyOfAnother_changesNothingForThem() {
     TestDevice eve = ann.invite("eve", Role.ADMIN);

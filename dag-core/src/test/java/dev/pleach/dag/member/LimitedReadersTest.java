@@ -20,7 +20,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Readers of some collections alone, in a database with a key per collection. */
+/** Tests members who may read only some collections, in a database with a key per collection. */
 class LimitedReadersTest {
   private static final CollectionSecret JOBS_SECRET = secret("jobs");
   private static final ScopeId JOBS = id(JOBS_SECRET.scope());
@@ -122,13 +122,13 @@ class LimitedReadersTest {
     cat.take(ann);
     ann.takeOut(eve);
     mend(ann);
-    for (int i = 0; i < 5; i++) { // his key comes last, and he has never heard of her
+    for (int i = 0; i < 5; i++) { // Ben's key sorts last; he does not know Eve
       ben.write(ben.entries.author());
     }
     ben.decide(cat, Optional.of(Role.WRITE));
     mend(ben);
     cat.take(ben);
-    mend(cat); // he has heard of her, and not of her removal
+    mend(cat); // Cat knows Eve, but not her removal
     ann.take(ben);
     Written closed = write(ann, JOBS);
     eve.agreeWith(ann, cat);
@@ -153,7 +153,7 @@ class LimitedReadersTest {
 
     byte[] toFay = ann.entries.newKey(ann.now(), TestDevice.NOW).orElseThrow();
     assertThat(eve.log.refusal(eve.block(eve.log.heads(), toFay)))
-        .hasValueSatisfying(reason -> assertThat(reason).contains("its own devices alone"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("only with its own devices"));
     byte[] label = ann.entries.label(ann.now(), JOBS, JOBS_SECRET);
     assertThat(eve.log.refusal(eve.block(eve.log.heads(), label))).isPresent();
     assertThatIllegalStateException().isThrownBy(() -> eve.decide(eve, READ));
@@ -217,8 +217,9 @@ class LimitedReadersTest {
   }
 
   /**
-   * A reader opens all of what it may read in the end. It opens nothing that was written where it
-   * had no right, unless an entry that the writer had not seen gives it one.
+   * A reader can eventually decrypt everything that it may read. The reader cannot decrypt a block
+   * that was written while the reader had no permission, unless an entry that the writer had not
+   * received grants the permission.
    */
   @Property(tries = 40)
   void whateverIsDecidedApart_eachReadsWhatItMay(@ForAll long seed) {
@@ -266,7 +267,10 @@ class LimitedReadersTest {
     }
   }
 
-  /** By its member, which is there from the invite on. */
+  /**
+   * Checks the permission of the reader's member, which exists from the invite on, even before the
+   * device has joined.
+   */
   private static boolean mayRead(MemberState state, TestDevice reader, ScopeId scope) {
     return state
         .member(reader.member().id())

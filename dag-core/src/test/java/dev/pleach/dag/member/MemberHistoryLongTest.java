@@ -4,7 +4,7 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
-/** The same laws with many histories. */
+/** Runs the property tests of {@link MemberHistoryTest} with many more histories. */
 @Tag("long")
 @PropertyDefaults(tries = 300, shrinking = ShrinkingMode.OFF)
 class MemberHistoryLongTest extends MemberHistoryTest {}

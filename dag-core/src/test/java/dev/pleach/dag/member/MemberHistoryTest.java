@@ -23,14 +23,18 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * Laws over random histories: members invite, join, decide and make keys, and meet now and then.
+ * Tests the invariants of the member log over random histories, in which members invite, join,
+ * change roles, create keys, and occasionally sync.
  */
 @PropertyDefaults(tries = 15, shrinking = ShrinkingMode.OFF)
 class MemberHistoryTest {
   private static final ScopeId NOTES = TestDevice.scope("notes");
   private static final Role[] ROLES = Role.values();
 
-  /** What happened, at whom. The founder is there to the end, and is most senior. */
+  /**
+   * A random history and its devices. The founder, who created the database, is the most senior
+   * member and is never removed.
+   */
   private static final class History {
     final Random random;
     final TestDevice founder = TestDevice.founder("founder");
@@ -43,7 +47,7 @@ class MemberHistoryTest {
         try {
           step(device, i);
         } catch (IllegalStateException mayNot) {
-          assertThat(mayNot).hasMessageNotContaining("own bytes");
+          assertThat(mayNot).hasMessageNotContaining("locally written bytes");
         }
       }
     }
@@ -154,7 +158,10 @@ class MemberHistoryTest {
     assertThat(founder.now().needsKey()).isFalse();
   }
 
-  /** What the founder took out goes on apart from that, on its old heads, with friends. */
+  /**
+   * A member whom the founder removed continues concurrently on its old heads, together with
+   * devices that it invites.
+   */
   @Property
   void memberWhoWasTakenOut_gainsNothingForItselfOrFriends(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 40) int steps) {

@@ -15,7 +15,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what, and what stands when members disagree: a story for each rule. */
+/**
+ * Tests the permissions of each role and the resolution of conflicting entries in {@link
+ * MemberLog}, with one scenario per rule.
+ */
 class MemberLogTest {
   private static final ScopeId NOTES = scope("notes");
 
@@ -69,7 +72,7 @@ class MemberLogTest {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     assertThatThrownBy(() -> ben.invite("eve", Role.READ))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("it takes 'admin'");
+        .hasMessageContaining("it requires 'admin'");
   }
 
   @Test

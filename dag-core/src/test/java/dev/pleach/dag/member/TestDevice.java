@@ -21,13 +21,19 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A device with its own copy of a member log; two agree when one takes what the other has. */
+/**
+ * A simulated device with its own copy of a member log. Devices sync by copying each other's
+ * entries.
+ */
 final class TestDevice {
   static final long NOW = 1_800_000_000_000L;
 
   private static final DocumentId DOCUMENT = DocumentId.of(digest("members"));
 
-  /** Making a key costs as much as signing, and tests ask for the same ones all the time. */
+  /**
+   * Keys are cached, because creating a key costs as much as signing and tests request the same
+   * keys repeatedly.
+   */
   private static final Map<String, SigningKey> KEYS = new ConcurrentHashMap<>();
 
   final String name;
@@ -50,7 +56,7 @@ final class TestDevice {
     this.entries = new MemberEntries(database, peerKey, author, keys, random::nextBytes);
   }
 
-  /** Founds a database. */
+  /** Creates a database and returns the device of its first owner. */
   static TestDevice founder(String name) {
     return founder(name, false);
   }
@@ -78,21 +84,24 @@ final class TestDevice {
     return ScopeId.of(digest("scope " + name));
   }
 
-  /** Returns a device that has this one's log and is no member yet. */
+  /** Returns a new device that has a copy of this device's log but is not a member yet. */
   TestDevice stranger(String other) {
     TestDevice device = new TestDevice(other, other, log.database());
     device.take(this);
     return device;
   }
 
-  /** Returns the same device, restored from a backup: it signs by a fresh author key. */
+  /**
+   * Returns the same device after a restore from a backup. The restored device signs with a new
+   * author key.
+   */
   TestDevice restored() {
     TestDevice device = new TestDevice(name + " restored", name, log.database());
     device.take(this);
     return device;
   }
 
-  /** Invites somebody, who joins with a device of the same name, and takes its join. */
+  /** Invites a new member, lets a device with the same name join, and receives the join entry. */
   TestDevice invite(String other, Role role, ScopeId... only) {
     write(
         entries.invite(
@@ -100,7 +109,7 @@ final class TestDevice {
     return join(other, "invite " + other);
   }
 
-  /** Has a new device join by an invite that is in the log. */
+  /** Lets a new device join with an invite that is in the log. */
   TestDevice join(String other, String inviteSeed) {
     TestDevice device = stranger(other);
     device.write(device.entries.join(device.log, digest(inviteSeed), other));
@@ -133,12 +142,12 @@ final class TestDevice {
     return now().role(other.author);
   }
 
-  /** Writes an entry on the heads that are here. */
+  /** Writes an entry on the current local heads. */
   Block write(byte[] entry) {
     return write(log.heads(), entry);
   }
 
-  /** Writes an entry on older heads, too. */
+  /** Writes an entry on the given heads, which may be older than the current heads. */
   Block write(List<Cid> heads, byte[] entry) {
     Block block = block(heads, entry);
     assertThat(log.refusal(block)).isEmpty();
@@ -161,7 +170,7 @@ final class TestDevice {
     return new ArrayList<>(blocks.values());
   }
 
-  /** Takes what the other has, and judges it. */
+  /** Receives and validates the entries of another device. */
   void take(TestDevice other) {
     for (Block block : other.blocks()) {
       if (!log.contains(block.cid())) {
