@@ -3,9 +3,9 @@ package dev.pleach.dag.sketch;
 import java.util.Arrays;
 
 /**
- * Symbols {@code from} to {@code from + count - 1}, each as words side by side: the sum (two words,
- * or three for items of 20 bytes), the check, the count. One array, so that a symbol is one or two
- * cache lines.
+ * A mutable array of the sketch symbols {@code from} to {@code from + count - 1}. Each symbol is
+ * stored as consecutive longs: the sum (two longs, or three for items of 20 bytes), the checksum
+ * and the count. All symbols share one array, so a symbol occupies only one or two cache lines.
  */
 final class Cells {
   private final SketchKind kind;
@@ -13,7 +13,7 @@ final class Cells {
   private final int from;
   private long[] words;
 
-  /** Words in use; there may be room for more. */
+  /** The number of longs in use. The array may be longer. */
   private int used;
 
   private Cells(SketchKind kind, int from, long[] words) {
@@ -26,7 +26,7 @@ final class Cells {
 
   static Cells empty(SketchKind kind, int from, int count) {
     if (from < 0 || count < 0 || count > Mapping.INDEX_END - from) {
-      throw new IllegalArgumentException("no " + count + " symbols from " + from);
+      throw new IllegalArgumentException("invalid range of " + count + " symbols from " + from);
     }
     return new Cells(kind, from, new long[Math.multiplyExact(count, stride(kind))]);
   }
@@ -47,7 +47,7 @@ final class Cells {
     return used / stride;
   }
 
-  /** Returns how many symbols there is room for. */
+  /** Returns the number of symbols that fit without growing the array. */
   int capacity() {
     return words.length / stride;
   }
@@ -56,7 +56,10 @@ final class Cells {
     return from + count();
   }
 
-  /** Adds an item to its symbols, {@code sign} +1, or takes it out, -1. */
+  /**
+   * Adds an item to all its symbols if {@code sign} is +1, or removes the item if {@code sign} is
+   * -1.
+   */
   void apply(SketchItem item, long hash, long sign) {
     double end = end();
     double index = 0;
@@ -120,7 +123,7 @@ final class Cells {
     return any == 0;
   }
 
-  /** Returns a copy of some of the symbols. */
+  /** Returns a copy of a range of the symbols. */
   Cells copy(int first, int count) {
     if (first < from || count < 0 || count > end() - first) {
       throw new IllegalArgumentException(
@@ -130,10 +133,13 @@ final class Cells {
     return new Cells(kind, first, Arrays.copyOfRange(words, at, at + count * stride));
   }
 
-  /** Returns these symbols with others of the same indexes added, {@code sign} 1, or taken off. */
+  /**
+   * Returns the sum of these symbols and other symbols with the same indexes if {@code sign} is 1,
+   * or their difference if {@code sign} is -1.
+   */
   Cells combine(Cells other, long sign) {
     if (other.kind != kind || other.from != from || other.used != used) {
-      throw new IllegalArgumentException("symbols of other kind or indexes");
+      throw new IllegalArgumentException("symbols of a different kind or with different indexes");
     }
     long[] sums = Arrays.copyOf(words, used);
     for (int at = 0; at < sums.length; at += stride) {
@@ -145,7 +151,9 @@ final class Cells {
     return new Cells(kind, from, sums);
   }
 
-  /** Puts the symbols that follow these at their end; room is made for half as many again. */
+  /**
+   * Appends the symbols that directly follow these symbols. If the array is full, it grows by half.
+   */
   void append(Cells next) {
     if (next.kind != kind || next.from != end()) {
       throw new IllegalArgumentException("symbols from " + next.from + " do not follow " + end());

@@ -1,9 +1,10 @@
 package dev.pleach.dag.sketch;
 
 /**
- * Which symbols an item belongs to: symbol i with probability 1/(1 + i/2), decided by the item's
- * hash H. Only IEEE-754 multiplication, division, square root and rounding up on doubles, so every
- * runtime finds the same indexes; changing any step of it changes the wire.
+ * Maps an item to the indexes of the symbols that contain the item. An item belongs to symbol i
+ * with probability 1/(1 + i/2), as determined by the item's hash H. The mapping uses only IEEE-754
+ * multiplication, division, square root and rounding up on doubles, so every runtime computes the
+ * same indexes. Changing any step changes the wire format.
  *
  * <pre>
  * i = 0; z = H or 1
@@ -11,11 +12,11 @@ package dev.pleach.dag.sketch;
  *        i = i + max(1, ceil((i + 1.5) * (1 / sqrt(u) - 1)))
  * </pre>
  *
- * <p>The maximum matters once in 2^53 steps, where u is exactly 1: without it an item would be
- * twice in one symbol.
+ * <p>The maximum matters once in 2^53 steps, when u is exactly 1. Without the maximum, an item
+ * would be added to the same symbol twice.
  */
 final class Mapping {
-  /** No symbol has this index or a greater one. */
+  /** The exclusive upper bound of symbol indexes. */
   static final int INDEX_END = Integer.MAX_VALUE;
 
   private static final long MULTIPLIER = 0xda942042e4dd58b5L;
@@ -31,15 +32,16 @@ final class Mapping {
     return state * MULTIPLIER;
   }
 
-  /** Returns the index after {@code index}, where {@code state} has already been stepped. */
+  /** Returns the index after {@code index}. The caller must already have stepped {@code state}. */
   static int after(int index, long state) {
     double next = after((double) index, state);
     return next < INDEX_END ? (int) next : INDEX_END;
   }
 
   /**
-   * The same for whole numbers as doubles, without a bound: who walks many indexes is spared the
-   * conversions to and fro, which would make each step wait for the one before.
+   * Returns the index after {@code index}, with integers represented as doubles and without an
+   * upper bound. A caller that iterates over many indexes thus avoids the conversions between int
+   * and double, which would make each step wait for the previous step.
    */
   static double after(double index, long state) {
     double u = ((state >>> 11) + 1) * UNIT;

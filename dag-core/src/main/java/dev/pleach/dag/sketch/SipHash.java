@@ -4,12 +4,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * SipHash-2-4 with 64 and with 128 bits of output (Aumasson, Bernstein: "SipHash: a fast
- * short-input PRF", 2012; the 128-bit form of the authors' reference code). A keyed hash for what
- * strangers choose.
+ * Computes SipHash-2-4 with 64 or 128 bits of output, a keyed hash for input that untrusted peers
+ * choose. See Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012. The 128-bit form
+ * follows the authors' reference code.
  */
 public final class SipHash {
-  /** Length of a key. */
+  /** The length of a key, in bytes. */
   public static final int KEY_BYTES = 16;
 
   private long v0;
@@ -33,9 +33,9 @@ public final class SipHash {
   }
 
   /**
-   * Returns the 64-bit hash; the reference prints it least byte first.
+   * Returns the 64-bit hash. The reference implementation prints this value in little-endian order.
    *
-   * @throws IllegalArgumentException if the key has not 16 bytes
+   * @throws IllegalArgumentException if the key does not have 16 bytes
    */
   public static long hash64(byte[] key, byte[] input) {
     SipHash state = keyed(key);
@@ -44,9 +44,9 @@ public final class SipHash {
   }
 
   /**
-   * Returns the 16 bytes that the reference prints.
+   * Returns the 128-bit hash as the 16 bytes that the reference implementation prints.
    *
-   * @throws IllegalArgumentException if the key has not 16 bytes
+   * @throws IllegalArgumentException if the key does not have 16 bytes
    */
   public static byte[] hash128(byte[] key, byte[] input) {
     SipHash state = keyed(key);
@@ -64,8 +64,8 @@ public final class SipHash {
   }
 
   /**
-   * Returns the 64-bit hash of two words and a last one, all as {@link #hash64} would read them: it
-   * makes neither arrays nor buffers, since a sketch hashes millions of items.
+   * Returns the 64-bit hash of two full words and a final word, given as {@link #hash64} would read
+   * them. This method allocates no arrays or buffers, because a sketch hashes millions of items.
    */
   static long words(long k0, long k1, long first, long second, long last) {
     SipHash state = new SipHash(k0, k1);
@@ -76,16 +76,17 @@ public final class SipHash {
   }
 
   /**
-   * What the reference prints for 128 bits.
+   * A 128-bit hash, in the byte order that the reference implementation prints.
    *
-   * @param first its first 8 bytes, least first
-   * @param second its last 8 bytes, least first
+   * @param first the first 8 bytes, little-endian
+   * @param second the last 8 bytes, little-endian
    */
   public record Output(long first, long second) {}
 
   /**
-   * A key for 16 bytes of input and 128 bits of output, which makes neither arrays nor buffers: a
-   * digest over documents hashes one whenever a document changes.
+   * Computes 128-bit hashes of 16-byte inputs under one key. This class allocates no arrays or
+   * buffers, because the digest over a set of documents computes such a hash whenever a document
+   * changes.
    */
   public static final class Of16Bytes {
     private static final long LENGTH = 16L << 56;
@@ -94,9 +95,9 @@ public final class SipHash {
     private final long k1;
 
     /**
-     * Takes a key.
+     * Creates an instance for a key.
      *
-     * @throws IllegalArgumentException if it has not 16 bytes
+     * @throws IllegalArgumentException if the key does not have 16 bytes
      */
     public Of16Bytes(byte[] key) {
       if (key.length != KEY_BYTES) {
@@ -107,7 +108,7 @@ public final class SipHash {
       k1 = words.getLong();
     }
 
-    /** Returns the hash of 16 bytes, given as two words, least byte first. */
+    /** Returns the hash of 16 bytes, given as two little-endian words. */
     public Output hash(long first, long second) {
       SipHash state = new SipHash(k0, k1);
       state.v1 ^= 0xee;

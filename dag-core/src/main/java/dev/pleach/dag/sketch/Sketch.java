@@ -1,32 +1,37 @@
 package dev.pleach.dag.sketch;
 
 /**
- * Some symbols of a set that changes: items are put in and taken out, in any order and by any
- * number of calls, and the symbols are those of the set that remains. Adding an item to the first
- * 4,096 symbols touches 16 of them on average, 2 (ln M - 0.42) for M.
+ * Maintains a range of the coded symbols of a changing set. Items can be added and removed in any
+ * order and with any number of calls, and the symbols always represent the resulting set. Adding an
+ * item to the first 4,096 symbols updates 16 symbols on average; for M symbols, the average is 2
+ * (ln M - 0.42).
  *
- * <p>It does not know which items it holds: taking out one that is not there spoils it. Not for
- * several threads at once.
+ * <p>A sketch does not know which items it contains, so removing an absent item corrupts the
+ * sketch.
+ *
+ * <p>Not thread-safe.
  */
 public final class Sketch {
   private final SketchKey key;
   private final Cells cells;
 
-  /** Begins with the first {@code count} symbols of the empty set. */
+  /** Creates a sketch with the first {@code count} symbols of the empty set. */
   public Sketch(SketchKind kind, SketchKey key, int count) {
     this(kind, key, 0, count);
   }
 
-  /** Begins with symbols {@code from} to {@code from + count - 1} of the empty set. */
+  /**
+   * Creates a sketch with the symbols {@code from} to {@code from + count - 1} of the empty set.
+   */
   public Sketch(SketchKind kind, SketchKey key, int from, int count) {
     this.key = key;
     cells = Cells.empty(kind, from, count);
   }
 
   /**
-   * Begins with symbols that were taken of another sketch.
+   * Creates a sketch from the symbols of another sketch.
    *
-   * @param key the other's
+   * @param key the key of the other sketch
    */
   public Sketch(SketchKey key, Symbols symbols) {
     this.key = key;
@@ -38,12 +43,12 @@ public final class Sketch {
     return key;
   }
 
-  /** Puts an item in that is not there. */
+  /** Adds an item, which must not be in the set. */
   public void add(SketchItem item) {
     cells.apply(item, key.hash(cells.kind(), item), 1);
   }
 
-  /** Takes an item out that is there. */
+  /** Removes an item, which must be in the set. */
   public void remove(SketchItem item) {
     cells.apply(item, key.hash(cells.kind(), item), -1);
   }
@@ -58,15 +63,15 @@ public final class Sketch {
     return cells.count();
   }
 
-  /** Returns all symbols as they are now. */
+  /** Returns a snapshot of all symbols. */
   public Symbols symbols() {
     return symbols(from(), count());
   }
 
   /**
-   * Returns some of the symbols as they are now.
+   * Returns a snapshot of a range of the symbols.
    *
-   * @throws IllegalArgumentException if they are not all here
+   * @throws IllegalArgumentException if the sketch does not cover the range
    */
   public Symbols symbols(int from, int count) {
     return new Symbols(cells.copy(from, count));

@@ -9,30 +9,37 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Reads the difference of two sets from their symbols. Where several sets are compared at once,
- * each under its own key, their symbols are added ({@link Symbols#plus}); the key whose hash fits
- * an item says which set it belongs to.
+ * Decodes the difference of two sets from their symbols. To compare several sets at once, each
+ * under its own key, their symbols are added ({@link Symbols#plus}). The key whose hash matches an
+ * item then identifies the set that the item belongs to.
  *
- * <p>A symbol of the difference that holds one item is <i>pure</i>: its count is 1 or -1 and its
- * check is the hash of its sum. The item is taken out of all its symbols, which makes others pure.
- * The other side may be hostile: an item that it has to itself must not be in the own set and one
- * that it lacks must be, no item comes twice, there are no more items than symbols, and a symbol
- * that showed an item is empty without it. Whatever breaks this is garbage and ends the decoding
- * for good. Work and memory are bounded by the symbols that were given. Not for several threads at
- * once.
+ * <p>A symbol of the difference that contains exactly one item is <i>pure</i>: its count is 1 or
+ * -1, and its checksum is the hash of its sum. The decoder removes that item from all its symbols,
+ * which makes other symbols pure.
+ *
+ * <p>The remote side may be malicious, so the decoder checks that a remote-only item is not in the
+ * local set, that a local-only item is in the local set, that no item occurs twice, that there are
+ * no more items than symbols, and that a pure symbol is empty after its item is removed. Input that
+ * violates a check is invalid and ends the decoding permanently. Time and memory are bounded by the
+ * number of symbols that were added.
+ *
+ * <p>Not thread-safe.
  */
 public final class SketchDecoder {
-  /** How far a decoding is. */
+  /** The progress of the decoding. */
   public enum State {
     /** More symbols are needed. */
     OPEN,
     /** The difference is complete. */
     DONE,
-    /** The symbols are not those of two sets under these keys. */
+    /** The symbols are invalid: they do not represent two sets under these keys. */
     GARBAGE
   }
 
-  /** An item that is taken out of all symbols below {@code index}, the next one it belongs to. */
+  /**
+   * A decoded item that has been removed from all symbols below {@code index}, which is the next
+   * symbol that contains the item.
+   */
   private record Known(SketchItem item, long hash, long sign, int index, long state) {
     Known next() {
       long stepped = Mapping.step(state);
@@ -47,7 +54,7 @@ public final class SketchDecoder {
   private final List<SketchDifference> differences = new ArrayList<>();
   private final Cells cells;
 
-  /** Items found, by the first symbol of theirs that was not given yet. */
+  /** The decoded items, ordered by the index of their first symbol that has not been added yet. */
   private final PriorityQueue<Known> known =
       new PriorityQueue<>(Comparator.comparingInt(Known::index));
 
@@ -56,9 +63,9 @@ public final class SketchDecoder {
   private State state = State.OPEN;
 
   /**
-   * Begins without symbols.
+   * Creates a decoder without symbols.
    *
-   * @param sets the own sets, at least one
+   * @param sets the local sets; at least one is required
    */
   public SketchDecoder(SketchKind kind, List<? extends SketchSet> sets) {
     this.kind = kind;
@@ -70,12 +77,12 @@ public final class SketchDecoder {
   }
 
   /**
-   * Takes the symbols that follow those given so far, and decodes as far as they reach.
+   * Adds the symbols that follow the symbols added so far, and decodes as much as possible.
    *
-   * @param remote symbols of the other side
-   * @param own the own ones, of the same indexes
-   * @return the state afterwards; unchanged if it was no longer {@link State#OPEN}
-   * @throws IllegalArgumentException if the indexes are not the next ones
+   * @param remote the symbols of the remote side
+   * @param own the local symbols with the same indexes
+   * @return the resulting state; unchanged if the state was no longer {@link State#OPEN}
+   * @throws IllegalArgumentException if the symbols do not have the next indexes
    */
   public State add(Symbols remote, Symbols own) {
     if (state != State.OPEN) {
@@ -166,7 +173,7 @@ public final class SketchDecoder {
     known.add(new Known(item, hash, sign, index, z));
   }
 
-  /** Takes the items found so far out of the symbols that have just come, and of no others. */
+  /** Removes the items decoded so far from the newly added symbols only. */
   private void takeOutKnown() {
     int end = cells.end();
     while (!known.isEmpty() && known.peek().index() < end) {
@@ -176,28 +183,28 @@ public final class SketchDecoder {
     }
   }
 
-  /** Returns how far the decoding is. */
+  /** Returns the progress of the decoding. */
   public State state() {
     return state;
   }
 
-  /** Returns how many symbols were given. */
+  /** Returns the number of symbols that were added. */
   public int held() {
     return cells.count();
   }
 
   /**
-   * Returns what was found so far, in no particular order: the whole difference once {@link
-   * State#DONE}, and not to be relied on before.
+   * Returns the differences found so far, in unspecified order. The list is complete once the state
+   * is {@link State#DONE}, and must not be relied on before that.
    */
   public List<SketchDifference> differences() {
     return List.copyOf(differences);
   }
 
   /**
-   * Returns how many items the difference has, guessed from the counts of the symbols given so far;
-   * the number of those found once {@link State#DONE}; at least the number of those found. Rests on
-   * what the other side claims.
+   * Estimates the number of items in the difference from the counts of the symbols added so far.
+   * The estimate is at least the number of items found, and equals that number once the state is
+   * {@link State#DONE}. The estimate depends on unverified data from the remote side.
    */
   public double estimate() {
     return state == State.DONE ? differences.size() : Math.max(differences.size(), estimate.size());

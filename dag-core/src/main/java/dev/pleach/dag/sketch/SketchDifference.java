@@ -1,10 +1,10 @@
 package dev.pleach.dag.sketch;
 
 /**
- * An item that only one side has.
+ * An item that only one of two compared sides has.
  *
- * @param set which of the sets it belongs to, counted from 0
+ * @param set the zero-based index of the set that the item belongs to
  * @param item the item
- * @param isRemote whether the other side has it, and not this one
+ * @param isRemote true if only the remote side has the item, false if only the local side has it
  */
 public record SketchDifference(int set, SketchItem item, boolean isRemote) {}

@@ -1,20 +1,26 @@
 package dev.pleach.dag.sketch;
 
 /**
- * How large a difference is, from the counts of its symbols alone. With rho_i = 1/(1 + i/2), the
- * count of symbol i has, given the count c_0 of all, mean rho_i c_0 and variance d rho_i (1 -
- * rho_i); so the mean over i = 4..k-1 of (c_i - rho_i c_0)^2 / (rho_i (1 - rho_i)) estimates d
- * without bias.
+ * Estimates the size d of a set difference from the counts of its symbols. With rho_i = 1/(1 + i/2)
+ * and the total count c_0, the count of symbol i has the mean rho_i c_0 and the variance d rho_i (1
+ * - rho_i). The mean over i = 4..k-1 of (c_i - rho_i c_0)^2 / (rho_i (1 - rho_i)) is therefore an
+ * unbiased estimate of d.
  */
 final class SketchEstimate {
-  /** The first symbols are too alike to the whole to say anything. */
+  /**
+   * The first index that is used. Earlier symbols are too similar to the complete set to be
+   * informative.
+   */
   private static final int INDEX_MIN = 4;
 
   private double all;
   private double sum;
   private int terms;
 
-  /** Takes the next symbols of a difference, before anything is taken out of them. */
+  /**
+   * Adds the next symbols of a difference. No decoded item may have been removed from the symbols
+   * yet.
+   */
   void add(Cells cells) {
     for (int i = cells.from(); i < cells.end(); i++) {
       if (i == 0) {
@@ -29,7 +35,7 @@ final class SketchEstimate {
     }
   }
 
-  /** Returns the estimate; infinite as long as there is nothing to go by. */
+  /** Returns the estimate, or infinity if there are too few symbols. */
   double size() {
     return terms == 0 ? Double.POSITIVE_INFINITY : sum / terms;
   }

@@ -1,12 +1,13 @@
 package dev.pleach.dag.sketch;
 
 /**
- * An item of a set: its 16 or 20 bytes as big-endian words. Ordered, so that items that a stranger
- * ground to collide in a hash table cost a logarithm and not a walk.
+ * An item of a sketched set, whose 16 or 20 bytes are stored as big-endian words. Items are
+ * comparable, so that items that an untrusted peer crafted to collide in a hash table are found in
+ * logarithmic instead of linear time.
  *
  * @param first bytes 0 to 7
  * @param second bytes 8 to 15
- * @param third bytes 16 to 19; 0 where items have 16 bytes
+ * @param third bytes 16 to 19; 0 if items have 16 bytes
  */
 public record SketchItem(long first, long second, int third) implements Comparable<SketchItem> {
   /** Returns an item of 16 bytes. */

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The key of a sketch: it decides the hash of each item and so the symbols that the item belongs
- * to. Who does not know it cannot choose items that make a sketch hard to read.
+ * The key of a sketch, which determines the hash of each item and thus the symbols that contain the
+ * item. Without the key, an attacker cannot choose items that make a sketch hard to decode.
  */
 public final class SketchKey {
   private final long k0;
@@ -17,9 +17,9 @@ public final class SketchKey {
   }
 
   /**
-   * Takes 16 bytes.
+   * Creates a key from 16 bytes.
    *
-   * @throws IllegalArgumentException if there are not exactly 16
+   * @throws IllegalArgumentException if the length is not exactly 16
    */
   public static SketchKey of(byte[] bytes) {
     if (bytes.length != SipHash.KEY_BYTES) {
@@ -29,7 +29,7 @@ public final class SketchKey {
     return new SketchKey(words.getLong(), words.getLong());
   }
 
-  /** Returns the hash H of an item: SipHash-2-4, 64 bits, of its bytes. */
+  /** Returns the hash H of an item, which is the 64-bit SipHash-2-4 of its bytes. */
   public long hash(SketchKind kind, SketchItem item) {
     long last = (long) kind.itemBytes() << 56;
     if (kind == SketchKind.TIPS) {
@@ -49,7 +49,7 @@ public final class SketchKey {
     return Long.hashCode(k0 ^ k1);
   }
 
-  /** Shows nothing of the key, which may be a secret. */
+  /** Returns a constant string that does not reveal the key, which may be secret. */
   @Override
   public String toString() {
     return "SketchKey";

@@ -1,10 +1,16 @@
 package dev.pleach.dag.sketch;
 
-/** What the items of a sketch are. All items of one set have one length. */
+/** The type of the items in a sketch. All items of one set have the same length. */
 public enum SketchKind {
-  /** Documents of a scope: doc8 and state8, 16 bytes. */
+  /**
+   * The documents of a scope. An item has 16 bytes: the first 8 bytes of the document id (doc8) and
+   * of the hash of its heads (state8).
+   */
   DOCUMENTS(16),
-  /** Tips of a document: author8, seq as uint32, id8, 20 bytes. */
+  /**
+   * The tips of a document. An item has 20 bytes: the first 8 bytes of the author id (author8), the
+   * sequence number as uint32, and the first 8 bytes of the block digest (id8).
+   */
   TIPS(20);
 
   private final int itemBytes;
@@ -13,12 +19,12 @@ public enum SketchKind {
     this.itemBytes = itemBytes;
   }
 
-  /** Returns the length of an item. */
+  /** Returns the length of an item, in bytes. */
   public int itemBytes() {
     return itemBytes;
   }
 
-  /** Returns about how many bytes a symbol takes on the wire, for sizing. */
+  /** Returns the approximate encoded size of a symbol in bytes, for use in size estimates. */
   public int symbolBytes() {
     return itemBytes + Long.BYTES + 2;
   }

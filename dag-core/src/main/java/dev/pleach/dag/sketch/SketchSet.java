@@ -1,10 +1,10 @@
 package dev.pleach.dag.sketch;
 
-/** One's own side of a set that is being compared. */
+/** The local side of a set that is being compared with a remote set. */
 public interface SketchSet {
   /** Returns the key of the set's sketch. */
   SketchKey key();
 
-  /** Returns whether the set, as it was when its symbols were made, holds an item. */
+  /** Returns whether the set contained the item when its symbols were computed. */
   boolean contains(SketchItem item);
 }

@@ -1,17 +1,22 @@
 package dev.pleach.dag.sketch;
 
 /**
- * How many symbols to send or to ask for. All numbers of symbols are totals, counted from symbol 0.
+ * Computes how many symbols to send or to request. All numbers of symbols are totals, counted from
+ * symbol 0.
  *
- * <p>A difference of d items needs about 1.36 d symbols once d is large, 33 for 20 items (54 in the
- * worst of a hundred cases). An estimate from few symbols is rough, so it is taken generously while
- * that is cheap, and refined on the way where it is not.
+ * <p>A difference of d items needs about 1.36 d symbols if d is large. A difference of 20 items
+ * needs 33 symbols, or 54 in the worst of a hundred cases. An estimate from few symbols is
+ * imprecise, so this class adds a generous margin while that is cheap, and otherwise refines the
+ * estimate in several steps.
  */
 public final class SketchSizing {
-  /** Symbols that a scope keeps ready, and the greatest first flight. */
+  /**
+   * The number of symbols that are precomputed for a scope, which is also the maximum size of the
+   * first batch.
+   */
   public static final int SCOPE_SYMBOLS = 4096;
 
-  /** The most symbols of one exchange. */
+  /** The maximum number of symbols in one exchange. */
   public static final int EXCHANGE_SYMBOLS_MAX = 524_288;
 
   private static final int EXCHANGE_SYMBOLS_FLOOR = 1024;
@@ -22,12 +27,12 @@ public final class SketchSizing {
   private SketchSizing() {}
 
   /**
-   * Returns how many symbols to hold in the end, after an attempt that did not suffice: at least 16
-   * more than are held.
+   * Returns the total number of symbols to have after a decoding attempt that needed more symbols.
+   * The result is at least 16 more than the current number.
    *
-   * @param kind decides what a symbol costs
-   * @param held symbols held
-   * @param estimate size of the difference, {@link SketchDecoder#estimate}
+   * @param kind the kind of the items, which determines the size of a symbol
+   * @param held the current number of symbols
+   * @param estimate the estimated size of the difference, from {@link SketchDecoder#estimate}
    */
   public static int next(SketchKind kind, int held, double estimate) {
     double wanted;
@@ -46,9 +51,10 @@ public final class SketchSizing {
   }
 
   /**
-   * Returns the symbols of a first flight.
+   * Returns the number of symbols in the first batch.
    *
-   * @param average moving average of the differences found with this peer, 0 if none was
+   * @param average the moving average of the sizes of the differences found with this peer, or 0 if
+   *     none was found
    */
   public static int first(SketchKind kind, double average) {
     return kind == SketchKind.TIPS
@@ -56,17 +62,22 @@ public final class SketchSizing {
         : Math.max(64, atMost(1.5 * average + STEP, SCOPE_SYMBOLS));
   }
 
-  /** Returns the moving average after a difference more; the first one seen counts whole. */
+  /**
+   * Returns the moving average after one more difference. The first difference becomes the average.
+   */
   public static double average(double before, boolean isFirst, double difference) {
     return isFirst ? difference : before + (difference - before) / 4;
   }
 
-  /** Returns whether it is cheaper to list the smaller set of {@code smallest} items. */
+  /**
+   * Returns whether listing the smaller set, which has {@code smallest} items, is cheaper than
+   * using a sketch.
+   */
   public static boolean isListBetter(double estimate, double smallest) {
     return estimate > smallest / 3.0;
   }
 
-  /** Returns the most symbols of one exchange between sets of these sizes. */
+  /** Returns the maximum number of symbols in one exchange between sets of these sizes. */
   public static int symbolsMax(long own, long claimed) {
     double half = ((double) own + claimed) / 2;
     return Math.max(EXCHANGE_SYMBOLS_FLOOR, atMost(half, EXCHANGE_SYMBOLS_MAX));

@@ -3,9 +3,11 @@ package dev.pleach.dag.sketch;
 import java.util.List;
 
 /**
- * The symbols of a set that no longer changes, run after run, as far as anybody asks. It remembers
- * for each item the next symbol it belongs to (12 bytes), so a run costs one look at each item and
- * the symbols that are touched. Not for several threads at once.
+ * Generates the symbols of a fixed set in consecutive batches, for as long as the caller requests
+ * more. The stream stores the next symbol index of each item (12 bytes per item), so a batch costs
+ * one check per item plus the symbol updates.
+ *
+ * <p>Not thread-safe.
  */
 public final class SymbolStream {
   private final SketchKind kind;
@@ -16,9 +18,9 @@ public final class SymbolStream {
   private int end;
 
   /**
-   * Takes a set.
+   * Creates a stream for a set.
    *
-   * @param items each once; not to be changed afterwards
+   * @param items the distinct items; the list must not be modified afterwards
    */
   public SymbolStream(SketchKind kind, SketchKey key, List<SketchItem> items) {
     this.kind = kind;
@@ -36,12 +38,12 @@ public final class SymbolStream {
     return states.length;
   }
 
-  /** Returns how many symbols were given out. */
+  /** Returns the number of symbols that were generated so far. */
   public int end() {
     return end;
   }
 
-  /** Returns the next symbols. */
+  /** Generates the next {@code count} symbols. */
   public Symbols next(int count) {
     Cells cells = Cells.empty(kind, end, count);
     end = cells.end();

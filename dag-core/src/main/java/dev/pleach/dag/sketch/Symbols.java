@@ -5,15 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A run of symbols of a set, or of the sum or difference of sets. A value; for any thread.
+ * A range of consecutive symbols of a set, or of the sum or difference of sets. Immutable and
+ * thread-safe.
  *
- * <p>Symbol i on the wire, where the set has n items: the sum (XOR of the items, 16 or 20 bytes),
- * the check (XOR of their hashes, uint64 big-endian), and zigzag(count - floor(2n / (i + 2))) as a
- * minimal uvarint of at most 9 bytes. The expected count is taken off because the rest fits one or
- * two bytes.
+ * <p>For a set of n items, symbol i is encoded as the sum (the XOR of the items, 16 or 20 bytes),
+ * the checksum (the XOR of their hashes, as a big-endian uint64), and zigzag(count - floor(2n / (i
+ * + 2))) as a minimal uvarint of at most 9 bytes. The expected count is subtracted because the
+ * remainder fits into one or two bytes.
  */
 public final class Symbols {
-  /** No set has more items than this. */
+  /** The maximum number of items in a set. */
   public static final long ITEMS_MAX = (1L << 53) - 1;
 
   private static final int UVARINT_BYTES_MAX = 9;
@@ -29,7 +30,7 @@ public final class Symbols {
     return new Symbols(Cells.empty(kind, from, count));
   }
 
-  /** Returns what the items are. */
+  /** Returns the type of the items. */
   public SketchKind kind() {
     return cells.kind();
   }
@@ -50,36 +51,36 @@ public final class Symbols {
   }
 
   /**
-   * Returns some of these symbols.
+   * Returns a subrange of these symbols.
    *
-   * @throws IllegalArgumentException if they are not all here
+   * @throws IllegalArgumentException if the subrange is not within this range
    */
   public Symbols run(int from, int count) {
     return new Symbols(cells.copy(from, count));
   }
 
   /**
-   * Returns the symbols of the union of two sets that share no item.
+   * Returns the symbols of the union of two disjoint sets.
    *
-   * @throws IllegalArgumentException if kind or indexes differ
+   * @throws IllegalArgumentException if the kinds or the indexes differ
    */
   public Symbols plus(Symbols other) {
     return new Symbols(cells.combine(other.cells, 1));
   }
 
   /**
-   * Returns the symbols of the difference: what both sets have cancels out, what only the other has
-   * counts below zero.
+   * Returns the symbols of the difference. Items in both sets cancel out, and items that only the
+   * other set has get negative counts.
    *
-   * @throws IllegalArgumentException if kind or indexes differ
+   * @throws IllegalArgumentException if the kinds or the indexes differ
    */
   public Symbols minus(Symbols other) {
     return new Symbols(cells.combine(other.cells, -1));
   }
 
   /**
-   * Returns how many items a difference has, guessed from the counts of its symbols, which begin
-   * with symbol 0; infinite if there are too few symbols to go by.
+   * Estimates the number of items in a difference from the counts of its symbols, which must start
+   * at symbol 0. Returns infinity if there are too few symbols.
    */
   public double estimate() {
     SketchEstimate estimate = new SketchEstimate();
@@ -92,9 +93,9 @@ public final class Symbols {
   }
 
   /**
-   * Returns the wire form.
+   * Returns the wire encoding.
    *
-   * @param n number of items in the set, 0 to {@link #ITEMS_MAX}
+   * @param n the number of items in the set, from 0 to {@link #ITEMS_MAX}
    */
   public byte[] bytes(long n) {
     checkSize(n);
@@ -120,12 +121,13 @@ public final class Symbols {
   }
 
   /**
-   * Reads the wire form of a stranger. Any other symbols than those of a set read as well: the
-   * decoder finds them out.
+   * Parses the wire encoding from an untrusted peer. Symbols that do not represent any set are also
+   * parsed; the decoder detects them.
    *
-   * @param from index of the first symbol
-   * @param n number of items that the stranger claims
-   * @return the symbols, or empty if the bytes are no row of symbols, or numbers are out of bounds
+   * @param from the index of the first symbol
+   * @param n the number of items that the peer claims to have
+   * @return the symbols, or empty if the bytes are not a sequence of symbols or a number is out of
+   *     range
    */
   public static Optional<Symbols> parse(SketchKind kind, long from, long n, byte[] bytes) {
     int symbolBytesMin = kind.itemBytes() + Long.BYTES + 1;
@@ -182,7 +184,7 @@ public final class Symbols {
     out.write((int) rest);
   }
 
-  /** Returns the number, or -1 if it is none. */
+  /** Reads a uvarint. Returns -1 if the bytes are not a valid, minimally encoded uvarint. */
   private static long readUvarint(ByteBuffer in) {
     long value = 0;
     for (int i = 0; i < UVARINT_BYTES_MAX && in.hasRemaining(); i++) {

@@ -9,7 +9,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-/** D16: symbols that no set has. */
+/** Tests rule D16: the handling of malicious symbols that do not represent any set. */
 class HostileSymbolsTest {
   private static final SketchKind KIND = SketchKind.DOCUMENTS;
   private static final SketchKey KEY = SketchSamples.KEY;

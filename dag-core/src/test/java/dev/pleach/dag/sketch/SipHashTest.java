@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The published vectors: key 00..0f, input 00..n-1. */
+/**
+ * Tests {@link SipHash} against the published test vectors, which use the key 00..0f and the input
+ * 00..n-1.
+ */
 class SipHashTest {
   private static byte[] upTo(int n) {
     byte[] bytes = new byte[n];

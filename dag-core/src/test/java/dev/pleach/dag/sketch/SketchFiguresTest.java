@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The figures that sizes and costs are planned with. Fixed seeds: each run sees the same. */
+/**
+ * Tests the statistical properties of sketches that the sizing rules and cost estimates assume. The
+ * seeds are fixed, so every run has the same results.
+ */
 class SketchFiguresTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What every runtime and every implementation must find: indexes, hashes, symbols. */
+/**
+ * Tests the indexes, hashes and symbols that every runtime and every implementation must compute,
+ * against a golden file.
+ */
 class SketchGoldenTest {
   private static final int INDEXES = 14;
   private static final long[] SEEDS = {0, 1, 2, 0x0123456789abcdefL, -1, Long.MIN_VALUE};

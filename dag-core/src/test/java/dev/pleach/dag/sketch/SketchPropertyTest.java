@@ -11,7 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** What holds for all sets. */
+/** Tests the properties of sketches with random sets. */
 class SketchPropertyTest {
   @Property(tries = 200)
   void decode_findsTheSymmetricDifference(

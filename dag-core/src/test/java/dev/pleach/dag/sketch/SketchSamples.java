@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Sets and sketches for the tests of this package. */
+/** Creates sample sets and sketches for the tests in this package. */
 final class SketchSamples {
   static final SketchKey KEY = SketchKey.of(bytes(16, 1));
 

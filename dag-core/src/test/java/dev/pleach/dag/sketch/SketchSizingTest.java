@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/** Tests the numbers of symbols that {@link SketchSizing} computes. */
 class SketchSizingTest {
   @Test
   void next_fewSymbolsAndCheap_isTwiceTheEstimate() {

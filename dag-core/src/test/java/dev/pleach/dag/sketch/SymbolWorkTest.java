@@ -8,7 +8,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Symbols that come one by one cost no more than a few times those that come at once. */
+/**
+ * Tests that adding symbols one at a time costs at most a small multiple of adding them all at
+ * once.
+ */
 class SymbolWorkTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 
@@ -42,7 +45,7 @@ class SymbolWorkTest {
     assertThat(own.keys).isLessThan(20 * decoder.held());
   }
 
-  /** Counts how often an item is hashed or looked for. */
+  /** Counts how often the key is requested to hash an item. */
   private static final class Counted implements SketchSet {
     private final SketchSet set;
     private int keys;
