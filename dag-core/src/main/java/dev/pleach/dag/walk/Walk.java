@@ -15,16 +15,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Walks over an acyclic graph that know neither blocks nor stores.
+ * Traverses a directed acyclic graph of any node type, independently of blocks and stores.
  *
- * <p>A node type brings equality, a parents function, and an order in which every node is greater
- * than its parents (for blocks {@code Block.TOPOLOGICAL}). All walks are loops over one priority
- * queue, so depth costs no stack; memory grows with the nodes queued at one time (the width of the
- * graph, not its length) and, in {@link #missing}, with the result.
+ * <p>The node type must provide equality, a function that returns the parents of a node, and an
+ * order in which every node is greater than its parents (for blocks, {@code Block.TOPOLOGICAL}).
+ * Every traversal is a loop over one priority queue, so a deep graph uses no stack. Memory grows
+ * with the number of nodes that are queued at the same time, which is the width of the graph and
+ * not its length. In {@link #missing}, memory also grows with the result.
  *
- * <p>Pure functions, safe for every thread if the functions given are. A parent that is not less
- * than its node breaks the order's promise and throws {@link IllegalArgumentException}, since the
- * walk might not end.
+ * <p>The methods are pure functions, and are thread-safe if the given functions are. They throw
+ * {@link IllegalArgumentException} if a parent is not less than its child, because the traversal
+ * might not terminate.
  */
 public final class Walk {
   private static final byte WANTED = 1;
@@ -33,12 +34,13 @@ public final class Walk {
   private Walk() {}
 
   /**
-   * Visits the nodes that are {@code from} or their ancestors and are neither {@code without} nor
-   * their ancestors, greatest first.
+   * Visits, in descending order, the nodes that are reachable from {@code from} but not from {@code
+   * without}. A node is reachable from itself and from its descendants.
    *
-   * <p>Nodes are taken greatest first, each with the colours of its descendants; the walk ends as
-   * soon as no wanted node is in the queue, so its cost is the difference plus the width of the
-   * gap, not the history.
+   * <p>Nodes are processed in descending order, and each node inherits the colours of its
+   * descendants. The traversal ends as soon as the queue contains no wanted node. The cost is
+   * therefore the size of the difference plus the width of the gap, and does not depend on the
+   * length of the history.
    */
   public static <N> void difference(
       Collection<? extends N> from,
@@ -66,7 +68,8 @@ public final class Walk {
   }
 
   /**
-   * Returns what {@link #difference} visits, least first: no node stands before one of its parents.
+   * Returns the nodes that {@link #difference} visits, in ascending order, so that parents come
+   * before their children.
    */
   public static <N> List<N> missing(
       Collection<? extends N> from,
@@ -80,8 +83,8 @@ public final class Walk {
   }
 
   /**
-   * Returns true if {@code ancestor} is {@code node} itself or below it. Only nodes greater than
-   * {@code ancestor} are looked at.
+   * Returns true if {@code ancestor} is {@code node} itself or one of its ancestors. Only nodes
+   * greater than {@code ancestor} are expanded.
    */
   public static <N> boolean isAncestorOrSelf(
       N ancestor,
@@ -109,11 +112,15 @@ public final class Walk {
 
   private static <N> void checkOrder(Comparator<? super N> order, N parent, N node) {
     if (order.compare(parent, node) >= 0) {
-      throw new IllegalArgumentException(parent + " is a parent of " + node + " and not less");
+      throw new IllegalArgumentException(
+          parent + " is a parent of " + node + " but is not less than it");
     }
   }
 
-  /** The queue with, for each queued node, the union of its descendants' colours. */
+  /**
+   * A priority queue that stores, for each queued node, the union of the colours of its
+   * descendants.
+   */
   private static final class Colouring<N> {
     private final PriorityQueue<N> queue;
     private final Map<N, Byte> colours;

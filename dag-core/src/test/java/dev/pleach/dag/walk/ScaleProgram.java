@@ -15,18 +15,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A program of its own, so that a test can give it a small heap and a small stack. */
+/**
+ * Builds and traverses large block graphs in a separate JVM, so that a test can limit its heap and
+ * stack size.
+ */
 public final class ScaleProgram {
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[] {1}).bytes());
 
-  /** Encoded blocks in the order written, found by the first eight bytes of their digest. */
+  /**
+   * The encoded blocks in the order of writing. A block is looked up by the first eight bytes of
+   * its digest.
+   */
   private final List<byte[]> bytes = new ArrayList<>();
 
   private final Map<Long, Integer> places = new HashMap<>();
 
   private ScaleProgram() {}
 
-  /** Takes {@code chain} or {@code heads} and a number; prints one line of what was found. */
+  /**
+   * Runs the scenario {@code chain} or {@code heads} with the given number of blocks, and prints
+   * the result on one line.
+   */
   public static void main(String[] arguments) {
     ScaleProgram program = new ScaleProgram();
     int count = Integer.parseInt(arguments[1]);
@@ -36,7 +45,10 @@ public final class ScaleProgram {
     System.err.println(arguments[0] + " of " + count + ": " + cpu + " ms of CPU");
   }
 
-  /** One author writes one block upon another; each is read again and judged on the way down. */
+  /**
+   * Builds a chain of blocks of one author, and then decodes and validates each block while
+   * traversing the chain backwards.
+   */
   private String chain(int count) {
     Optional<Block> tip = Optional.empty();
     for (int i = 0; i < count; i++) {
@@ -60,7 +72,10 @@ public final class ScaleProgram {
     return walked[0] + " walked, " + walked[1] + " right, first below last: " + isBelow;
   }
 
-  /** As many authors write one block each; then the heads are merged, sixteen by a block. */
+  /**
+   * Lets each of {@code count} authors write one block, and then merges the heads, sixteen per
+   * block.
+   */
   private String heads(int count) {
     List<Block> firsts = new ArrayList<>();
     Frontier byOne = Frontier.EMPTY;

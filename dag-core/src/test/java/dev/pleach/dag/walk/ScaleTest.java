@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Long and wide graphs in a JVM of 512 MiB whose threads have the least stack there is, so that a
- * recursion by depth could not go unnoticed.
+ * Tests traversals of long and wide graphs in a JVM with a heap of 512 MiB and a minimal thread
+ * stack, so that recursion over the depth of a graph would fail.
  */
 @Tag("long")
 class ScaleTest {

@@ -20,6 +20,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/**
+ * Tests the graph traversals of {@link Walk} against public test vectors and a naive
+ * implementation.
+ */
 class WalkTest {
   private static final Comparator<Integer> ORDER = Comparator.naturalOrder();
 
