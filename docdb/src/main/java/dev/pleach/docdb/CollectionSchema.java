@@ -177,9 +177,19 @@ final class CollectionSchema {
         .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
   }
 
-  /** Returns edits that are refused if they leave something that does not fit. */
-  List<DocumentEdit> checked(List<DocumentEdit> edits) {
-    return own.map(current -> CheckedEdit.all(scope, current.schema(), edits)).orElse(edits);
+  /** Returns the edits of a non-empty request, which fails if its result violates the schema. */
+  List<DocumentEdit> validated(List<DocumentEdit> edits) {
+    if (own.isEmpty()) {
+      return edits;
+    }
+    SchemaValidation validation = new SchemaValidation();
+    return EditHooks.afterAll(
+        edits.stream().map(edit -> track(validation, edit)).toList(), validation::validate);
+  }
+
+  /** Adds an edit to a validation, if the collection has a schema. */
+  DocumentEdit track(SchemaValidation validation, DocumentEdit edit) {
+    return own.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
   }
 
   /** Returns the change that replaces a document, but for what {@link #withUnknown} keeps. */

@@ -67,6 +67,13 @@ final class Naming {
         : find(document, state.conflicts(ID_PATH).stream());
   }
 
+  /** Returns the document of a state, or empty if the state has no document or no valid id. */
+  Optional<Document> document(DocumentName first, DocumentSnapshot state) {
+    return state.exists()
+        ? inState(current(first).documentId(), state).map(id -> shown(id, state))
+        : Optional.empty();
+  }
+
   /** Returns the {@code _id} that a document had, whose name has passed to another one. */
   static Optional<Value> ofErased(DocumentSnapshot state) {
     return state.get(ID_PATH).filter(Ids::isValid);

@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.DocumentEdit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
 
 /**
  * Notes what the edits of one commit do, so that it can be undone. It is filled on the lane, and
@@ -14,38 +14,31 @@ import java.util.function.Supplier;
 final class Recording {
   private final List<UndoStep.Part> parts = new ArrayList<>();
 
-  /** Returns each of the first edits with a look behind it, and then the others. */
-  List<DocumentEdit> ofFirst(int count, CollectionScope scope, List<DocumentEdit> edits) {
-    List<DocumentEdit> all = new ArrayList<>(count + edits.size());
-    for (DocumentEdit edit : edits.subList(0, count)) {
-      Reversible.Start[] start = new Reversible.Start[1];
-      all.add(
-          new DocumentEdit(
-              edit.name(),
-              (editor, now) -> {
-                start[0] = Reversible.start(editor);
-                edit.edit().apply(editor, now);
-              }));
-      all.add(look(scope, edit.name(), () -> start[0]));
-    }
-    all.addAll(edits.subList(count, edits.size()));
-    return all;
+  /** Returns edits that add their changes to this recording. */
+  List<DocumentEdit> track(CollectionScope scope, List<DocumentEdit> edits) {
+    return edits.stream().map(edit -> track(scope, edit)).toList();
   }
 
-  /**
-   * What an edit leaves is merged for the next, so the look at that is one which writes nothing.
-   */
-  DocumentEdit look(CollectionScope scope, DocumentName first, Supplier<Reversible.Start> start) {
-    return new DocumentEdit(
-        first,
-        (editor, now) ->
-            start
-                .get()
-                .end(editor)
-                .map(
-                    change ->
-                        new UndoStep.Part(scope, first, scope.naming().current(first), change))
-                .ifPresent(parts::add));
+  private DocumentEdit track(CollectionScope scope, DocumentEdit edit) {
+    Reversible.Start[] start = new Reversible.Start[1];
+    return EditHooks.around(
+        edit,
+        (editor, before) -> start[0] = Reversible.start(editor),
+        (editor, after) -> add(scope, edit.name(), start[0].end(editor)));
+  }
+
+  /** Returns an edit that undoes a part, and adds its own change to this recording. */
+  DocumentEdit undo(UndoStep.Part part, Reversible.Copies copies) {
+    Reversible.Start[] start = new Reversible.Start[1];
+    return EditHooks.after(
+        new DocumentEdit(
+            part.first(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
+        (editor, after) -> add(part.scope(), part.first(), start[0].end(editor)));
+  }
+
+  private void add(CollectionScope scope, DocumentName first, Optional<Reversible> change) {
+    change.ifPresent(
+        made -> parts.add(new UndoStep.Part(scope, first, scope.naming().current(first), made)));
   }
 
   /** Forgets what a transaction has tried: its commit makes all edits anew. */

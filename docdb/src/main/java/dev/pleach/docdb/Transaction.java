@@ -70,8 +70,7 @@ public final class Transaction {
     requireOpen();
     Writer.requireFewEnough(documentCount.addAndGet(firsts), 2); // each is in memory twice
     underWay.incrementAndGet();
-    return edits
-        .edit(some)
+    return EditHooks.addTo(edits, some)
         .whenComplete(
             (results, failure) -> {
               try {

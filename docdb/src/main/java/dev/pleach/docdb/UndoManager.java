@@ -294,7 +294,7 @@ public final class UndoManager implements AutoCloseable {
         return recording.parts();
       }
       dev.pleach.replica.Transaction transaction = engine.replica().transaction();
-      engine.lane().await(() -> transaction.edit(edits));
+      engine.lane().await(() -> EditHooks.addTo(transaction, edits));
       recording.clear();
       if (engine.lane().await(() -> transaction.commit(() -> true)).isPresent()) {
         return recording.parts();
@@ -303,28 +303,23 @@ public final class UndoManager implements AutoCloseable {
     throw new TransactionConflictException();
   }
 
-  /** A schema judges what all parts of a document leave together. */
+  /** Returns the edits that undo a step. The last edit validates the result of the whole step. */
   private List<DocumentEdit> edits(Next next, Recording recording) {
     List<UndoStep.Part> parts = next.parts();
+    SchemaValidation validation = new SchemaValidation();
     List<DocumentEdit> edits = new ArrayList<>();
-    List<DocumentEdit> checks = new ArrayList<>();
     for (UndoStep.Part part : parts) {
       Reversible.Copies known = copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
-      Reversible.Start[] start = new Reversible.Start[1];
-      DocumentEdit edit =
-          new DocumentEdit(
-              part.first(), (editor, now) -> start[0] = part.change().undo(editor, known));
-      List<DocumentEdit> checked = part.scope().schema().checked(List.of(edit));
-      edits.add(checked.get(0));
-      edits.add(recording.look(part.scope(), part.first(), () -> start[0]));
-      checks.addAll(checked.subList(1, checked.size()));
+      edits.add(part.scope().schema().track(validation, recording.undo(part, known)));
     }
-    if (next.isAllOrNone() && parts.size() > 1) { // as an edit, so that nothing comes in between
-      edits.add(
-          new DocumentEdit(parts.get(0).first(), (editor, now) -> requireWhole(parts, recording)));
-    }
-    edits.addAll(checks);
-    return edits;
+    return EditHooks.afterAll(
+        edits,
+        () -> {
+          if (next.isAllOrNone() && parts.size() > 1) {
+            requireWhole(parts, recording);
+          }
+          validation.validate();
+        });
   }
 
   private static void requireWhole(List<UndoStep.Part> parts, Recording recording) {

@@ -423,7 +423,7 @@ final class Writer {
       return CompletableFuture.completedFuture(List.of());
     }
     Replica replica = scope.engine().replica();
-    return noted(edits.size(), scope.schema().checked(edits), all -> write.apply(replica, all))
+    return noted(scope.schema().validated(edits), all -> write.apply(replica, all))
         .exceptionally(
             failure -> {
               throw translated(EngineLane.unwrapped(failure));
@@ -432,21 +432,19 @@ final class Writer {
 
   /** Writes edits, and returns the results of the first so many, which can be undone if wanted. */
   private <R> CompletionStage<List<R>> noted(
-      int count,
-      List<DocumentEdit> edits,
-      Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
+      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
     if (!scope.engine().undoManagers().follow(scope, uncommitted.isPresent())) {
-      return write.apply(edits).thenApply(done -> done.subList(0, count));
+      return write.apply(edits);
     }
     Recording recording = uncommitted.map(Uncommitted::recording).orElseGet(Recording::new);
     return write
-        .apply(recording.ofFirst(count, scope, edits))
+        .apply(recording.track(scope, edits))
         .thenApply(
             done -> {
               if (uncommitted.isEmpty()) {
                 recording.tell(false);
               }
-              return IntStream.range(0, count).mapToObj(i -> done.get(2 * i)).toList();
+              return done;
             });
   }
 

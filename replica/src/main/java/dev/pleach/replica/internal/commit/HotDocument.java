@@ -226,7 +226,22 @@ public final class HotDocument {
     if (!editor.isEmpty()) {
       end.accept(editor);
     }
+    if (edit instanceof DocumentEdit.EditWithHook hook) {
+      runHook(hook, merged.as(type).state());
+    }
     return made;
+  }
+
+  private static void runHook(DocumentEdit.EditWithHook hook, DocumentState state) {
+    Consumer<DocumentEditor> refuse =
+        written -> {
+          throw new IllegalStateException("the hook of an edit must not write");
+        };
+    DocumentEditor editor = DocumentEditor.on(state, refuse);
+    hook.afterApply(editor, state.snapshot());
+    if (!editor.isEmpty()) {
+      refuse.accept(editor);
+    }
   }
 
   /**
