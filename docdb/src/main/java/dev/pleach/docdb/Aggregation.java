@@ -65,8 +65,10 @@ public final class Aggregation {
   /** Opening a collection blocks, so repeated runs reuse the collections of the first run. */
   private <T> T readConsistently(Function<Stream<Document>, T> collector) {
     Map<String, Collection> opened = new HashMap<>();
-    return new FindSource(collection.scope, collection.uncommitted)
-        .whole(() -> collector.apply(stream(name -> opened.computeIfAbsent(name, collections))));
+    return collection
+        .access()
+        .readConsistently(
+            () -> collector.apply(stream(name -> opened.computeIfAbsent(name, collections))));
   }
 
   /** Runs it and returns the documents one by one; up to a group or sort, as they are found. */

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.Tasks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -28,12 +30,21 @@ final class BulkWrite {
   private static final int AT_ONCE_MAX = 256;
 
   private final Collection collection;
-  private final List<WriteModel> writes;
+  private final Writer writer;
+  private final Updates updates;
+  private final List<WriteOperation> writes;
   private final BulkWriteOptions options;
   private final Outcome outcome = new Outcome();
 
-  BulkWrite(Collection collection, List<WriteModel> writes, BulkWriteOptions options) {
+  BulkWrite(
+      Collection collection,
+      Writer writer,
+      Updates updates,
+      List<WriteOperation> writes,
+      BulkWriteOptions options) {
     this.collection = collection;
+    this.writer = writer;
+    this.updates = updates;
     this.writes = writes;
     this.options = options;
   }
@@ -102,15 +113,10 @@ final class BulkWrite {
   }
 
   /** Makes all writes in one transaction. */
-  static CompletionStage<BulkWriteResult> atomic(CollectionScope scope, List<WriteModel> writes) {
-    return scope
-        .engine()
-        .transactions()
-        .commit(
-            scope,
-            within -> new BulkWrite(within, writes, BulkWriteOptions.defaults()).run(),
-            BulkWrite::withCommits,
-            Transactions.TRIES_MAX)
+  static CompletionStage<BulkWriteResult> atomic(
+      DirectAccess access, Function<CollectionAccess, CompletionStage<BulkWriteResult>> writes) {
+    return access
+        .atomically(writes, BulkWrite::withCommits)
         .exceptionally(
             failure -> {
               RuntimeException cause = EngineLane.unwrapped(failure);
@@ -137,12 +143,7 @@ final class BulkWrite {
     for (int i = 0; i < runs.size(); i += width) {
       rounds.add(runs.subList(i, Math.min(runs.size(), i + width)));
     }
-    return collection
-        .scope
-        .engine()
-        .undoManagers()
-        .asOneStep(collection.scope, () -> Sequentially.run(rounds, this::makeAtOnce))
-        .thenApply(nothing -> outcome.result());
+    return Sequentially.run(rounds, this::makeAtOnce).thenApply(nothing -> outcome.result());
   }
 
   private List<Run> runs() {
@@ -162,8 +163,8 @@ final class BulkWrite {
   }
 
   private boolean goesOn(int from, int index, Set<Value> ids) {
-    WriteModel first = writes.get(from);
-    WriteModel next = writes.get(index);
+    WriteOperation first = writes.get(from);
+    WriteOperation next = writes.get(index);
     return first.inserted().isPresent()
         ? next.inserted().isPresent()
         : first.named().isPresent()
@@ -175,7 +176,7 @@ final class BulkWrite {
   }
 
   private CompletableFuture<Void> make(Run run) {
-    List<WriteModel> some = writes.subList(run.from(), run.to());
+    List<WriteOperation> some = writes.subList(run.from(), run.to());
     if (some.size() < 2 || hasEnded()) {
       return makeEach(run).toCompletableFuture();
     }
@@ -187,16 +188,17 @@ final class BulkWrite {
         .thenCompose(isMade -> isMade ? together : makeEach(run));
   }
 
-  private CompletionStage<Void> insert(int from, List<WriteModel> some) {
+  private CompletionStage<Void> insert(int from, List<WriteOperation> some) {
     return collection
         .insertManyAsync(some.stream().flatMap(write -> write.inserted().stream()).toList())
         .thenAccept(done -> outcome.add(from, done));
   }
 
-  private CompletionStage<Void> change(int from, List<WriteModel> some) {
-    List<WriteModel.Named> named = some.stream().flatMap(one -> one.named().stream()).toList();
-    return collection
-        .changeEach(() -> named.stream().map(one -> one.target().apply(collection)).toList())
+  private CompletionStage<Void> change(int from, List<WriteOperation> some) {
+    List<WriteOperation.Named> named = some.stream().flatMap(one -> one.named().stream()).toList();
+    return Tasks.start(
+            () ->
+                writer.changeEach(named.stream().map(one -> one.target().apply(updates)).toList()))
         .thenAccept(
             touched -> {
               for (int i = 0; i < named.size(); i++) {

@@ -375,7 +375,7 @@ final class Catalogue {
     return joined
         .opened(name)
         .orElseGet(() -> onLane(() -> ask(name)))
-        .thenApply(scope -> new Collection(scope, Optional.empty(), this::await));
+        .thenApply(scope -> new Collection(scope, scope.access(), this::await));
   }
 
   private Collection await(String name) {
@@ -448,7 +448,8 @@ final class Catalogue {
     if (isInList(name)) { // also for who may not write
       return CompletableFuture.completedFuture(null);
     }
-    return new Writer(listing())
+    return listing()
+        .writer(listing().access())
         .insertIfAbsent(Document.of(Document.ID, Value.of(name)))
         .thenAccept(done -> {});
   }
@@ -500,9 +501,10 @@ final class Catalogue {
 
   CompletionStage<Void> dropEverywhere(String name) {
     require(name);
-    Find entry = Find.in(listing(), Filter.eq(Document.ID, name));
-    return new Writer(listing())
-        .changeOne(entry, Writer.DELETION)
+
+    return listing()
+        .writer(listing().access())
+        .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, Writer.DELETION)
         .thenCompose(done -> onLane(joined::settled));
   }
 

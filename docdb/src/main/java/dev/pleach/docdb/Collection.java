@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import static dev.pleach.docdb.internal.lane.Tasks.start;
+
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
@@ -48,21 +50,18 @@ import java.util.stream.Stream;
  */
 public final class Collection {
   final CollectionScope scope;
-  final Optional<Uncommitted> uncommitted;
-  final Updates updates;
+  private final CollectionAccess access;
+  private final Updates updates;
   private final Writer writer;
 
   /** Returns the collections of the database, or of the transaction, by their names. */
   private final Function<String, Collection> others;
 
-  Collection(
-      CollectionScope scope,
-      Optional<Uncommitted> uncommitted,
-      Function<String, Collection> others) {
+  Collection(CollectionScope scope, CollectionAccess access, Function<String, Collection> others) {
     this.scope = scope;
-    this.uncommitted = uncommitted;
-    this.writer = new Writer(scope, uncommitted);
-    this.updates = new Updates(scope, writer);
+    this.access = access;
+    this.writer = scope.writer(access);
+    this.updates = new Updates(writer, scope.indexes(), scope.schema(), scope.engine().clock());
     this.others = others;
   }
 
@@ -136,7 +135,7 @@ public final class Collection {
   /** As {@link #updateOne(Filter, Update, UpdateOptions)}. */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(() -> updates.change(find(filter), update, options))
+    return start(() -> updates.change(filter, Sort.BY_ID, update, options))
         .thenApply(Writer.Touched::updated);
   }
 
@@ -172,7 +171,7 @@ public final class Collection {
         () -> {
           UpdateCall call = updates.call(filter, update, options);
           return writer
-              .changeAll(find(filter), call)
+              .changeAll(filter, call)
               .thenCompose(
                   result ->
                       result.matchedCount() > 0 || !options.isUpsert()
@@ -199,7 +198,7 @@ public final class Collection {
   /** As {@link #replaceOne(Filter, Document, UpdateOptions)}. */
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
-    return start(() -> updates.replace(find(filter), document, options))
+    return start(() -> updates.replace(filter, Sort.BY_ID, document, options))
         .thenApply(Writer.Touched::updated);
   }
 
@@ -208,7 +207,7 @@ public final class Collection {
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            start(() -> updates.change(find(filter).sort(sort), update, options))
+            start(() -> updates.change(filter, sort, update, options))
                 .thenApply(touched -> returned(touched, returned)));
   }
 
@@ -231,7 +230,7 @@ public final class Collection {
       Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            start(() -> updates.replace(find(filter).sort(sort), document, options))
+            start(() -> updates.replace(filter, sort, document, options))
                 .thenApply(touched -> returned(touched, returned)));
   }
 
@@ -275,7 +274,7 @@ public final class Collection {
 
   /** As {@link #deleteOne(Filter)}. */
   public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
-    return start(() -> writer.changeOne(find(filter), Writer.DELETION))
+    return start(() -> writer.changeOne(filter, Sort.BY_ID, Writer.DELETION))
         .thenApply(Writer.Touched::deleted);
   }
 
@@ -291,7 +290,7 @@ public final class Collection {
 
   /** As {@link #deleteMany(Filter)}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return start(() -> writer.changeAll(find(filter), Writer.DELETION))
+    return start(() -> writer.changeAll(filter, Writer.DELETION))
         .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
   }
 
@@ -299,7 +298,7 @@ public final class Collection {
   public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
     return write(
         () ->
-            start(() -> writer.changeOne(find(filter).sort(sort), Writer.DELETION))
+            start(() -> writer.changeOne(filter, sort, Writer.DELETION))
                 .thenApply(touched -> returned(touched, Returned.BEFORE)));
   }
 
@@ -340,10 +339,21 @@ public final class Collection {
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
     return start(
-        () ->
-            options.isAtomic() && uncommitted.isEmpty()
-                ? BulkWrite.atomic(scope, List.copyOf(writes))
-                : new BulkWrite(this, List.copyOf(writes), options).run());
+        () -> {
+          List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
+          return options.isAtomic() && !access.isTransactional()
+              ? BulkWrite.atomic(
+                  scope.access(),
+                  within ->
+                      new Collection(scope, within, others)
+                          .run(operations, BulkWriteOptions.defaults()))
+              : run(operations, options);
+        });
+  }
+
+  private CompletionStage<BulkWriteResult> run(
+      List<WriteOperation> operations, BulkWriteOptions options) {
+    return access.asOneUndoStep(new BulkWrite(this, writer, updates, operations, options)::run);
   }
 
   // ---------------------------------------------------------------- find
@@ -355,7 +365,7 @@ public final class Collection {
 
   /** Returns the query of the documents that match. */
   public Find find(Filter filter) {
-    return Find.in(new FindSource(scope, uncommitted), filter);
+    return Find.in(scope, access, filter);
   }
 
   /** As {@link #find(Filter)}, by the document form of a filter. */
@@ -375,7 +385,7 @@ public final class Collection {
 
   /** Returns the document with this {@code _id}, or empty. */
   public Optional<Document> findById(Object id) {
-    return new FindSource(scope, uncommitted).read(Values.at(Document.ID, id));
+    return access.read(Values.at(Document.ID, id));
   }
 
   /** Returns how many documents match. */
@@ -695,14 +705,14 @@ public final class Collection {
   // ---------------------------------------------------------------- below
 
   private Erasing erasing() {
-    if (uncommitted.isPresent()) {
+    if (access.isTransactional()) {
       throw new IllegalStateException("erasing cannot be taken back, so no transaction has it");
     }
     return new Erasing(scope);
   }
 
   private SavedDocuments saved() {
-    if (uncommitted.isPresent()) {
+    if (access.isTransactional()) {
       throw new IllegalStateException(
           "save and merge are about commits: call them outside a transaction");
     }
@@ -722,32 +732,29 @@ public final class Collection {
   /** A transaction relies on what its function is given. */
   private Optional<Document> returned(Writer.Touched touched, Returned returned) {
     Optional<Value> id = touched.before().or(touched::after).flatMap(Document::id);
-    uncommitted.ifPresent(own -> id.ifPresent(one -> own.seen(one, touched.before())));
+    id.ifPresent(one -> access.recordRead(one, touched.before()));
     return touched.pick(returned);
   }
 
-  /** Makes changes that share a commit; each is of another document. */
-  CompletionStage<List<Writer.Touched>> changeEach(Supplier<List<Writer.Target>> targets) {
-    return start(() -> writer.changeEach(targets.get()));
+  /** Returns this collection as a part of a transaction. */
+  Collection within(OpenTransaction transaction, Function<String, Collection> collections) {
+    return new Collection(scope, scope.access().within(transaction), collections);
+  }
+
+  CollectionAccess access() {
+    return access;
+  }
+
+  <T> ObjectWrites<T> objectWrites(Mapping<T> mapping) {
+    return new ObjectWrites<>(writer, scope.schema(), mapping);
   }
 
   <T> T write(Supplier<CompletionStage<T>> work) {
-    if (uncommitted.isEmpty()) {
-      scope.engine().transactions().requireOutside();
-    }
+    access.requireWritable();
     return await(work);
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {
     return scope.engine().lane().await(work);
-  }
-
-  /** Makes every failure one of the result, also those found before anything was begun. */
-  static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 }

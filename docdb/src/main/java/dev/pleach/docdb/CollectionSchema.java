@@ -192,15 +192,6 @@ final class CollectionSchema {
     return own.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
   }
 
-  /** Returns the change that replaces a document, but for what {@link #withUnknown} keeps. */
-  Writer.Change replacement(Document document) {
-    Writer.Change whole = Writer.replacement(document);
-    return version() == 0
-        ? whole
-        : (editor, now, seen) ->
-            Writer.uncheckedReplacement(withUnknown(seen, document)).apply(editor, now, seen);
-  }
-
   /** Returns a replacement with those fields that a schema with a version does not name. */
   Document withUnknown(Document old, Document replacement) {
     return version() == 0

@@ -42,6 +42,7 @@ final class CollectionScope {
   private final Indexes indexes;
   private final OrderedIds orderedIds = new OrderedIds();
   private final CollectionSchema schema;
+  private final DirectAccess access;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private volatile @Nullable CollectionView view;
   private volatile boolean closed;
@@ -56,6 +57,17 @@ final class CollectionScope {
     documents = new Documents(shown, engine, naming);
     indexes = new Indexes(this, shown);
     schema = new CollectionSchema(this, shown);
+    access =
+        new DirectAccess(
+            this, indexes, engine.replica(), engine.transactions(), engine.undoManagers());
+  }
+
+  DirectAccess access() {
+    return access;
+  }
+
+  Writer writer(CollectionAccess target) {
+    return new Writer(this, target, indexes, schema, engine.entropy());
   }
 
   String name() {

@@ -325,7 +325,9 @@ public final class Database {
    */
   public TransactionResult commit(Consumer<Transaction> function) {
     return new TransactionResult(
-        engine.transactions().commit(name -> collection(name).scope, function));
+        engine
+            .transactions()
+            .commit(open -> function.accept(new Transaction(open, this::collection))));
   }
 
   /**

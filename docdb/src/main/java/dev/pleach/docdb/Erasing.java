@@ -44,7 +44,7 @@ final class Erasing {
   }
 
   long erase(Filter filter) {
-    List<Value> ids = new ArrayList<>(Find.in(scope, filter).ids());
+    List<Value> ids = new ArrayList<>(scope.access().ids(scope.indexes().bound(filter)));
     ids.addAll(deleted(filter));
     return erase(ids);
   }
@@ -102,19 +102,22 @@ final class Erasing {
   }
 
   long forgetHistory(Filter filter) {
-    List<DocumentEdit> documents = Find.in(scope, filter).ids().stream().map(this::named).toList();
+    List<DocumentEdit> documents =
+        scope.access().ids(scope.indexes().bound(filter)).stream().map(this::named).toList();
     return lane.await(
         () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
   }
 
   /** The {@code _id} may stand in the history alone. */
   private DocumentEdit named(Value id) {
-    return new DocumentEdit(
-        scope.naming().first(id),
-        (editor, state) -> {
-          if (!state.get(ID_PATH).equals(Optional.of(id))) {
-            editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
-          }
-        });
+    return scope
+        .access()
+        .newEdit(
+            id,
+            (editor, state) -> {
+              if (!state.get(ID_PATH).equals(Optional.of(id))) {
+                editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
+              }
+            });
   }
 }

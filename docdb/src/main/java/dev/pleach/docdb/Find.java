@@ -4,7 +4,6 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -19,7 +18,8 @@ import java.util.stream.Stream;
  * {@link #count} see each transaction completely or not at all; a {@link #stream} may see a part.
  */
 public final class Find {
-  private final FindSource source;
+  private final CollectionScope scope;
+  private final CollectionAccess access;
   private final Filter filter;
   private final Sort sort;
   private final long skip;
@@ -27,8 +27,15 @@ public final class Find {
   private final Projection projection;
 
   private Find(
-      FindSource source, Filter filter, Sort sort, long skip, long limit, Projection projection) {
-    this.source = source;
+      CollectionScope scope,
+      CollectionAccess access,
+      Filter filter,
+      Sort sort,
+      long skip,
+      long limit,
+      Projection projection) {
+    this.scope = scope;
+    this.access = access;
     this.filter = filter;
     this.sort = sort;
     this.skip = skip;
@@ -36,14 +43,11 @@ public final class Find {
     this.projection = projection;
   }
 
-  static Find in(CollectionScope scope, Filter filter) {
-    return in(new FindSource(scope, Optional.empty()), filter);
-  }
-
-  static Find in(FindSource source, Filter filter) {
+  static Find in(CollectionScope scope, CollectionAccess access, Filter filter) {
     return new Find(
-        source,
-        source.scope().indexes().bound(filter),
+        scope,
+        access,
+        scope.indexes().bound(filter),
         Sort.BY_ID,
         0,
         Long.MAX_VALUE,
@@ -54,18 +58,18 @@ public final class Find {
    * Returns the query in an order; without one, documents come in the order of their {@code _id}.
    */
   public Find sort(Sort order) {
-    return new Find(source, filter, order, skip, limit, projection);
+    return new Find(scope, access, filter, order, skip, limit, projection);
   }
 
   /** Returns the query without its first so many documents. */
   public Find skip(long count) {
-    return new Find(source, filter, sort, requireCount("skip", count), limit, projection);
+    return new Find(scope, access, filter, sort, requireCount("skip", count), limit, projection);
   }
 
   /** Returns the query of at most so many documents; of all if it is 0, as in MongoDB. */
   public Find limit(long count) {
     long most = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
-    return new Find(source, filter, sort, skip, most, projection);
+    return new Find(scope, access, filter, sort, skip, most, projection);
   }
 
   /** Returns the query of these paths only; the {@code _id} comes with them. */
@@ -87,7 +91,7 @@ public final class Find {
   }
 
   private Find project(Projection parts) {
-    return new Find(source, filter, sort, skip, limit, parts);
+    return new Find(scope, access, filter, sort, skip, limit, parts);
   }
 
   private static long requireCount(String what, long count) {
@@ -115,24 +119,22 @@ public final class Find {
 
   /** Runs a query in isolation from transactions. A read of one document is always consistent. */
   private <T> T readConsistently(Supplier<T> query) {
-    return filter.requiredId().isPresent() ? query.get() : source.whole(query);
+    return filter.requiredId().isPresent() ? query.get() : access.readConsistently(query);
   }
 
   /** Runs it and returns the documents one by one; without a sort, as they are found. */
   public Stream<Document> stream() {
-    return source.read(matching(source::read)).map(projection::of);
+    return access.recordReads(matching()).map(projection::of);
   }
 
   /** Runs it and returns how many documents there are. */
   public long count() {
-    return source.whole(this::countOnce);
+    return access.readConsistently(this::countOnce);
   }
 
   private long countOnce() {
     boolean isWhole = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
-    return isWhole && source.uncommitted().isEmpty()
-        ? Query.count(source.scope(), filter)
-        : matching(source::read).count();
+    return isWhole ? access.count(filter) : matching().count();
   }
 
   /**
@@ -149,43 +151,31 @@ public final class Find {
    * @throws UnknownCollectionException if the collection was dropped
    */
   public Watch watch(ResultListener listener) {
-    if (source.uncommitted().isPresent()) {
+    if (access.isTransactional()) {
       throw new IllegalStateException(
           "a watch outlives a transaction: take its collection from the database");
     }
     return LiveResult.begin(
-        source.scope(),
+        scope,
         filter,
-        count -> new Find(source, filter, sort, 0, count, Projection.ALL).stream().toList(),
+        count -> new Find(scope, access, filter, sort, 0, count, Projection.ALL).stream().toList(),
         new ResultWindow(sort, skip, limit, projection),
         listener);
   }
 
-  Filter filter() {
-    return filter;
-  }
-
   /** Returns all that matches, whole, and without the memory that an order may take. */
   Stream<Document> inAnyOrder() {
-    return source.uncommitted().isEmpty() && filter.requiredId().isEmpty()
-        ? Query.in(source.scope(), filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder()
+    return filter.requiredId().isEmpty()
+        ? access.recordReads(access.findUnordered(filter))
         : stream();
   }
 
-  Optional<Value> firstId() {
-    return matching(source::get).findFirst().flatMap(Document::id);
-  }
-
-  List<Value> ids() {
-    return matching(source::get).flatMap(document -> document.id().stream()).toList();
-  }
-
-  private Stream<Document> matching(Function<Value, Optional<Document>> byId) {
+  private Stream<Document> matching() {
     Optional<Value> id = filter.requiredId();
     Stream<Document> found =
         id.isPresent()
-            ? byId.apply(id.get()).filter(filter::matches).stream()
-            : source.find(filter, sort, wanted());
+            ? access.read(id.get()).filter(filter::matches).stream()
+            : access.find(filter, sort, wanted());
     Stream<Document> rest = skip == 0 ? found : found.skip(skip);
     return limit == Long.MAX_VALUE
         ? rest
@@ -203,6 +193,6 @@ public final class Find {
 
   /** Returns how the query finds its documents: which index it uses, and whether it sorts. */
   public QueryPlan explain() {
-    return Query.in(source.scope(), filter, sort, wanted()).plan();
+    return Query.in(scope, scope.indexes(), filter, sort, wanted()).plan();
   }
 }

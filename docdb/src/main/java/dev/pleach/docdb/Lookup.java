@@ -55,7 +55,7 @@ record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as) imp
       this.isById = path.toString().equals(Document.ID);
       // Each query of a transaction looks through all that it has written.
       this.isIndexed =
-          collection.uncommitted.filter(Uncommitted::hasWritten).isEmpty()
+          !collection.access().hasUncommittedWrites()
               && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
     }
 

@@ -17,14 +17,14 @@ import java.util.concurrent.CompletionStage;
  * @param <T> the class
  */
 final class ObjectWrites<T> {
-  private final Collection documents;
-  private final Mapping<T> mapping;
   private final Writer writer;
+  private final CollectionSchema schema;
+  private final Mapping<T> mapping;
 
-  ObjectWrites(Collection documents, Mapping<T> mapping) {
-    this.documents = documents;
+  ObjectWrites(Writer writer, CollectionSchema schema, Mapping<T> mapping) {
+    this.writer = writer;
+    this.schema = schema;
     this.mapping = mapping;
-    this.writer = new Writer(documents.scope, documents.uncommitted);
   }
 
   CompletionStage<InsertManyResult> insert(List<T> objects) {
@@ -88,8 +88,7 @@ final class ObjectWrites<T> {
         id(given),
         (editor, now, stored) -> {
           Document known = mapping.known(stored).orElseGet(() -> ours(stored, given));
-          Document after =
-              mapping.isOfDocuments() ? documents.scope.schema().withUnknown(known, given) : given;
+          Document after = mapping.isOfDocuments() ? schema.withUnknown(known, given) : given;
           new Difference(known, after, sets, mapping.trees()).write(editor, now, stored, known);
         });
   }
@@ -112,7 +111,7 @@ final class ObjectWrites<T> {
 
   private CompletionStage<UpdateResult> change(Value id, Writer.Change change) {
     return writer
-        .changeOne(documents.find(Filter.eq(Document.ID, id)), change)
+        .changeOne(Filter.eq(Document.ID, id), Sort.BY_ID, change)
         .thenApply(Writer.Touched::updated);
   }
 

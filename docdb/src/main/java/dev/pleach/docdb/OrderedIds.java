@@ -35,7 +35,7 @@ final class OrderedIds {
 
   private static long greatest(CollectionScope scope) {
     Filter range = Filter.and(Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"));
-    return Query.in(scope, range, Sort.descending(Document.ID), 1)
+    return Query.in(scope, scope.indexes(), range, Sort.descending(Document.ID), 1)
         .run()
         .map(document -> ((Value.Text) document.id().orElseThrow()).value())
         .filter(OrderedIds::isOne)

@@ -67,6 +67,7 @@ public final class Pleach implements AutoCloseable {
     try {
       Replica replica = openReplica(tracker);
       EngineLane lane = new EngineLane(replica.scheduler(), tracker);
+      UndoManagers undoManagers = new UndoManagers();
       engine =
           new PleachParts(
               replica,
@@ -78,9 +79,9 @@ public final class Pleach implements AutoCloseable {
               options.rule(),
               keeper,
               openSets(replica, lane),
-              new UndoManagers(),
+              undoManagers,
               new DatabaseNames(replica, lane, options.store().states()),
-              new Transactions(replica, lane),
+              new Transactions(replica, lane, undoManagers),
               new Holdings(replica, scope -> {}));
       databases = new Databases(engine, options);
       neighbours = new Neighbours(engine.replica());

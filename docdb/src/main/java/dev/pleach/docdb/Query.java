@@ -55,9 +55,9 @@ final class Query {
    *
    * @param wanted how many documents are wanted at most, in the order of the sort
    */
-  static Query in(CollectionScope scope, Filter filter, Sort sort, long wanted) {
+  static Query in(CollectionScope scope, Indexes indexes, Filter filter, Sort sort, long wanted) {
     Map<FieldPath, List<List<KeyRange>>> ranges = filter.ranges();
-    List<AccessPath> ways = new ArrayList<>(scope.indexes().ways(ranges));
+    List<AccessPath> ways = new ArrayList<>(indexes.ways(ranges));
     ways.add(AccessPath.direct(scope.rows(), ranges));
     Optional<AccessPath> narrow =
         ways.stream().filter(AccessPath::isNarrow).max(Comparator.comparing(AccessPath::fixed));
@@ -71,19 +71,19 @@ final class Query {
                         .max(Comparator.comparing(AccessPath::fixed)))
             .or(() -> narrow)
             .orElse(ways.get(ways.size() - 1));
-    return new Query(filter, sort, wanted, best, byWords(scope, filter, best));
+    return new Query(filter, sort, wanted, best, byWords(scope, indexes, filter, best));
   }
 
   /** The text index is taken unless the way has few rows, and each word has many. */
-  private static Optional<ByWords> byWords(CollectionScope scope, Filter filter, AccessPath way) {
+  private static Optional<ByWords> byWords(
+      CollectionScope scope, Indexes indexes, Filter filter, AccessPath way) {
     List<WordSearch> searches = filter.wordSearches();
     if (searches.isEmpty()) {
       return Optional.empty();
     }
     List<WordSearch.Term> terms = searches.stream().flatMap(one -> one.wanted().stream()).toList();
     long rowsMax = way.isNarrow() && way.rowCount(FEW) < FEW ? FEW : Long.MAX_VALUE;
-    return scope
-        .indexes()
+    return indexes
         .words(searches.get(0).paths())
         .flatMap(
             words ->
@@ -126,11 +126,11 @@ final class Query {
   }
 
   /** Returns how many documents match; if all do, without reading them. */
-  static long count(CollectionScope scope, Filter filter) {
+  static long count(CollectionScope scope, Indexes indexes, Filter filter) {
     if (filter == Filter.all()) {
       return AccessPath.direct(scope.rows(), Map.of()).rowCount(Long.MAX_VALUE);
     }
-    return in(scope, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder().count();
+    return in(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder().count();
   }
 
   private static List<Document> first(

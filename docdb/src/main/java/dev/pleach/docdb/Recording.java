@@ -46,13 +46,6 @@ final class Recording {
     parts.clear();
   }
 
-  /** Makes it a step of the undo managers. */
-  void tell(boolean isTransaction) {
-    if (!parts.isEmpty()) {
-      parts.get(0).scope().engine().undoManagers().written(parts(), isTransaction);
-    }
-  }
-
   List<UndoStep.Part> parts() {
     return List.copyOf(parts);
   }

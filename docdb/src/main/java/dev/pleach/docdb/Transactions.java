@@ -28,30 +28,31 @@ final class Transactions {
 
   private final Replica replica;
   private final EngineLane lane;
+  private final UndoManagers undoManagers;
 
   private volatile @Nullable Thread runner;
 
   /** Complete when queries end that transactions have come between. */
   private final List<CompletableFuture<Void>> repeated = new CopyOnWriteArrayList<>();
 
-  Transactions(Replica replica, EngineLane lane) {
+  Transactions(Replica replica, EngineLane lane, UndoManagers undoManagers) {
     this.replica = replica;
     this.lane = lane;
+    this.undoManagers = undoManagers;
   }
 
-  List<Cid> commit(Function<String, CollectionScope> scopes, Consumer<Transaction> function) {
+  List<Cid> commit(Consumer<OpenTransaction> function) {
     lane.requireOutside();
     requireOutside();
-    return inTurn(scopes, function);
+    return inTurn(function);
   }
 
   /** Without turns some of many transactions on one document would lose every time. */
-  private synchronized List<Cid> inTurn(
-      Function<String, CollectionScope> scopes, Consumer<Transaction> function) {
+  private synchronized List<Cid> inTurn(Consumer<OpenTransaction> function) {
     runner = Thread.currentThread();
     try {
       for (int tries = 0; tries < TRIES_MAX; tries++) {
-        Transaction transaction = new Transaction(replica, scopes);
+        OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
           function.accept(transaction);
         } finally {
@@ -69,13 +70,12 @@ final class Transactions {
   }
 
   /** Commits what a call does in one collection; it takes no turn, since it waits for nobody. */
-  <T, R> CompletionStage<R> commit(
-      CollectionScope scope,
-      Function<Collection, CompletionStage<T>> call,
+  <T, R> CompletionStage<R> commitAsync(
+      Function<OpenTransaction, CompletionStage<T>> call,
       BiFunction<T, List<Cid>, R> result,
       int triesLeft) {
-    Transaction transaction = new Transaction(replica, name -> scope);
-    return call.apply(transaction.collection(scope))
+    OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
+    return call.apply(transaction)
         .thenCompose(
             done ->
                 afterQueries(transaction)
@@ -85,13 +85,13 @@ final class Transactions {
                             throw new TransactionConflictException();
                           }
                           return commits.isEmpty()
-                              ? commit(scope, call, result, triesLeft - 1)
+                              ? commitAsync(call, result, triesLeft - 1)
                               : CompletableFuture.completedFuture(
                                   result.apply(done, commits.orElseThrow()));
                         }));
   }
 
-  private CompletionStage<Optional<List<Cid>>> afterQueries(Transaction transaction) {
+  private CompletionStage<Optional<List<Cid>>> afterQueries(OpenTransaction transaction) {
     CompletionStage<Void> quiet = CompletableFuture.completedFuture(null);
     for (CompletableFuture<Void> query : repeated) {
       quiet = quiet.thenCompose(before -> query);

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.lane.Tasks;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +57,7 @@ public final class TypedCollection<T> {
   TypedCollection(Collection documents, Mapping<T> mapping) {
     this.documents = documents;
     this.mapping = mapping;
-    this.writes = new ObjectWrites<>(documents, mapping);
+    this.writes = documents.objectWrites(mapping);
   }
 
   /** Returns the same collection with documents as they are stored, for all that is not here. */
@@ -93,7 +94,7 @@ public final class TypedCollection<T> {
 
   /** As {@link #insertMany}. */
   public CompletionStage<InsertManyResult> insertManyAsync(List<T> objects) {
-    return Collection.start(() -> writes.insert(objects));
+    return Tasks.start(() -> writes.insert(objects));
   }
 
   // ---------------------------------------------------------------- find
@@ -163,7 +164,7 @@ public final class TypedCollection<T> {
 
   /** As {@link #updateOne(Object, Object)}; both objects are read before it returns. */
   public CompletionStage<UpdateResult> updateOneAsync(T seen, T changed) {
-    return Collection.start(() -> writes.update(seen, changed));
+    return Tasks.start(() -> writes.update(seen, changed));
   }
 
   /** Updates the first document that matches, a misfit too; the class does not check the result. */
@@ -196,7 +197,7 @@ public final class TypedCollection<T> {
 
   /** As {@link #replaceOne}. */
   public CompletionStage<UpdateResult> replaceOneAsync(T object) {
-    return Collection.start(() -> writes.replace(object));
+    return Tasks.start(() -> writes.replace(object));
   }
 
   // ---------------------------------------------------------------- delete
@@ -208,7 +209,7 @@ public final class TypedCollection<T> {
 
   /** As {@link #deleteById}. */
   public CompletionStage<DeleteResult> deleteByIdAsync(Object id) {
-    return Collection.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, stored(id))));
+    return Tasks.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, stored(id))));
   }
 
   /** Deletes every document that matches, misfits too, in one atomic commit. */

@@ -285,7 +285,7 @@ public final class UndoManager implements AutoCloseable {
   /** It takes no turn among transactions, since it waits for nobody. */
   private List<UndoStep.Part> commit(Next next) {
     List<UndoStep.Part> parts = next.parts();
-    Writer.requireFewEnough(parts.size(), 2); // each document is in memory twice
+    CommitLimit.requireFewEnough(parts.size(), 2); // each document is in memory twice
     for (int tries = 0; tries < Transactions.TRIES_MAX; tries++) {
       Recording recording = new Recording();
       List<DocumentEdit> edits = edits(next, recording);

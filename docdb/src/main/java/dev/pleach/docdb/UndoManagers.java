@@ -29,7 +29,9 @@ final class UndoManagers {
 
   /** Tells of one commit, which is durable. */
   void written(List<UndoStep.Part> parts, boolean isTransaction) {
-    open.forEach(manager -> manager.written(parts, isTransaction));
+    if (!parts.isEmpty()) {
+      open.forEach(manager -> manager.written(parts, isTransaction));
+    }
   }
 
   /** Makes one step of the commits of a call. */

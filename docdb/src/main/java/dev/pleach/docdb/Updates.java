@@ -1,37 +1,45 @@
 package dev.pleach.docdb;
 
+import dev.pleach.port.WallClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Changes the first document that matches, or inserts one where that is asked for. */
 final class Updates {
-  private final CollectionScope scope;
   private final Writer writer;
+  private final Indexes indexes;
+  private final CollectionSchema schema;
+  private final WallClock clock;
 
-  Updates(CollectionScope scope, Writer writer) {
-    this.scope = scope;
+  Updates(Writer writer, Indexes indexes, CollectionSchema schema, WallClock clock) {
     this.writer = writer;
+    this.indexes = indexes;
+    this.schema = schema;
+    this.clock = clock;
   }
 
   UpdateCall call(Filter filter, Update update, UpdateOptions options) {
-    return new UpdateCall(update, filter, options, scope.engine().clock());
+    return new UpdateCall(update, filter, options, clock);
   }
 
-  CompletionStage<Writer.Touched> change(Find find, Update update, UpdateOptions options) {
-    UpdateCall call = call(find.filter(), update, options);
-    return orElse(writer.changeOne(find, call), options, () -> upsert(find.filter(), call));
+  CompletionStage<Writer.Touched> change(
+      Filter unbound, Sort sort, Update update, UpdateOptions options) {
+    Filter filter = indexes.bound(unbound);
+    UpdateCall call = call(filter, update, options);
+    return orElse(writer.changeOne(filter, sort, call), options, () -> upsert(filter, call));
   }
 
   CompletionStage<Writer.Touched> upsert(Filter filter, UpdateCall call) {
     return writer.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
   }
 
-  CompletionStage<Writer.Touched> replace(Find find, Document document, UpdateOptions options) {
-    Filter filter = find.filter();
-    Writer.Change replacement = scope.schema().replacement(document);
+  CompletionStage<Writer.Touched> replace(
+      Filter unbound, Sort sort, Document document, UpdateOptions options) {
+    Filter filter = indexes.bound(unbound);
+    Writer.Change replacement = replacement(document);
     return orElse(
-        writer.changeOne(find, replacement),
+        writer.changeOne(filter, sort, replacement),
         options,
         () ->
             writer.upsert(
@@ -47,5 +55,18 @@ final class Updates {
             touched.isMatched() || !options.isUpsert()
                 ? CompletableFuture.completedFuture(touched)
                 : upsert.get());
+  }
+
+  /**
+   * Returns the change that replaces a document, but for what {@link CollectionSchema#withUnknown}
+   * keeps.
+   */
+  Writer.Change replacement(Document document) {
+    Writer.Change whole = Writer.replacement(document);
+    return schema.version() == 0
+        ? whole
+        : (editor, now, seen) ->
+            Writer.uncheckedReplacement(schema.withUnknown(seen, document))
+                .apply(editor, now, seen);
   }
 }

@@ -1,28 +1,17 @@
 package dev.pleach.docdb;
 
-import dev.pleach.dag.Value;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** One of the writes of {@link Collection#bulkWrite}. An immutable value. */
 public final class WriteModel {
-  /** Makes a write and adds what it did to the outcome of all. */
-  interface Step {
-    CompletionStage<Void> on(Collection collection, BulkWrite.Outcome outcome, int index);
-  }
 
-  /** A write of the one document whose {@code _id} it names; such ones can share a commit. */
-  record Named(Value id, Function<Collection, Writer.Target> target, boolean isDeletion) {}
+  private final WriteOperation operation;
 
-  private final Step step;
-  private final Optional<Document> inserted;
-  private final Optional<Named> named;
-
-  private WriteModel(Step step, Optional<Document> inserted, Optional<Named> named) {
-    this.step = step;
-    this.inserted = inserted;
-    this.named = named;
+  private WriteModel(
+      WriteOperation.Step step, Optional<Document> inserted, Optional<WriteOperation.Named> named) {
+    this.operation = new WriteOperation(step, inserted, named);
   }
 
   /** As {@link Collection#insertOne}. */
@@ -47,7 +36,7 @@ public final class WriteModel {
         collection -> collection.updateOneAsync(which, what, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, collection -> collection.updates.call(which, what, options), false));
+            : named(which, updates -> updates.call(which, what, options), false));
   }
 
   /** As {@link Collection#updateMany(Filter, Update)}. */
@@ -74,7 +63,7 @@ public final class WriteModel {
         collection -> collection.replaceOneAsync(which, document, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, collection -> collection.scope.schema().replacement(document), false));
+            : named(which, updates -> updates.replacement(document), false));
   }
 
   /** As {@link Collection#deleteOne(Filter)}. */
@@ -82,7 +71,7 @@ public final class WriteModel {
     Filter which = Filter.of(filter);
     return delete(
         collection -> collection.deleteOneAsync(which),
-        named(which, collection -> Writer.DELETION, true));
+        named(which, updates -> Writer.DELETION, true));
   }
 
   /** As {@link Collection#deleteMany(Filter)}. */
@@ -91,20 +80,21 @@ public final class WriteModel {
     return delete(collection -> collection.deleteManyAsync(which), Optional.empty());
   }
 
-  private static Optional<Named> named(
-      Filter filter, Function<Collection, Writer.Change> change, boolean isDeletion) {
+  private static Optional<WriteOperation.Named> named(
+      Filter filter, Function<Updates, Writer.Change> change, boolean isDeletion) {
     return filter
         .requiredId()
         .map(
             id ->
-                new Named(
+                new WriteOperation.Named(
                     id,
-                    collection -> new Writer.Target(id, filter, change.apply(collection)),
+                    updates -> new Writer.Target(id, filter, change.apply(updates)),
                     isDeletion));
   }
 
   private static WriteModel update(
-      Function<Collection, CompletionStage<UpdateResult>> call, Optional<Named> named) {
+      Function<Collection, CompletionStage<UpdateResult>> call,
+      Optional<WriteOperation.Named> named) {
     return new WriteModel(
         (collection, outcome, index) ->
             call.apply(collection).thenAccept(done -> outcome.add(index, done)),
@@ -113,23 +103,15 @@ public final class WriteModel {
   }
 
   private static WriteModel delete(
-      Function<Collection, CompletionStage<DeleteResult>> call, Optional<Named> named) {
+      Function<Collection, CompletionStage<DeleteResult>> call,
+      Optional<WriteOperation.Named> named) {
     return new WriteModel(
         (collection, outcome, index) -> call.apply(collection).thenAccept(outcome::add),
         Optional.empty(),
         named);
   }
 
-  Step step() {
-    return step;
-  }
-
-  /** Returns the document, if this inserts one. */
-  Optional<Document> inserted() {
-    return inserted;
-  }
-
-  Optional<Named> named() {
-    return named;
+  WriteOperation operation() {
+    return operation;
   }
 }

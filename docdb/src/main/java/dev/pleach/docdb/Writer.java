@@ -13,9 +13,9 @@ import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.port.Entropy;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
-import dev.pleach.replica.Replica;
 import dev.pleach.replica.UnknownScopeException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -37,16 +36,22 @@ import java.util.stream.IntStream;
  */
 final class Writer {
   private final CollectionScope scope;
-  private final Optional<Uncommitted> uncommitted;
+  private final CollectionAccess access;
+  private final Indexes indexes;
+  private final CollectionSchema schema;
+  private final Entropy entropy;
 
-  Writer(CollectionScope scope) {
-    this(scope, Optional.empty());
-  }
-
-  /** A writer whose edits are those of a transaction, if there is one. */
-  Writer(CollectionScope scope, Optional<Uncommitted> uncommitted) {
+  Writer(
+      CollectionScope scope,
+      CollectionAccess access,
+      Indexes indexes,
+      CollectionSchema schema,
+      Entropy entropy) {
     this.scope = scope;
-    this.uncommitted = uncommitted;
+    this.access = access;
+    this.indexes = indexes;
+    this.schema = schema;
+    this.entropy = entropy;
   }
 
   /** The outcome of one edit. For the lane. */
@@ -115,7 +120,7 @@ final class Writer {
       parts.add(insertion(id, full, writing), bytes);
     }
     scope.requireOpen(); // throws once the collection is dropped
-    if (parts.all().size() > 1 && uncommitted.isEmpty()) {
+    if (parts.all().size() > 1 && !access.isTransactional()) {
       requireInsertable(ids, documents);
     }
     List<Cid> commits = new ArrayList<>();
@@ -130,7 +135,7 @@ final class Writer {
       if (scope.get(id).isPresent()) {
         throw new DuplicateIdException(scope.name(), id);
       }
-      scope.schema().require(documents.get(i).with(Document.ID, id));
+      schema.require(documents.get(i).with(Document.ID, id));
     }
   }
 
@@ -150,13 +155,12 @@ final class Writer {
 
   /** Dates and the like are maps, but one value each: two written concurrently are never mixed. */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
-    return new DocumentEdit(
-        uncommitted.map(own -> own.name(id)).orElseGet(() -> scope.naming().first(id)),
-        (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
+    return access.newEdit(
+        id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
   }
 
   private Value newId() {
-    return Ids.generate(scope.engine().entropy());
+    return Ids.generate(entropy);
   }
 
   private DocumentEdit insertion(Value id, Document document, Change writing) {
@@ -175,18 +179,18 @@ final class Writer {
   }
 
   /** Changes the first document that matches, in the order of the sort. */
-  CompletionStage<Touched> changeOne(Find find, Change change) {
-    Optional<Value> id = find.limit(1).firstId();
+  CompletionStage<Touched> changeOne(Filter filter, Sort sort, Change change) {
+    Optional<Value> id = access.firstId(indexes.bound(filter), sort);
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(Touched.NOTHING);
     }
     Outcome outcome = new Outcome(true);
-    return commit(List.of(edit(id.get(), find.filter(), change, outcome)))
+    return commit(List.of(edit(id.get(), filter, change, outcome)))
         .thenCompose(
             done ->
                 outcome.matched
                     ? CompletableFuture.completedFuture(touched(id.get(), outcome, done.get(0)))
-                    : changeOne(find, change)); // it ceased to match meanwhile: look again
+                    : changeOne(filter, sort, change)); // it ceased to match meanwhile: look again
   }
 
   private static Touched touched(Value id, Outcome outcome, EditResult done) {
@@ -196,34 +200,16 @@ final class Writer {
         true, outcome.modified, Optional.empty(), outcome.before, after, done.commits());
   }
 
-  /**
-   * Documents that one commit may change: each takes up to 7 KB until all are written, beside what
-   * a process needs for the rest, and one that runs out of memory ends.
-   */
-  private static final long CHANGED_MAX =
-      Math.max(1_000, (Runtime.getRuntime().maxMemory() - (36 << 20)) / 7_168);
-
-  static void requireFewEnough(long count, int copies) {
-    if (count * copies > CHANGED_MAX) {
-      throw new IllegalStateException(
-          "this would change "
-              + count
-              + " documents in one commit, and the memory of this process is enough for "
-              + CHANGED_MAX / copies
-              + ": change them in parts, such as by ranges of _id, or give the JVM more (-Xmx)");
-    }
-  }
-
   /** Changes every document that matches, in one atomic batch. */
-  CompletionStage<UpdateResult> changeAll(Find find, Change change) {
+  CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
-    List<Value> ids = find.ids();
-    requireFewEnough(ids.size(), 1);
+    List<Value> ids = access.ids(indexes.bound(filter));
+    CommitLimit.requireFewEnough(ids.size(), 1);
     for (Value id : ids) {
       Outcome outcome = new Outcome(false);
       outcomes.add(outcome);
-      edits.add(edit(id, find.filter(), change, outcome));
+      edits.add(edit(id, filter, change, outcome));
     }
     return commitMany(edits)
         .thenApply(
@@ -259,7 +245,7 @@ final class Writer {
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
-    Target target = new Target(id, scope.indexes().bound(filter), change);
+    Target target = new Target(id, indexes.bound(filter), change);
     return editOf(id, (editor, now) -> changeIfMatched(editor, now, target, outcome));
   }
 
@@ -377,7 +363,7 @@ final class Writer {
             (editor, now) -> {
               if (now.exists()) {
                 changeIfMatched(
-                    editor, now, new Target(id, scope.indexes().bound(filter), change), outcome);
+                    editor, now, new Target(id, indexes.bound(filter), change), outcome);
                 if (!outcome.matched) {
                   throw new DuplicateIdException(scope.name(), id);
                 }
@@ -401,50 +387,25 @@ final class Writer {
   }
 
   private CompletionStage<List<EditResult>> commit(List<DocumentEdit> edits) {
-    return commit(
-        edits,
-        (replica, all) -> uncommitted.map(own -> own.edit(all)).orElseGet(() -> replica.edit(all)));
+    return commit(edits, access::edit);
   }
 
-  /** Tells no more than the commits: the documents need not stay in memory. */
   private CompletionStage<List<Cid>> commitMany(List<DocumentEdit> edits) {
-    if (uncommitted.isPresent()) {
-      return commit(edits).thenApply(done -> List.of());
-    }
-    return commit(edits, Replica::editMany)
-        .thenApply(done -> done.stream().flatMap(List::stream).toList());
+    return commit(edits, access::editMany);
   }
 
   private <R> CompletionStage<List<R>> commit(
-      List<DocumentEdit> edits,
-      BiFunction<Replica, List<DocumentEdit>, CompletionStage<List<R>>> write) {
+      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
     scope.requireOpen(); // throws once the collection is dropped
     if (edits.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    Replica replica = scope.engine().replica();
-    return noted(scope.schema().validated(edits), all -> write.apply(replica, all))
+
+    return write
+        .apply(schema.validated(edits))
         .exceptionally(
             failure -> {
               throw translated(EngineLane.unwrapped(failure));
-            });
-  }
-
-  /** Writes edits, and returns the results of the first so many, which can be undone if wanted. */
-  private <R> CompletionStage<List<R>> noted(
-      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
-    if (!scope.engine().undoManagers().follow(scope, uncommitted.isPresent())) {
-      return write.apply(edits);
-    }
-    Recording recording = uncommitted.map(Uncommitted::recording).orElseGet(Recording::new);
-    return write
-        .apply(recording.track(scope, edits))
-        .thenApply(
-            done -> {
-              if (uncommitted.isEmpty()) {
-                recording.tell(false);
-              }
-              return done;
             });
   }
 

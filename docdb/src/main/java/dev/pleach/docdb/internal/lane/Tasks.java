@@ -1,6 +1,9 @@
 package dev.pleach.docdb.internal.lane;
 
 import dev.pleach.port.Scheduler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,5 +29,14 @@ public final class Tasks {
 
   private static void log(Throwable failure) {
     LOG.error("a task failed", failure);
+  }
+
+  /** Starts asynchronous work, and returns an exception of the start as a failed stage. */
+  public static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
+    try {
+      return work.get();
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.replica.DocumentEdit;
@@ -12,13 +13,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What a transaction has read of one collection, and written into it. For any thread. */
-final class Uncommitted {
-  private final Transaction transaction;
+/** Overlays a collection with the writes of a transaction, and tracks the reads. Thread-safe. */
+final class TransactionalAccess implements CollectionAccess {
+  private final OpenTransaction transaction;
+  private final CollectionAccess committed;
   private final CollectionScope scope;
+  private final UndoManagers undoManagers;
+
   private final Map<DocumentName, Value> ids = new ConcurrentHashMap<>();
 
   /** What the transaction leaves of documents. */
@@ -32,28 +36,39 @@ final class Uncommitted {
 
   private volatile boolean hasSeenTwo;
 
-  Uncommitted(Transaction transaction, CollectionScope scope) {
+  TransactionalAccess(
+      OpenTransaction transaction,
+      CollectionAccess committed,
+      CollectionScope scope,
+      UndoManagers undoManagers) {
     this.transaction = transaction;
+    this.committed = committed;
     this.scope = scope;
+    this.undoManagers = undoManagers;
   }
 
-  /** Returns a document as the transaction has it. */
-  Optional<Document> get(Value id) {
+  @Override
+  public boolean isTransactional() {
+    return true;
+  }
+
+  @Override
+  public Optional<Document> get(Value id) {
     transaction.requireOpen();
     Optional<Document> own = written.get(id);
-    return own != null ? own : scope.get(id);
+    return own != null ? own : committed.get(id);
   }
 
-  /**
-   * Returns what matches, in the order of a sort.
-   *
-   * @param stored runs the query in the store, for so many documents more than are wanted
-   */
-  Stream<Document> find(Filter filter, Sort sort, IntFunction<Stream<Document>> stored) {
+  @Override
+  public Stream<Document> find(Filter filter, Sort sort, long wanted) {
     transaction.requireOpen();
     Map<Value, Optional<Document>> own = new HashMap<>(written);
+    // Each written document may replace one of the committed documents.
+    long limit = Find.saturatedAdd(wanted, own.size());
+    Stream<Document> found = committed.find(filter, sort, limit);
     Stream<Document> others =
-        stored.apply(own.size()).filter(one -> !own.containsKey(one.id().orElseThrow()));
+        (limit > Integer.MAX_VALUE ? found : found.limit(limit))
+            .filter(one -> !own.containsKey(one.id().orElseThrow()));
     return own.isEmpty()
         ? others
         : Stream.concat(
@@ -61,29 +76,61 @@ final class Uncommitted {
             .sorted(sort.comparator());
   }
 
-  boolean hasWritten() {
+  @Override
+  public Stream<Document> findUnordered(Filter filter) {
+    return find(filter, Sort.BY_ID, Long.MAX_VALUE);
+  }
+
+  @Override
+  public long count(Filter filter) {
+    return find(filter, Sort.BY_ID, Long.MAX_VALUE).count();
+  }
+
+  /** Runs the query once, because the commit validates the documents that were read. */
+  @Override
+  public <T> T readConsistently(Supplier<T> query) {
+    return query.get();
+  }
+
+  @Override
+  public boolean hasUncommittedWrites() {
     return !written.isEmpty();
   }
 
-  /** The function is given what {@link #get} or {@link #find} have returned of a document. */
-  void seen(Value id, Optional<Document> shown) {
+  @Override
+  public void recordRead(Value id, Optional<Document> shown) {
     Optional<Document> stored = written.containsKey(id) ? before.getOrDefault(id, shown) : shown;
     Optional<Document> first = relied.putIfAbsent(id, stored);
     hasSeenTwo = hasSeenTwo || (first != null && !first.equals(stored));
   }
 
-  Recording recording() {
-    return transaction.recording();
+  @Override
+  public Stream<Document> recordReads(Stream<Document> documents) {
+    return documents.peek(one -> recordRead(one.id().orElseThrow(), Optional.of(one)));
   }
 
-  /** Returns the name for the edits of a document. */
-  DocumentName name(Value id) {
-    DocumentName name = scope.naming().first(id);
-    ids.put(name, id);
-    return name;
+  @Override
+  public void requireWritable() {}
+
+  @Override
+  public DocumentEdit newEdit(Value id, DocumentEdit.Edit edit) {
+    DocumentEdit named = committed.newEdit(id, edit);
+    ids.put(named.name(), id);
+    return named;
   }
 
-  CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
+  @Override
+  public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
+    return edit(edits).thenApply(results -> List.of());
+  }
+
+  @Override
+  public <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call) {
+    return committed.asOneUndoStep(call);
+  }
+
+  @Override
+  public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
     List<Value> edited =
         edits.stream().map(one -> Objects.requireNonNull(ids.get(one.name()))).toList();
     int known = before.size();
@@ -93,7 +140,7 @@ final class Uncommitted {
       }
     }
     return transaction.edit(
-        edits,
+        undoManagers.follow(scope, true) ? transaction.recording().track(scope, edits) : edits,
         before.size() - known,
         results -> {
           for (int i = 0; i < edited.size(); i++) {
