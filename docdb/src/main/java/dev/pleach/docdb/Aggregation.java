@@ -130,7 +130,7 @@ public final class Aggregation {
   private Step prepared(int at) {
     Step step = steps.get(at);
     if (step instanceof Step.Match match) {
-      return new Step.Match(collection.scope.indexes().bound(match.filter()));
+      return new Step.Match(collection.local().indexes().bound(match.filter()));
     }
     return step instanceof Step.Sorting own
         ? new Step.Sorting(own.sort(), wantedFrom(at + 1))

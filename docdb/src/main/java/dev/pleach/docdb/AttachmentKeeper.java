@@ -6,9 +6,11 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.ViewFunction;
 import java.io.IOException;
@@ -42,6 +44,9 @@ final class AttachmentKeeper implements AutoCloseable {
 
   private static final long LONGEST_WAIT_MILLIS = 16 * FIRST_WAIT_MILLIS;
 
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Attachments attachments;
   private final Scheduler worker;
   private volatile boolean isClosed;
 
@@ -57,22 +62,29 @@ final class AttachmentKeeper implements AutoCloseable {
   private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
 
   /** Makes one that brings nothing here while there is no room. */
-  AttachmentKeeper(Scheduler worker, BooleanSupplier hasRoom) {
+  AttachmentKeeper(
+      Replica replica,
+      EngineLane lane,
+      Attachments attachments,
+      Scheduler worker,
+      BooleanSupplier hasRoom) {
+    this.replica = replica;
+    this.lane = lane;
+    this.attachments = attachments;
     this.worker = worker;
     this.hasRoom = hasRoom;
   }
 
   /** Looks after a collection that was joined, from now on. */
-  void follow(CollectionScope scope) {
+  void follow(CollectionScope scope, Holdings holdings) {
     Shown shown = new Shown(scope.naming());
-    PleachParts engine = scope.engine();
-    Holdings holdings = engine.holdings();
+
     holdings
         .during(
             holdings
-                .subscribe(scope.id(), change -> changed(engine, shown, change))
+                .subscribe(scope.id(), change -> changed(holdings, shown, change))
                 .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
-                .thenAcceptAsync(view -> wantAll(engine, view), worker::run))
+                .thenAcceptAsync(view -> wantAll(holdings, view), worker::run))
         .exceptionally(
             failure -> {
               boolean isGone = failure.getCause() instanceof UnknownScopeException;
@@ -84,8 +96,8 @@ final class AttachmentKeeper implements AutoCloseable {
   }
 
   /** Deletes what this has written down of a collection. */
-  static CompletionStage<Void> forget(CollectionScope scope) {
-    return scope.engine().replica().dropView(scope.id(), VIEW);
+  static CompletionStage<Void> forget(CollectionScope scope, Replica replica) {
+    return replica.dropView(scope.id(), VIEW);
   }
 
   /** The attachments that documents show: the name of the topmost chunk, and the value. */
@@ -107,21 +119,21 @@ final class AttachmentKeeper implements AutoCloseable {
     }
   }
 
-  private void wantAll(PleachParts engine, CollectionView view) {
+  private void wantAll(Holdings holdings, CollectionView view) {
     view.scan(
         new byte[0],
         row -> {
           Attachment.of(DagCbor.decode(row.value(), IndexRow.VALUE_BYTES_MAX).orThrow())
-              .ifPresent(one -> want(engine, row.document(), one));
+              .ifPresent(one -> want(holdings, row.document(), one));
           return true;
         });
   }
 
-  private void changed(PleachParts engine, Shown shown, DocumentChange change) {
+  private void changed(Holdings holdings, Shown shown, DocumentChange change) {
     DocumentId document = change.document();
-    Supplier<List<Block>> history = () -> engine.replica().historyOnLane(document);
+    Supplier<List<Block>> history = () -> replica.historyOnLane(document);
     named(change.after(), () -> shown.find(document, change.after(), history))
-        .forEach(one -> want(engine, document, one));
+        .forEach(one -> want(holdings, document, one));
   }
 
   /** Most documents name none, and it takes longer to find out whether one is shown. */
@@ -142,13 +154,13 @@ final class AttachmentKeeper implements AutoCloseable {
     }
   }
 
-  private void want(PleachParts engine, DocumentId document, Attachment attachment) {
+  private void want(Holdings holdings, DocumentId document, Attachment attachment) {
     Missing first = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
     first.documents().add(document);
     Missing known = missing.putIfAbsent(attachment.chunk(), first);
-    var unused = engine.holdings().during((known == null ? first : known).over());
+    var unused = holdings.during((known == null ? first : known).over());
     if (known == null) {
-      fetchAfter(0, engine, attachment, FIRST_WAIT_MILLIS);
+      fetchAfter(0, attachment, FIRST_WAIT_MILLIS);
     } else {
       known.documents().add(document);
     }
@@ -160,11 +172,11 @@ final class AttachmentKeeper implements AutoCloseable {
   }
 
   /** What was erased meanwhile, by itself or with its documents, must not come back. */
-  private boolean isWanted(PleachParts engine, Attachment attachment) {
-    return !new Attachments(engine).isErased(attachment)
+  private boolean isWanted(Attachment attachment) {
+    return !attachments.isErased(attachment)
         && Optional.ofNullable(missing.get(attachment.chunk())).stream()
             .flatMap(one -> one.documents().stream())
-            .anyMatch(one -> !engine.lane().await(() -> engine.replica().heads(one)).isEmpty());
+            .anyMatch(one -> !lane.await(() -> replica.heads(one)).isEmpty());
   }
 
   /**
@@ -172,29 +184,28 @@ final class AttachmentKeeper implements AutoCloseable {
    *
    * @param thenMillis the delay after which it is tried again, if nobody has it
    */
-  private synchronized void fetchAfter(
-      long millis, PleachParts engine, Attachment attachment, long thenMillis) {
+  private synchronized void fetchAfter(long millis, Attachment attachment, long thenMillis) {
     if (!isClosed) {
       scheduled.put(
           attachment.chunk(),
-          worker.runAfter(Duration.ofMillis(millis), () -> fetch(engine, attachment, thenMillis)));
+          worker.runAfter(Duration.ofMillis(millis), () -> fetch(attachment, thenMillis)));
     }
   }
 
-  private void fetch(PleachParts engine, Attachment attachment, long waitMillis) {
+  private void fetch(Attachment attachment, long waitMillis) {
     synchronized (this) {
       scheduled.remove(attachment.chunk());
     }
     try {
-      Attachments attachments = new Attachments(engine);
-      if (!attachments.isHere(attachment) && isWanted(engine, attachment)) {
+
+      if (!attachments.isHere(attachment) && isWanted(attachment)) {
         attachments.fetchAhead(attachment, hasRoom);
       }
       wantNoMore(attachment);
     } catch (IOException e) {
       LOG.debug("an attachment is fetched later: {}", e.getMessage());
       long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
-      fetchAfter(waitMillis, engine, attachment, next);
+      fetchAfter(waitMillis, attachment, next);
     } catch (RuntimeException e) {
       wantNoMore(attachment);
       if (!isClosed) {

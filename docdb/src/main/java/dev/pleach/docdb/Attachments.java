@@ -4,8 +4,12 @@ import dev.pleach.docdb.internal.attachment.AttachmentFetch;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
 import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkHold.Purpose;
+import dev.pleach.replica.ChunkSets;
+import dev.pleach.replica.Replica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLConnection;
@@ -43,10 +47,16 @@ public final class Attachments {
 
   private static final int MEGABYTE = 1 << 20;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final ChunkSets sets;
+  private final Entropy entropy;
 
-  Attachments(PleachParts engine) {
-    this.engine = engine;
+  Attachments(Replica replica, EngineLane lane, ChunkSets sets, Entropy entropy) {
+    this.replica = replica;
+    this.lane = lane;
+    this.sets = sets;
+    this.entropy = entropy;
   }
 
   /**
@@ -58,7 +68,7 @@ public final class Attachments {
    * @throws dev.pleach.port.StoreException if it cannot be kept; nothing is acknowledged then
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
-    engine.lane().requireOutside();
+    lane.requireOutside();
     String type = Values.requireText(mediaType);
     return new Attachment(writer().write(data, LENGTH_MAX), type);
   }
@@ -74,9 +84,8 @@ public final class Attachments {
 
   private AttachmentWriter writer() {
     byte[] key = new byte[32];
-    engine.entropy().fill(key);
-    return new AttachmentWriter(
-        engine.lane(), engine.sets().hold(StoredBytes.id(key), Purpose.PUT), key);
+    entropy.fill(key);
+    return new AttachmentWriter(lane, sets.hold(StoredBytes.id(key), Purpose.PUT), key);
   }
 
   /** As {@link #put(InputStream, String)}, of a file; its name says what it is. */
@@ -100,7 +109,7 @@ public final class Attachments {
    * if none is connected. What was read until then stays, so the next attempt goes on from there.
    */
   public InputStream open(Attachment attachment) {
-    engine.lane().requireOutside();
+    lane.requireOutside();
     return isErased(attachment)
         ? new InputStream() {
           @Override
@@ -112,11 +121,11 @@ public final class Attachments {
   }
 
   private ChunkHold hold(Attachment attachment, Purpose purpose) {
-    return engine.sets().hold(StoredBytes.id(attachment.stored().key()), purpose);
+    return sets.hold(StoredBytes.id(attachment.stored().key()), purpose);
   }
 
   boolean isErased(Attachment attachment) {
-    return engine.sets().isErased(StoredBytes.id(attachment.stored().key()));
+    return sets.isErased(StoredBytes.id(attachment.stored().key()));
   }
 
   private static IOException erased(Attachment attachment) {
@@ -132,7 +141,7 @@ public final class Attachments {
    *     call goes on there
    */
   public void erase(Attachment attachment) {
-    engine.lane().await(() -> engine.sets().erase(attachment.stored().set()));
+    lane.await(() -> sets.erase(attachment.stored().set()));
   }
 
   /**
@@ -140,13 +149,13 @@ public final class Attachments {
    * first; for whoever compacts the store in a way of their own. Others work meanwhile.
    */
   public CompletionStage<Void> collectAsync() {
-    return engine.sets().collect();
+    return sets.collect();
   }
 
   private InputStream stream(Attachment attachment, Purpose purpose, boolean isForKeeping) {
     return new AttachmentStream(
-        engine.lane(),
-        engine.replica().chunks(),
+        lane,
+        replica.chunks(),
         hold(attachment, purpose),
         attachment.stored(),
         attachment.toString(),
@@ -155,7 +164,7 @@ public final class Attachments {
 
   /** Returns true if all bytes of an attachment are here. */
   public boolean isHere(Attachment attachment) {
-    return engine.replica().chunks().find(attachment.chunk()).isPresent();
+    return replica.chunks().find(attachment.chunk()).isPresent();
   }
 
   /**
@@ -176,7 +185,7 @@ public final class Attachments {
       return CompletableFuture.failedFuture(erased(attachment));
     }
     return new AttachmentFetch(
-            engine.replica().chunks(),
+            replica.chunks(),
             hold(attachment, Purpose.READ),
             attachment.stored(),
             attachment.toString())
@@ -185,7 +194,7 @@ public final class Attachments {
 
   /** As {@link #fetch(Attachment)}, of one that nobody has asked for: it drives out no other. */
   void fetchAhead(Attachment attachment, BooleanSupplier hasRoom) throws IOException {
-    boolean fits = engine.lane().await(() -> engine.sets().hasRoomFor(attachment.length()));
+    boolean fits = lane.await(() -> sets.hasRoomFor(attachment.length()));
     fetch(attachment, Purpose.AHEAD, () -> fits && hasRoom.getAsBoolean());
   }
 
@@ -198,7 +207,7 @@ public final class Attachments {
     if (isHere(attachment)) {
       return;
     }
-    engine.lane().requireOutside();
+    lane.requireOutside();
     try (InputStream bytes = stream(attachment, purpose, true)) {
       do {
         if (!hasRoom.getAsBoolean()) {

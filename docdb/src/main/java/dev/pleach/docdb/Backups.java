@@ -3,9 +3,11 @@ package dev.pleach.docdb;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.TransferProgress;
@@ -25,11 +27,13 @@ import java.util.function.BiFunction;
 final class Backups {
   private static final int BUFFER_BYTES = 1 << 16;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
 
-  Backups(PleachParts engine) {
-    this.engine = engine;
-    engine.lane().requireOutside();
+  Backups(Replica replica, EngineLane lane) {
+    this.replica = replica;
+    this.lane = lane;
+    lane.requireOutside();
   }
 
   /** Writes all that the store has, also of databases that were left. */
@@ -82,7 +86,7 @@ final class Backups {
       Archives.Content content, OutputStream out, BackupOptions options, List<String> warnings)
       throws IOException {
     StoreExport.Report report =
-        new Archives(engine.replica())
+        new Archives(replica)
             .write(content, new BufferedOutputStream(out, BUFFER_BYTES), options.progress());
     return new BackupResult(report.documents(), report.blocks(), warnings);
   }
@@ -98,7 +102,7 @@ final class Backups {
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join)
       throws IOException {
     Decoded<StoreImport.Report> taken =
-        new Archives(engine.replica()).take(new BufferedInputStream(in, BUFFER_BYTES), progress);
+        new Archives(replica).take(new BufferedInputStream(in, BUFFER_BYTES), progress);
     if (taken.refusal().isPresent()) {
       throw new InvalidArchiveException(
           "the archive is refused: "
@@ -110,7 +114,7 @@ final class Backups {
     for (DatabaseId id : report.databases()) {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
-    engine.lane().await(engine.replica().erasures()::obeyed); // it may bring some of what is here
+    lane.await(replica.erasures()::obeyed); // it may bring some of what is here
     return new RestoreResult(databases, report.documents(), report.blocks(), report.added());
   }
 }

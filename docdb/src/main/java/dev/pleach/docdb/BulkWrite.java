@@ -2,7 +2,6 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.lane.Tasks;
 import java.util.ArrayList;
@@ -95,7 +94,7 @@ final class BulkWrite {
     }
 
     private synchronized void fail(int index, Throwable failure) {
-      failures.put(index, EngineLane.unwrapped(failure));
+      failures.put(index, Tasks.unwrapped(failure));
     }
 
     private synchronized boolean hasFailed() {
@@ -119,7 +118,7 @@ final class BulkWrite {
         .atomically(writes, BulkWrite::withCommits)
         .exceptionally(
             failure -> {
-              RuntimeException cause = EngineLane.unwrapped(failure);
+              RuntimeException cause = Tasks.unwrapped(failure);
               throw cause instanceof BulkWriteException some
                   ? new BulkWriteException(new Outcome().result(), some.failures())
                   : cause;

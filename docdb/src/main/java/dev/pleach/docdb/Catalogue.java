@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -12,6 +13,7 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
+import dev.pleach.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,7 +54,10 @@ final class Catalogue {
   /** The name of the list's own scope. */
   private static final String LISTING = "";
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Holdings holdings;
+  private final CollectionFactory factory;
   private final Secrets secrets;
   private final Choices choices;
   private final int collectionsMax;
@@ -63,7 +68,7 @@ final class Catalogue {
   private volatile Optional<Naming> naming = Optional.empty();
 
   /** There once it is open, on a device that can read it. */
-  private volatile Optional<CollectionScope> listing = Optional.empty();
+  private volatile Optional<LocalCollection> listing = Optional.empty();
 
   private volatile boolean isLeft;
 
@@ -76,29 +81,39 @@ final class Catalogue {
   /** Calls that wait for a name to be listed, each with the name. */
   private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
 
-  Catalogue(PleachParts engine, Secrets given, Choices choices, int collectionsMax) {
-    this.engine = engine;
+  Catalogue(
+      Replica replica,
+      EngineLane lane,
+      Holdings holdings,
+      CollectionFactory factory,
+      Optional<AttachmentKeeper> keeper,
+      Secrets given,
+      Choices choices,
+      int collectionsMax) {
+    this.replica = replica;
+    this.lane = lane;
+    this.holdings = holdings;
+    this.factory = factory;
     this.choices = choices;
     this.collectionsMax = collectionsMax;
     known = given.known();
     secrets = given.with(this::timesErased);
-    joined = new JoinedCollections(engine, secrets, choices);
+    joined = new JoinedCollections(replica, holdings, factory, keeper, secrets, choices);
   }
 
   private int timesErased(String name) {
-    return known.hasAll() ? engine.replica().erasures().timesErased(entry(name)) : 0;
+    return known.hasAll() ? replica.erasures().timesErased(entry(name)) : 0;
   }
 
   /** Returns the first name of the document that lists a collection. */
   private DocumentName entry(String name) {
     if (naming.isEmpty()) {
-      naming =
-          Optional.of(new Naming(secrets.documents(LISTING), scope(), engine.replica().erasures()));
+      naming = Optional.of(new Naming(secrets.documents(LISTING), scope(), replica.erasures()));
     }
     return naming.orElseThrow().first(Value.of(name));
   }
 
-  private CollectionScope listing() {
+  private LocalCollection listing() {
     return listing.orElseThrow(KnownSecrets::limited);
   }
 
@@ -116,7 +131,7 @@ final class Catalogue {
   }
 
   private <T> CompletionStage<T> onLane(Supplier<CompletionStage<T>> work) {
-    return engine.lane().call(work).thenCompose(stage -> stage);
+    return lane.call(work).thenCompose(stage -> stage);
   }
 
   // ---- the start
@@ -139,11 +154,12 @@ final class Catalogue {
   }
 
   private CompletionStage<Void> openListing() {
-    return new CollectionScope(engine, secrets, LISTING)
+    return factory
+        .create(holdings, secrets, LISTING)
         .open()
         .thenAccept(list -> listing = Optional.of(list))
-        .thenCompose(open -> engine.holdings().subscribe(scope(), this::erased))
-        .thenCompose(subscribed -> listing().observe(List.of(), this::changed))
+        .thenCompose(open -> holdings.subscribe(scope(), this::erased))
+        .thenCompose(subscribed -> listing().observers().observe(List.of(), this::changed))
         .thenAccept(following -> {});
   }
 
@@ -184,13 +200,14 @@ final class Catalogue {
       return CompletableFuture.completedFuture(null);
     }
     return listing()
+        .observers()
         .observe(
             ranges,
             (id, before, after, isLocal) ->
                 CollectionName.of(id)
                     .filter(name -> before.isEmpty())
                     .ifPresent(name -> consider(name, isArriving.test(name))))
-        .thenAccept(listing()::end);
+        .thenAccept(listing().observers()::end);
   }
 
   /** A crash may have left the record of one that was asked for without its scope. */
@@ -199,9 +216,7 @@ final class Catalogue {
   }
 
   private boolean wasJoined(String name) {
-    return known.has(name)
-        && isResuming
-        && engine.replica().hasJoined(secrets.membership(name).scopeId());
+    return known.has(name) && isResuming && replica.hasJoined(secrets.membership(name).scopeId());
   }
 
   /** Joins what came into the catalogue since, as far as there is room. */
@@ -219,7 +234,7 @@ final class Catalogue {
   List<String> names() {
     Stream<String> listed =
         listing
-            .map(list -> Query.stream(Query.all(list)))
+            .map(list -> Query.stream(Query.all(list.scope())))
             .orElseGet(Stream::empty)
             .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream());
     Set<String> shared = known.shared().keySet();
@@ -244,7 +259,7 @@ final class Catalogue {
   private boolean isInList(String name) {
     return known.shared().containsKey(name)
         || CollectionName.of(Value.of(name)).isPresent()
-            && listing.flatMap(list -> list.get(Value.of(name))).isPresent();
+            && listing.flatMap(list -> list.scope().get(Value.of(name))).isPresent();
   }
 
   /** Returns true if a name is among {@link #names}. */
@@ -371,18 +386,11 @@ final class Catalogue {
   }
 
   /** Opens a collection, which is here from now on. */
-  CompletionStage<Collection> open(String name) {
-    return joined
-        .opened(name)
-        .orElseGet(() -> onLane(() -> ask(name)))
-        .thenApply(scope -> new Collection(scope, scope.access(), this::await));
+  CompletionStage<LocalCollection> open(String name) {
+    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name)));
   }
 
-  private Collection await(String name) {
-    return engine.lane().await(() -> open(name));
-  }
-
-  private CompletionStage<CollectionScope> ask(String name) {
+  private CompletionStage<LocalCollection> ask(String name) {
     require(name);
     return isHere(name) ? joined.open(name) : bring(name, true).thenCompose(here -> ask(name));
   }
@@ -414,7 +422,7 @@ final class Catalogue {
                     : CompletableFuture.completedFuture(true));
   }
 
-  CompletionStage<Collection> create(String name) {
+  CompletionStage<LocalCollection> create(String name) {
     return onLane(() -> isHere(name) ? list(name) : createNew(name))
         .thenCompose(listed -> open(name));
   }
@@ -432,7 +440,7 @@ final class Catalogue {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                engine.lane().run(() -> partUnlessListed(name));
+                replica.scheduler().run(() -> partUnlessListed(name));
               }
             });
   }
@@ -458,7 +466,7 @@ final class Catalogue {
   CompletionStage<Void> awaitListed(String name, Duration timeout) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     awaited.put(listed, name);
-    var unused = engine.lane().call(() -> isListed(name) && listed.complete(true));
+    var unused = lane.call(() -> isListed(name) && listed.complete(true));
     return listed
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenAccept(
@@ -487,8 +495,8 @@ final class Catalogue {
         .thenCompose(
             here ->
                 direction.isPresent()
-                    ? engine.replica().addReplicator(peer, scopes, direction.get())
-                    : engine.replica().addReplicator(peer, scopes));
+                    ? replica.addReplicator(peer, scopes, direction.get())
+                    : replica.addReplicator(peer, scopes));
   }
 
   CompletionStage<Void> drop(String name) {
@@ -511,16 +519,14 @@ final class Catalogue {
   /** One that was struck out of the list is still in the stores, and can be erased. */
   CompletionStage<Void> erase(String name) {
     DocumentName entry = entry(name);
-    return engine
-        .replica()
-        .heads(listing().naming().current(entry).documentId())
+    return replica
+        .heads(listing().scope().naming().current(entry).documentId())
         .thenCompose(
             heads -> {
               if (heads.isEmpty()) {
                 throw new UnknownCollectionException(name);
               }
-              return engine
-                  .replica()
+              return replica
                   .erasures()
                   .eraseScope(scope(), secrets.membership(name), List.of(entry));
             })
@@ -535,7 +541,7 @@ final class Catalogue {
   /** Follows nothing any more; the scopes stay joined. For the lane. */
   void unload() {
     isLeft = true;
-    listing.ifPresent(CollectionScope::unload);
+    listing.ifPresent(LocalCollection::unload);
     joined.unload();
   }
 
@@ -549,7 +555,7 @@ final class Catalogue {
 
   private CompletionStage<Void> leaveListing() {
     return listing
-        .map(list -> list.leave().thenCompose(left -> list.forget()))
+        .map(list -> list.scope().leave().thenCompose(left -> list.forget()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 }

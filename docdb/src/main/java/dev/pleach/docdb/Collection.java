@@ -6,6 +6,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Frontier;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
 import java.time.Duration;
@@ -49,7 +50,9 @@ import java.util.stream.Stream;
  * IllegalStateException}.
  */
 public final class Collection {
-  final CollectionScope scope;
+  private final LocalCollection local;
+  private final CollectionScope scope;
+  private final EngineLane lane;
   private final CollectionAccess access;
   private final Updates updates;
   private final Writer writer;
@@ -57,11 +60,17 @@ public final class Collection {
   /** Returns the collections of the database, or of the transaction, by their names. */
   private final Function<String, Collection> others;
 
-  Collection(CollectionScope scope, CollectionAccess access, Function<String, Collection> others) {
-    this.scope = scope;
+  Collection(
+      LocalCollection local,
+      CollectionAccess access,
+      EngineLane lane,
+      Function<String, Collection> others) {
+    this.local = local;
+    this.scope = local.scope();
+    this.lane = lane;
     this.access = access;
-    this.writer = scope.writer(access);
-    this.updates = new Updates(writer, scope.indexes(), scope.schema(), scope.engine().clock());
+    this.writer = local.writer(access);
+    this.updates = local.updates(writer);
     this.others = others;
   }
 
@@ -343,9 +352,9 @@ public final class Collection {
           List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
           return options.isAtomic() && !access.isTransactional()
               ? BulkWrite.atomic(
-                  scope.access(),
+                  local.access(),
                   within ->
-                      new Collection(scope, within, others)
+                      new Collection(local, within, lane, others)
                           .run(operations, BulkWriteOptions.defaults()))
               : run(operations, options);
         });
@@ -365,7 +374,7 @@ public final class Collection {
 
   /** Returns the query of the documents that match. */
   public Find find(Filter filter) {
-    return Find.in(scope, access, filter);
+    return Find.in(local, access, filter);
   }
 
   /** As {@link #find(Filter)}, by the document form of a filter. */
@@ -449,7 +458,7 @@ public final class Collection {
    * It is text of 35 characters, and tells whoever reads it about when it was made. Writes nothing.
    */
   public String nextId() {
-    return scope.orderedIds().next(scope);
+    return local.orderedIds().next();
   }
 
   // ---------------------------------------------------------------- erase
@@ -477,7 +486,7 @@ public final class Collection {
 
   /** Returns the {@code _id}s of the deleted documents that matched before they were deleted. */
   public List<Value> deletedIds(FilterLike filter) {
-    return new Erasing(scope).deleted(Filter.of(filter));
+    return local.erasing().deleted(Filter.of(filter));
   }
 
   /**
@@ -497,17 +506,17 @@ public final class Collection {
 
   /** As {@link #createIndex}. */
   public CompletionStage<Void> createIndexAsync(Index index) {
-    return start(() -> scope.indexes().create(index));
+    return start(() -> local.indexes().create(index));
   }
 
   /** Deletes an index; returns false if there is none. */
   public boolean dropIndex(Index index) {
-    return await(() -> start(() -> scope.indexes().drop(index)));
+    return await(() -> start(() -> local.indexes().drop(index)));
   }
 
   /** Returns the indexes and how far they are. */
   public List<IndexStatus> indexes() {
-    return await(() -> start(() -> scope.indexes().status()));
+    return await(() -> start(() -> local.indexes().status()));
   }
 
   // ---------------------------------------------------------------- schema
@@ -521,12 +530,12 @@ public final class Collection {
    * device may write. Replacing a document then keeps the fields that the schema does not name.
    */
   public void setSchema(Document schema) {
-    await(() -> start(() -> scope.schema().set(schema)));
+    await(() -> start(() -> local.schema().set(schema)));
   }
 
   /** Returns the schema; empty if none is set. */
   public Document schema() {
-    return scope.schema().source();
+    return local.schema().source();
   }
 
   /**
@@ -534,7 +543,7 @@ public final class Collection {
    * who may write; 0 if none was. What peers have learnt is never taken back.
    */
   public int newestSchemaVersion() {
-    return new SchemaVersion(scope).newest();
+    return local.schema().sharedVersion().newest();
   }
 
   /**
@@ -543,12 +552,12 @@ public final class Collection {
    * The listener is called where those of {@link #watch} are.
    */
   public Watch watchNewerSchema(IntConsumer listener) {
-    return await(() -> start(() -> new SchemaVersion(scope).watch(listener)));
+    return await(() -> start(() -> local.schema().sharedVersion().watch(listener)));
   }
 
   /** Returns the documents that do not fit the schema, in the order of their {@code _id}. */
   public Stream<Misfit> misfits() {
-    return await(() -> start(() -> scope.schema().misfits()));
+    return await(() -> start(() -> local.schema().misfits()));
   }
 
   // ---------------------------------------------------------------- watch, history
@@ -575,7 +584,7 @@ public final class Collection {
    */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, ChangeListener listener) {
-    return start(() -> scope.watch(filter, start, listener));
+    return start(() -> local.observers().watch(local.indexes().bound(filter), start, listener));
   }
 
   /**
@@ -610,7 +619,7 @@ public final class Collection {
 
   /** As {@link #awaitPeers}; no thread waits. */
   public CompletionStage<Boolean> awaitPeersAsync(Object id, int peers, Duration timeout) {
-    return start(() -> scope.engine().replica().awaitPeers(documentId(id), peers, timeout));
+    return start(() -> local.awaitPeers(documentId(id), peers, timeout));
   }
 
   /** Returns the id by which commits name a document; it says nothing of the document's own. */
@@ -708,7 +717,7 @@ public final class Collection {
     if (access.isTransactional()) {
       throw new IllegalStateException("erasing cannot be taken back, so no transaction has it");
     }
-    return new Erasing(scope);
+    return local.erasing();
   }
 
   private SavedDocuments saved() {
@@ -716,17 +725,17 @@ public final class Collection {
       throw new IllegalStateException(
           "save and merge are about commits: call them outside a transaction");
     }
-    return new SavedDocuments(scope);
+    return local.savedDocuments();
   }
 
   private Cursors cursors(Object id, String path) {
     scope.requireOpen();
-    return new Cursors(scope, Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
+    return local.cursors(Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
   }
 
   private DocumentHistory past(Object id) {
     scope.requireOpen();
-    return new DocumentHistory(scope, Ids.require(Values.at(Document.ID, id)));
+    return local.history(Ids.require(Values.at(Document.ID, id)));
   }
 
   /** A transaction relies on what its function is given. */
@@ -738,7 +747,11 @@ public final class Collection {
 
   /** Returns this collection as a part of a transaction. */
   Collection within(OpenTransaction transaction, Function<String, Collection> collections) {
-    return new Collection(scope, scope.access().within(transaction), collections);
+    return new Collection(local, local.access().within(transaction), lane, collections);
+  }
+
+  LocalCollection local() {
+    return local;
   }
 
   CollectionAccess access() {
@@ -746,7 +759,7 @@ public final class Collection {
   }
 
   <T> ObjectWrites<T> objectWrites(Mapping<T> mapping) {
-    return new ObjectWrites<>(writer, scope.schema(), mapping);
+    return new ObjectWrites<>(writer, local.schema(), mapping);
   }
 
   <T> T write(Supplier<CompletionStage<T>> work) {
@@ -755,6 +768,6 @@ public final class Collection {
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {
-    return scope.engine().lane().await(work);
+    return lane.await(work);
   }
 }

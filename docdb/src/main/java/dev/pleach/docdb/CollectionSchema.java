@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,22 +33,20 @@ final class CollectionSchema {
   private static final String REASON = "reason";
 
   private final CollectionScope scope;
-  private final Shown shown;
+  private final Replica replica;
+  private final Executor events;
   private CompletionStage<Void> lastChange = CompletableFuture.completedFuture(null);
   private volatile Optional<Own> own = Optional.empty();
 
-  CollectionSchema(CollectionScope scope, Shown shown) {
+  CollectionSchema(CollectionScope scope, Replica replica, Executor events) {
     this.scope = scope;
-    this.shown = shown;
+    this.replica = replica;
+    this.events = events;
   }
 
   /** The source is as it was set; the schema is that without its version. */
   private record Own(
       Document source, DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
-
-  private Replica replica() {
-    return scope.engine().replica();
-  }
 
   private String record() {
     return Records.schema(scope.id());
@@ -55,7 +54,7 @@ final class CollectionSchema {
 
   /** Takes up the schema that was set before this start. */
   CompletionStage<Void> open() {
-    return replica()
+    return replica
         .state(record())
         .thenAccept(
             stored ->
@@ -73,7 +72,9 @@ final class CollectionSchema {
     own =
         Optional.of(
             new Own(
-                source, schema, scope.openView(VIEW, version(schema), new Rows(schema, shown))));
+                source,
+                schema,
+                scope.openView(VIEW, version(schema), new Rows(schema, scope.shown()))));
   }
 
   /** The rows follow from the schema, so another one is another version of the view. */
@@ -90,6 +91,11 @@ final class CollectionSchema {
   /** Returns the version of this node's schema; 0 if it has none. */
   int version() {
     return own.map(current -> SchemaVersion.of(current.source())).orElse(0);
+  }
+
+  /** Returns the schema version that the peers of the collection share. */
+  SchemaVersion sharedVersion() {
+    return new SchemaVersion(scope, this, replica, events);
   }
 
   /** Sets the schema, durably; the empty one asks nothing. */
@@ -111,14 +117,14 @@ final class CollectionSchema {
                 done ->
                     version == 0
                         ? CompletableFuture.completedFuture(null)
-                        : new SchemaVersion(scope).announce(version));
+                        : sharedVersion().announce(version));
     return lastChange;
   }
 
   private CompletionStage<Void> change(Document source, DocumentSchema schema, StateRecord stored) {
-    return replica()
+    return replica
         .putState(stored)
-        .thenCompose(done -> replica().dropView(scope.id(), VIEW))
+        .thenCompose(done -> replica.dropView(scope.id(), VIEW))
         .thenAccept(
             done -> {
               if (source.isEmpty()) {
@@ -131,9 +137,9 @@ final class CollectionSchema {
 
   CompletionStage<Void> forget() {
     own = Optional.empty();
-    return replica()
+    return replica
         .dropView(scope.id(), VIEW)
-        .thenCompose(done -> replica().putState(StateRecord.delete(record())));
+        .thenCompose(done -> replica.putState(StateRecord.delete(record())));
   }
 
   // ---------------------------------------------------------------- misfits

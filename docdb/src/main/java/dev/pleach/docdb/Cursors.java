@@ -7,6 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Replica;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -19,13 +20,13 @@ import java.util.function.BiFunction;
  * have names only where documents are merged.
  */
 final class Cursors {
-  private final CollectionScope scope;
+  private final Replica replica;
   private final DocumentName document;
   private final FieldPath field;
   private final Path path;
 
-  Cursors(CollectionScope scope, Value id, FieldPath field) {
-    this.scope = scope;
+  Cursors(CollectionScope scope, Replica replica, Value id, FieldPath field) {
+    this.replica = replica;
     this.document = scope.naming().first(id);
     this.field = field;
     this.path = new Path(field.parts());
@@ -68,6 +69,6 @@ final class Cursors {
                       .map(value -> ((Value.Text) value).value());
               answer.complete(question.apply(editor, text));
             });
-    return scope.engine().replica().edit(List.of(edit)).thenCompose(done -> answer);
+    return replica.edit(List.of(edit)).thenCompose(done -> answer);
   }
 }

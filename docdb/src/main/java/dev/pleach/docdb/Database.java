@@ -2,10 +2,12 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.Direction;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A database: collections under one address. Whoever knows the address of an open one may join,
@@ -40,15 +43,37 @@ import java.util.function.Consumer;
  * engine's thread.
  */
 public final class Database {
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final DatabaseNames databaseNames;
+  private final Transactions transactions;
+  private final UndoManagers undoManagers;
+  private final TopicFactory topics;
+  private final Function<JoinedDatabase, Members> membersFactory;
   private final Databases databases;
   private final DatabaseId id;
 
   /** Empty until the first call that needs the database in memory, and once it is released. */
   private final AtomicReference<Optional<Databases.Hold>> hold;
 
-  Database(PleachParts engine, Databases databases, DatabaseId id, Optional<Databases.Hold> hold) {
-    this.engine = engine;
+  Database(
+      Replica replica,
+      EngineLane lane,
+      DatabaseNames databaseNames,
+      Transactions transactions,
+      UndoManagers undoManagers,
+      TopicFactory topics,
+      Function<JoinedDatabase, Members> membersFactory,
+      Databases databases,
+      DatabaseId id,
+      Optional<Databases.Hold> hold) {
+    this.replica = replica;
+    this.lane = lane;
+    this.databaseNames = databaseNames;
+    this.transactions = transactions;
+    this.undoManagers = undoManagers;
+    this.topics = topics;
+    this.membersFactory = membersFactory;
     this.databases = databases;
     this.id = id;
     this.hold = new AtomicReference<>(hold);
@@ -67,7 +92,7 @@ public final class Database {
     try {
       return joined.isDone() && !joined.isCompletedExceptionally()
           ? joined.join()
-          : engine.lane().await(() -> joined);
+          : lane.await(() -> joined);
     } catch (RuntimeException e) {
       release(); // so that the next call tries again
       throw e;
@@ -89,7 +114,8 @@ public final class Database {
    * @throws dev.pleach.port.TransportException if it cannot be reached
    */
   public HostedUser hostAt(String node, String token) {
-    return HostRequest.send(engine, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+    return HostRequest.send(
+        replica, lane, this, new PeerAddress(node), token, Duration.ofSeconds(30));
   }
 
   /** Returns this, with the database in memory. */
@@ -119,7 +145,7 @@ public final class Database {
 
   /** Returns what this device calls the database; empty if it has no name here. */
   public Optional<String> name() {
-    return engine.names().of(id());
+    return databaseNames.of(id());
   }
 
   /**
@@ -131,7 +157,7 @@ public final class Database {
    * @throws IllegalArgumentException if another database has the name here
    */
   public Database setName(String name) {
-    engine.names().set(id(), name);
+    databaseNames.set(id(), name);
     return this;
   }
 
@@ -151,7 +177,7 @@ public final class Database {
           "the database is open: whoever has its address may read and write; only one that was"
               + " created closed has members");
     }
-    return new Members(engine, database());
+    return membersFactory.apply(database());
   }
 
   /**
@@ -196,10 +222,9 @@ public final class Database {
    * Members#invite}): it shows a member's way to a device that is invited already.
    */
   public Invite invite() {
-    ReplicaStatus status = engine.lane().await(engine.replica()::status);
-    List<PeerAddress> peers =
-        Reach.of(database().commonScope(), engine.replica().listenAddresses(), status);
-    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(engine, id), status));
+    ReplicaStatus status = lane.await(replica::status);
+    List<PeerAddress> peers = Reach.of(database().commonScope(), replica.listenAddresses(), status);
+    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(replica, lane, id), status));
   }
 
   /**
@@ -210,8 +235,8 @@ public final class Database {
    */
   public MessageTopic topic(String name) {
     return isClosed()
-        ? MessageTopic.among(engine, database().broadcasters(engine), name)
-        : MessageTopic.among(engine, id(), name);
+        ? topics.over(database().broadcasters(topics), name)
+        : topics.sealed(id(), name);
   }
 
   /**
@@ -248,13 +273,13 @@ public final class Database {
    * @throws IllegalArgumentException if they are more, or one could be no name
    */
   public void keep(List<String> patterns) {
-    engine.lane().await(() -> database().keep(engine, new CollectionPatterns(patterns)));
+    lane.await(() -> database().keep(new CollectionPatterns(patterns)));
   }
 
   /** Returns the patterns of {@link #keep}. */
   public List<String> kept() {
     String record = Records.kept(id());
-    return Records.kept(record, engine.lane().await(() -> engine.replica().state(record))).texts();
+    return Records.kept(record, lane.await(() -> replica.state(record))).texts();
   }
 
   /**
@@ -276,12 +301,15 @@ public final class Database {
    * @param name 1 to 255 characters without control characters; names that differ in case differ
    */
   public Collection createCollection(String name) {
-    return engine.lane().await(() -> createCollectionAsync(name));
+    return lane.await(() -> createCollectionAsync(name));
   }
 
   /** As {@link #createCollection}. */
   public CompletionStage<Collection> createCollectionAsync(String name) {
-    return catalogue().create(CollectionName.require(name));
+    Catalogue catalogue = catalogue();
+    return catalogue
+        .create(CollectionName.require(name))
+        .thenApply(local -> handle(catalogue, local));
   }
 
   /**
@@ -292,7 +320,7 @@ public final class Database {
    * @throws IllegalStateException if it would be one more than {@link PleachOptions#collectionsMax}
    */
   public Collection collection(String name) {
-    return engine.lane().await(() -> collectionAsync(name));
+    return lane.await(() -> collectionAsync(name));
   }
 
   /**
@@ -308,7 +336,16 @@ public final class Database {
 
   /** As {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
-    return catalogue().open(name);
+    return open(catalogue(), name);
+  }
+
+  private CompletionStage<Collection> open(Catalogue catalogue, String name) {
+    return catalogue.open(name).thenApply(local -> handle(catalogue, local));
+  }
+
+  private Collection handle(Catalogue catalogue, LocalCollection local) {
+    return new Collection(
+        local, local.access(), lane, name -> lane.await(() -> open(catalogue, name)));
   }
 
   /**
@@ -325,9 +362,7 @@ public final class Database {
    */
   public TransactionResult commit(Consumer<Transaction> function) {
     return new TransactionResult(
-        engine
-            .transactions()
-            .commit(open -> function.accept(new Transaction(open, this::collection))));
+        transactions.commit(open -> function.accept(new Transaction(open, this::collection))));
   }
 
   /**
@@ -340,7 +375,8 @@ public final class Database {
   public UndoManager undoManager(String... collections) {
     Set<String> names = new TreeSet<>();
     List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
-    return engine.undoManagers().add(new UndoManager(engine, catalogue().scope(), names));
+    return undoManagers.add(
+        new UndoManager(replica, lane, transactions, undoManagers, catalogue().scope(), names));
   }
 
   /**
@@ -352,7 +388,7 @@ public final class Database {
    * @return false if the time is over first, or it is dropped meanwhile; it goes on arriving
    */
   public boolean awaitHere(String name, Duration timeout) {
-    return engine.lane().await(() -> awaitHereAsync(name, timeout));
+    return lane.await(() -> awaitHereAsync(name, timeout));
   }
 
   /** As {@link #awaitHere}. */
@@ -372,13 +408,12 @@ public final class Database {
    *     call within a transaction, whose own result is the one to wait for
    */
   public boolean awaitPeers(WriteResult write, int peers, Duration timeout) {
-    return engine.lane().await(() -> awaitPeersAsync(write, peers, timeout));
+    return lane.await(() -> awaitPeersAsync(write, peers, timeout));
   }
 
   /** As {@link #awaitPeers}; no thread waits. */
   public CompletionStage<Boolean> awaitPeersAsync(WriteResult write, int peers, Duration timeout) {
-    return engine
-        .replica()
+    return replica
         .awaitPeers(write.commits(), peers, timeout)
         .thenApply(isSafe -> isSafe && !write.commits().isEmpty());
   }
@@ -390,7 +425,7 @@ public final class Database {
    * @throws UnknownCollectionException if it is not listed in time
    */
   public Collection awaitCollection(String name, Duration timeout) {
-    return engine.lane().await(() -> awaitCollectionAsync(name, timeout));
+    return lane.await(() -> awaitCollectionAsync(name, timeout));
   }
 
   /** As {@link #awaitCollection}. */
@@ -399,7 +434,7 @@ public final class Database {
     if (!readable.isDone()) {
       // The timer is on a worker, because the engine drops its timers when it closes.
       Scheduler.Cancellation timer =
-          Tasks.newWorker(engine.lane(), "pleach-timer")
+          Tasks.newWorker(replica.scheduler(), "pleach-timer")
               .runAfter(timeout, () -> readable.cancel(false));
       var unused = readable.whenComplete((catalogue, failure) -> timer.cancel());
     }
@@ -408,7 +443,7 @@ public final class Database {
             late -> {
               throw unread(name);
             })
-        .thenCompose(all -> all.awaitListed(name, timeout).thenCompose(nothing -> all.open(name)));
+        .thenCompose(all -> all.awaitListed(name, timeout).thenCompose(nothing -> open(all, name)));
   }
 
   private static UnknownCollectionException unread(String name) {
@@ -427,7 +462,7 @@ public final class Database {
    *     everything is replicated by it already
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
-    engine.lane().await(() -> catalogue().replicate(peer, collections, Optional.empty()));
+    lane.await(() -> catalogue().replicate(peer, collections, Optional.empty()));
   }
 
   /**
@@ -435,7 +470,7 @@ public final class Database {
    * replicator go, their names too; calls without a direction leave it as it is.
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
-    engine.lane().await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
+    lane.await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**
@@ -460,7 +495,7 @@ public final class Database {
 
   /** As {@link #backup(OutputStream)}, with choices. */
   public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
-    return new Backups(engine).of(this, out, options);
+    return new Backups(replica, lane).of(this, out, options);
   }
 
   /**
@@ -474,7 +509,7 @@ public final class Database {
    * @throws UnknownCollectionException if it is not known here, or dropped before
    */
   public void dropCollection(String name) {
-    engine.lane().await(() -> catalogue().drop(name));
+    lane.await(() -> catalogue().drop(name));
   }
 
   /**
@@ -484,7 +519,7 @@ public final class Database {
    * @throws UnknownCollectionException if it is not known here
    */
   public void dropCollectionEverywhere(String name) {
-    engine.lane().await(() -> catalogue().dropEverywhere(name));
+    lane.await(() -> catalogue().dropEverywhere(name));
   }
 
   /**
@@ -495,6 +530,6 @@ public final class Database {
    * @throws UnknownCollectionException if it was never known here, or is erased already
    */
   public void eraseCollection(String name) {
-    engine.lane().await(() -> catalogue().erase(CollectionName.require(name)));
+    lane.await(() -> catalogue().erase(CollectionName.require(name)));
   }
 }

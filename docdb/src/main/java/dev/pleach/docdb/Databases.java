@@ -3,9 +3,11 @@ package dev.pleach.docdb;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Sum128;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +40,10 @@ final class Databases {
   /** Databases that are unloaded in one task, and share a disk sync. */
   private static final int PER_TASK = 256;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final CollectionFactory factory;
+  private final Optional<AttachmentKeeper> keeper;
   private final PleachOptions options;
   private final Set<DatabaseId> all = ConcurrentHashMap.newKeySet();
   private final Map<DatabaseId, Loaded> loaded = new ConcurrentHashMap<>();
@@ -66,8 +71,16 @@ final class Databases {
   /** Keeps a database loaded until it is released. */
   record Hold(CompletionStage<JoinedDatabase> joined, Runnable release) {}
 
-  Databases(PleachParts engine, PleachOptions options) {
-    this.engine = engine;
+  Databases(
+      Replica replica,
+      EngineLane lane,
+      CollectionFactory factory,
+      Optional<AttachmentKeeper> keeper,
+      PleachOptions options) {
+    this.replica = replica;
+    this.lane = lane;
+    this.factory = factory;
+    this.keeper = keeper;
     this.options = options;
   }
 
@@ -75,19 +88,17 @@ final class Databases {
   List<DatabaseId> resume() {
     List<DatabaseId> stored = Records.databases(options.store().states());
     all.addAll(stored);
-    engine.replica().watchScopes(scope -> of(scope).ifPresent(this::wake));
+    replica.watchScopes(scope -> of(scope).ifPresent(this::wake));
     Set<DatabaseId> unmoved =
-        mayUnload()
-            ? engine.lane().await(() -> engine.lane().call(() -> unmoved(stored)))
-            : Set.of();
+        mayUnload() ? lane.await(() -> lane.call(() -> unmoved(stored))) : Set.of();
     List<DatabaseId> due = stored.stream().filter(id -> !unmoved.contains(id)).toList();
     for (int i = 0; i < due.size(); i++) {
       Hold hold = hold(due.get(i));
-      engine.lane().await(hold::joined);
+      lane.await(hold::joined);
       hold.release().run();
       if (i % PER_TASK == PER_TASK - 1 && mayUnload()) { // all at once might not fit
         LOG.info("{} of {} databases are looked at, which is done once", i + 1, due.size());
-        engine.lane().await(() -> engine.lane().call(() -> unload(List.copyOf(loaded.values()))));
+        lane.await(() -> lane.call(() -> unload(List.copyOf(loaded.values()))));
       }
     }
     return stored;
@@ -145,8 +156,7 @@ final class Databases {
 
   /** Takes part in a database, durably, and holds it. */
   CompletionStage<Hold> join(DatabaseId id) {
-    return engine
-        .replica()
+    return replica
         .putState(Records.database(id))
         .thenCompose(
             done -> {
@@ -192,12 +202,13 @@ final class Databases {
   }
 
   private Loaded load(DatabaseId id) {
-    Loaded one = new Loaded(id, new Holdings(engine.replica(), scope -> note(scope, id)));
+    Loaded one = new Loaded(id, new Holdings(replica, scope -> note(scope, id)));
     loaded.put(id, one);
     var unused =
-        engine
-            .lane()
-            .call(() -> JoinedDatabase.load(engine.with(one.holdings), options, id))
+        lane.call(
+                () ->
+                    JoinedDatabase.load(
+                        id, replica, lane, one.holdings, secrets -> openCatalogue(one, secrets)))
             .thenCompose(stage -> stage)
             .whenComplete(
                 (joined, failure) -> {
@@ -210,9 +221,23 @@ final class Databases {
                   }
                 });
     if (mayUnload() && isLooking.compareAndSet(false, true)) {
-      engine.lane().runAfter(LOOK_EVERY, this::look);
+      replica.scheduler().runAfter(LOOK_EVERY, this::look);
     }
     return one;
+  }
+
+  private CompletionStage<Catalogue> openCatalogue(Loaded database, Secrets secrets) {
+    Choices choices = new Choices(replica, options.store().states(), database.id, options.keeps());
+    return new Catalogue(
+            replica,
+            lane,
+            database.holdings,
+            factory,
+            keeper,
+            secrets,
+            choices,
+            options.collectionsMax())
+        .open();
   }
 
   /** Takes a database out; what is returned completes with it, to be left. */
@@ -228,7 +253,7 @@ final class Databases {
 
   private void look() {
     if (!isClosed) {
-      engine.lane().runAfter(LOOK_EVERY, this::look);
+      replica.scheduler().runAfter(LOOK_EVERY, this::look);
       lookAt(List.copyOf(loaded.values()));
     }
   }
@@ -239,7 +264,7 @@ final class Databases {
     }
     int end = Math.min(PER_TASK, some.size());
     boolean unused = unload(some.subList(0, end).stream().filter(this::hasNotMoved).toList());
-    engine.lane().run(() -> lookAt(some.subList(end, some.size())));
+    replica.scheduler().run(() -> lookAt(some.subList(end, some.size())));
   }
 
   private synchronized boolean hasNotMoved(Loaded one) {
@@ -275,8 +300,7 @@ final class Databases {
   }
 
   private LeftAs state(List<ScopeId> scopes) {
-    Sum128 sum =
-        scopes.stream().map(engine.replica()::digestOnLane).reduce(Sum128.ZERO, Sum128::plus);
+    Sum128 sum = scopes.stream().map(replica::digestOnLane).reduce(Sum128.ZERO, Sum128::plus);
     return new LeftAs(scopes, sum, options.keepsAttachments());
   }
 
@@ -294,8 +318,8 @@ final class Databases {
   void close() {
     isClosed = true;
     if (mayUnload()) {
-      engine
-          .lane()
+      replica
+          .scheduler()
           .run(
               () ->
                   write(

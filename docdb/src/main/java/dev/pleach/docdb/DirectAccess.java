@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** Reads the committed documents of a collection, and commits each write immediately. */
 final class DirectAccess implements CollectionAccess {
   private final CollectionScope scope;
+  private final CollectionSchema schema;
   private final Indexes indexes;
   private final Replica replica;
   private final Transactions transactions;
@@ -23,11 +24,13 @@ final class DirectAccess implements CollectionAccess {
 
   DirectAccess(
       CollectionScope scope,
+      CollectionSchema schema,
       Indexes indexes,
       Replica replica,
       Transactions transactions,
       UndoManagers undoManagers) {
     this.scope = scope;
+    this.schema = schema;
     this.indexes = indexes;
     this.replica = replica;
     this.transactions = transactions;
@@ -37,7 +40,7 @@ final class DirectAccess implements CollectionAccess {
   /** Returns the access to this collection within a transaction. */
   CollectionAccess within(OpenTransaction transaction) {
     return transaction.access(
-        scope.id(), () -> new TransactionalAccess(transaction, this, scope, undoManagers));
+        scope.id(), () -> new TransactionalAccess(transaction, this, scope, schema, undoManagers));
   }
 
   /**
@@ -127,7 +130,7 @@ final class DirectAccess implements CollectionAccess {
     }
     Recording recording = new Recording();
     return write
-        .apply(recording.track(scope, edits))
+        .apply(recording.track(scope, schema, edits))
         .thenApply(
             result -> {
               undoManagers.written(recording.parts(), false);

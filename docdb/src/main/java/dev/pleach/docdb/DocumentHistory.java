@@ -32,8 +32,8 @@ final class DocumentHistory {
   private final Value id;
   private final DocumentId document;
 
-  DocumentHistory(CollectionScope scope, Value id) {
-    this.replica = scope.engine().replica();
+  DocumentHistory(CollectionScope scope, Replica replica, Value id) {
+    this.replica = replica;
     this.scope = scope;
     this.id = id;
     this.document = scope.naming().name(id).documentId();

@@ -12,6 +12,7 @@ import dev.pleach.replica.ViewFunction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,13 +26,14 @@ final class Documents implements ViewFunction {
   static final int VERSION = 1;
 
   private final Shown shown;
-  private final PleachParts engine;
+  private final Function<DocumentId, Optional<DocumentSnapshot>> snapshots;
   private final Naming naming;
   private final AtomicLong derived = new AtomicLong();
 
-  Documents(Shown shown, PleachParts engine, Naming naming) {
+  Documents(
+      Shown shown, Naming naming, Function<DocumentId, Optional<DocumentSnapshot>> snapshots) {
     this.shown = shown;
-    this.engine = engine;
+    this.snapshots = snapshots;
     this.naming = naming;
   }
 
@@ -77,6 +79,7 @@ final class Documents implements ViewFunction {
   }
 
   private Optional<Document> read(DocumentId document, byte[] value) {
-    return RowValue.read(value, id -> engine.read(document).map(state -> Naming.shown(id, state)));
+    return RowValue.read(
+        value, id -> snapshots.apply(document).map(state -> Naming.shown(id, state)));
   }
 }

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -44,7 +46,9 @@ public final class EphemeralValues implements AutoCloseable {
   private static final Said NOTHING = new Said(-1, 0, Document.EMPTY, () -> {});
   private static final int HEAD_BYTES_MAX = 64;
 
-  private final PleachParts engine;
+  private final Scheduler scheduler;
+  private final Executor events;
+
   private final MessageTopic topic;
   private final Duration timeToLive;
   private final long session;
@@ -65,15 +69,22 @@ public final class EphemeralValues implements AutoCloseable {
 
   private record Said(long session, long count, Document values, Scheduler.Cancellation end) {}
 
-  EphemeralValues(PleachParts engine, MessageTopic topic, Duration timeToLive) {
+  EphemeralValues(
+      Scheduler scheduler,
+      Executor events,
+      Entropy entropy,
+      MessageTopic topic,
+      Duration timeToLive) {
     if (timeToLive.compareTo(LIVE_MIN) < 0 || timeToLive.compareTo(LIVE_MAX) > 0) {
       throw new IllegalArgumentException("a time to live is 1 s to 1 h, got " + timeToLive);
     }
-    this.engine = engine;
+    this.scheduler = scheduler;
+    this.events = events;
+
     this.topic = topic;
     this.timeToLive = timeToLive;
     byte[] random = new byte[8];
-    engine.entropy().fill(random);
+    entropy.fill(random);
     this.session = ByteBuffer.wrap(random).getLong() >>> 1;
     this.ears = topic.listen(this::message);
     hurry(); // so that others tell us theirs
@@ -124,7 +135,7 @@ public final class EphemeralValues implements AutoCloseable {
       if (next != null) {
         next.cancel();
       }
-      next = engine.lane().runAfter(APART, this::say);
+      next = scheduler.runAfter(APART, this::say);
     }
   }
 
@@ -132,7 +143,7 @@ public final class EphemeralValues implements AutoCloseable {
     if (!closed) {
       isHurried = false;
       publish();
-      next = engine.lane().runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::say);
+      next = scheduler.runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::say);
     }
   }
 
@@ -151,7 +162,7 @@ public final class EphemeralValues implements AutoCloseable {
   private void message(PeerId from, byte[] message, AtomicBoolean isOver) {
     Optional<Value> said = DagCbor.decode(message, VALUES_BYTES_MAX + HEAD_BYTES_MAX).value();
     if (said.isPresent() && waiting.incrementAndGet() <= WAITING_MAX) {
-      engine.lane().run(() -> hear(from, said.get(), isOver));
+      scheduler.run(() -> hear(from, said.get(), isOver));
     } else if (said.isPresent()) {
       waiting.decrementAndGet();
     }
@@ -186,7 +197,7 @@ public final class EphemeralValues implements AutoCloseable {
     }
     before.end.cancel();
     Scheduler.Cancellation end =
-        engine.lane().runAfter(Duration.ofMillis(liveMillis), () -> expire(from, number));
+        scheduler.runAfter(Duration.ofMillis(liveMillis), () -> expire(from, number));
     heard.put(from, new Said(itsSession, number, values, end));
     if (isNew) {
       hurry(); // it has not heard of us
@@ -212,7 +223,7 @@ public final class EphemeralValues implements AutoCloseable {
     if (!now.equals(others)) {
       Map<PeerId, Document> seen = Map.copyOf(now);
       others = seen;
-      watchers.forEach(watcher -> engine.events().execute(() -> watcher.accept(seen)));
+      watchers.forEach(watcher -> events.execute(() -> watcher.accept(seen)));
     }
   }
 

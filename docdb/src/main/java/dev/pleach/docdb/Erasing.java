@@ -26,14 +26,23 @@ final class Erasing {
   private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
 
   private final CollectionScope scope;
+  private final CollectionAccess access;
+  private final Indexes indexes;
   private final Replica replica;
   private final EngineLane lane;
 
-  Erasing(CollectionScope scope) {
+  Erasing(
+      CollectionScope scope,
+      CollectionAccess access,
+      Indexes indexes,
+      Replica replica,
+      EngineLane lane) {
     scope.requireOpen();
     this.scope = scope;
-    this.replica = scope.engine().replica();
-    this.lane = scope.engine().lane();
+    this.access = access;
+    this.indexes = indexes;
+    this.replica = replica;
+    this.lane = lane;
   }
 
   /** Returns how many of the documents were here. */
@@ -44,7 +53,7 @@ final class Erasing {
   }
 
   long erase(Filter filter) {
-    List<Value> ids = new ArrayList<>(scope.access().ids(scope.indexes().bound(filter)));
+    List<Value> ids = new ArrayList<>(access.ids(indexes.bound(filter)));
     ids.addAll(deleted(filter));
     return erase(ids);
   }
@@ -59,8 +68,8 @@ final class Erasing {
     return deleted
         .filter(
             id ->
-                lane.await(new DocumentHistory(scope, id)::last)
-                    .filter(scope.indexes().bound(filter)::matches)
+                lane.await(new DocumentHistory(scope, replica, id)::last)
+                    .filter(indexes.bound(filter)::matches)
                     .isPresent())
         .toList();
   }
@@ -93,8 +102,7 @@ final class Erasing {
 
   private Optional<Value> idIfDeleted(DocumentId document) {
     return scope
-        .engine()
-        .read(document)
+        .snapshot(document)
         .filter(state -> !state.exists())
         .flatMap(
             state ->
@@ -103,21 +111,19 @@ final class Erasing {
 
   long forgetHistory(Filter filter) {
     List<DocumentEdit> documents =
-        scope.access().ids(scope.indexes().bound(filter)).stream().map(this::named).toList();
+        access.ids(indexes.bound(filter)).stream().map(this::named).toList();
     return lane.await(
         () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
   }
 
   /** The {@code _id} may stand in the history alone. */
   private DocumentEdit named(Value id) {
-    return scope
-        .access()
-        .newEdit(
-            id,
-            (editor, state) -> {
-              if (!state.get(ID_PATH).equals(Optional.of(id))) {
-                editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
-              }
-            });
+    return access.newEdit(
+        id,
+        (editor, state) -> {
+          if (!state.get(ID_PATH).equals(Optional.of(id))) {
+            editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
+          }
+        });
   }
 }

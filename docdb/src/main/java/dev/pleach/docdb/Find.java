@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * {@link #count} see each transaction completely or not at all; a {@link #stream} may see a part.
  */
 public final class Find {
-  private final CollectionScope scope;
+  private final LocalCollection collection;
   private final CollectionAccess access;
   private final Filter filter;
   private final Sort sort;
@@ -27,14 +27,14 @@ public final class Find {
   private final Projection projection;
 
   private Find(
-      CollectionScope scope,
+      LocalCollection collection,
       CollectionAccess access,
       Filter filter,
       Sort sort,
       long skip,
       long limit,
       Projection projection) {
-    this.scope = scope;
+    this.collection = collection;
     this.access = access;
     this.filter = filter;
     this.sort = sort;
@@ -43,11 +43,11 @@ public final class Find {
     this.projection = projection;
   }
 
-  static Find in(CollectionScope scope, CollectionAccess access, Filter filter) {
+  static Find in(LocalCollection collection, CollectionAccess access, Filter filter) {
     return new Find(
-        scope,
+        collection,
         access,
-        scope.indexes().bound(filter),
+        collection.indexes().bound(filter),
         Sort.BY_ID,
         0,
         Long.MAX_VALUE,
@@ -58,18 +58,19 @@ public final class Find {
    * Returns the query in an order; without one, documents come in the order of their {@code _id}.
    */
   public Find sort(Sort order) {
-    return new Find(scope, access, filter, order, skip, limit, projection);
+    return new Find(collection, access, filter, order, skip, limit, projection);
   }
 
   /** Returns the query without its first so many documents. */
   public Find skip(long count) {
-    return new Find(scope, access, filter, sort, requireCount("skip", count), limit, projection);
+    return new Find(
+        collection, access, filter, sort, requireCount("skip", count), limit, projection);
   }
 
   /** Returns the query of at most so many documents; of all if it is 0, as in MongoDB. */
   public Find limit(long count) {
     long most = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
-    return new Find(scope, access, filter, sort, skip, most, projection);
+    return new Find(collection, access, filter, sort, skip, most, projection);
   }
 
   /** Returns the query of these paths only; the {@code _id} comes with them. */
@@ -91,7 +92,7 @@ public final class Find {
   }
 
   private Find project(Projection parts) {
-    return new Find(scope, access, filter, sort, skip, limit, parts);
+    return new Find(collection, access, filter, sort, skip, limit, parts);
   }
 
   private static long requireCount(String what, long count) {
@@ -155,12 +156,15 @@ public final class Find {
       throw new IllegalStateException(
           "a watch outlives a transaction: take its collection from the database");
     }
-    return LiveResult.begin(
-        scope,
-        filter,
-        count -> new Find(scope, access, filter, sort, 0, count, Projection.ALL).stream().toList(),
-        new ResultWindow(sort, skip, limit, projection),
-        listener);
+    return collection
+        .observers()
+        .watchResult(
+            filter,
+            count ->
+                new Find(collection, access, filter, sort, 0, count, Projection.ALL)
+                    .stream().toList(),
+            new ResultWindow(sort, skip, limit, projection),
+            listener);
   }
 
   /** Returns all that matches, whole, and without the memory that an order may take. */
@@ -193,6 +197,6 @@ public final class Find {
 
   /** Returns how the query finds its documents: which index it uses, and whether it sorts. */
   public QueryPlan explain() {
-    return Query.in(scope, scope.indexes(), filter, sort, wanted()).plan();
+    return Query.in(collection.scope(), collection.indexes(), filter, sort, wanted()).plan();
   }
 }

@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
@@ -11,6 +12,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Quota;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +45,8 @@ final class Host {
   /** Room beyond the limit for what makes room, or says who may write. */
   private static final long SPARE_BYTES = 16 << 20;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
   private final Store store;
   private final Databases databases;
   private final HostTerms terms;
@@ -62,8 +65,9 @@ final class Host {
     }
   }
 
-  Host(PleachParts engine, Store store, Databases databases, HostTerms terms) {
-    this.engine = engine;
+  Host(Replica replica, EngineLane lane, Store store, Databases databases, HostTerms terms) {
+    this.replica = replica;
+    this.lane = lane;
     this.store = store;
     this.databases = databases;
     this.terms = terms;
@@ -71,10 +75,9 @@ final class Host {
 
   CompletionStage<Void> start() {
     store.states().forEach(RECORD, this::resume);
-    return engine
-        .replica()
+    return replica
         .limit(scope -> databases.of(scope).map(hosted::get).map(one -> one.in(scope)))
-        .thenCompose(limited -> engine.replica().requests().answerBy(this::answer));
+        .thenCompose(limited -> replica.requests().answerBy(this::answer));
   }
 
   /** A database that was left is nobody's any more. */
@@ -129,7 +132,7 @@ final class Host {
     return terms
         .users()
         .apply(peer, request.get().token())
-        .thenCompose(name -> engine.lane().call(() -> take(name, request.get().invite())))
+        .thenCompose(name -> lane.call(() -> take(name, request.get().invite())))
         .thenCompose(answer -> answer);
   }
 
@@ -159,8 +162,7 @@ final class Host {
       LOG.info("hosting a further database for '{}'", asking.name);
     }
     User paying = hosted.containsKey(id) ? hosted.get(id).user : asking;
-    return join(invite)
-        .thenCompose(done -> engine.lane().call(() -> HostRequest.answer(shown(paying))));
+    return join(invite).thenCompose(done -> lane.call(() -> HostRequest.answer(shown(paying))));
   }
 
   private CompletionStage<Void> join(Invite invite) {
@@ -172,7 +174,7 @@ final class Host {
     return invite.secret().isEmpty()
         ? joined
         : joined
-            .thenCompose(done -> engine.replica().members(id))
+            .thenCompose(done -> replica.members(id))
             .thenCompose(members -> members.accept(invite.secret().orElseThrow().bytes(), ""));
   }
 
@@ -209,7 +211,7 @@ final class Host {
     private void change(long more) {
       count(more);
       if (unwritten.add(this) && unwritten.size() == 1) {
-        engine.lane().runAfter(WRITE_AFTER, Host.this::flush);
+        replica.scheduler().runAfter(WRITE_AFTER, Host.this::flush);
       }
     }
 

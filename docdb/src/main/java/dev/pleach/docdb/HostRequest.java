@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
@@ -27,19 +28,22 @@ record HostRequest(String token, Invite invite) {
 
   /** Asks the node at an address, and keeps it up to date from then on. */
   static HostedUser send(
-      PleachParts engine, Database database, PeerAddress node, String token, Duration timeout) {
+      Replica replica,
+      EngineLane lane,
+      Database database,
+      PeerAddress node,
+      String token,
+      Duration timeout) {
     int length = token.getBytes(StandardCharsets.UTF_8).length;
     if (length > TOKEN_BYTES_MAX) {
       throw new IllegalArgumentException(
           "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
     }
-    Replica replica = engine.replica();
-    PeerId peer = engine.lane().await(() -> replica.connect(node));
+
+    PeerId peer = lane.await(() -> replica.connect(node));
     byte[] request = new HostRequest(token, invite(database, peer)).bytes();
     HostedUser user =
-        engine
-            .lane()
-            .await(() -> replica.requests().ask(peer, request, timeout))
+        lane.await(() -> replica.requests().ask(peer, request, timeout))
             .map(answer -> user(node, answer))
             .orElseThrow(
                 () ->
@@ -48,20 +52,18 @@ record HostRequest(String token, Invite invite) {
                             + " has not answered in "
                             + timeout.toSeconds()
                             + " s: it hosts for nobody (--host-for), or the connection has ended"));
-    engine.lane().await(() -> replica.addReplicator(node));
-    Set<PeerAddress> hosts = new HashSet<>(hosts(engine, database.id()));
+    lane.await(() -> replica.addReplicator(node));
+    Set<PeerAddress> hosts = new HashSet<>(hosts(replica, lane, database.id()));
     if (hosts.add(node)) {
-      engine
-          .lane()
-          .await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
+      lane.await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
     }
     return user;
   }
 
   /** Returns the nodes that have agreed to host a database, when this device asked them. */
-  static Set<PeerAddress> hosts(PleachParts engine, DatabaseId database) {
+  static Set<PeerAddress> hosts(Replica replica, EngineLane lane, DatabaseId database) {
     String record = Records.hosts(database);
-    return Records.hosts(record, engine.lane().await(() -> engine.replica().state(record)));
+    return Records.hosts(record, lane.await(() -> replica.state(record)));
   }
 
   /** Of a closed database the node becomes a relay, unless it is a member. */

@@ -5,6 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +27,12 @@ final class Indexes {
   private static final String TEXT = "$text";
 
   private final CollectionScope scope;
-  private final Shown shown;
+  private final Replica replica;
   private final Map<String, Own> all = new ConcurrentSkipListMap<>();
 
-  Indexes(CollectionScope scope, Shown shown) {
+  Indexes(CollectionScope scope, Replica replica) {
     this.scope = scope;
-    this.shown = shown;
+    this.replica = replica;
   }
 
   private record Own(Index index, IndexRows rows, CompletableFuture<CollectionView> view) {
@@ -56,9 +57,7 @@ final class Indexes {
   }
 
   private CompletionStage<List<Index>> stored(String record) {
-    return scope
-        .engine()
-        .replica()
+    return replica
         .state(record)
         .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
   }
@@ -81,7 +80,7 @@ final class Indexes {
     return all.computeIfAbsent(
         name(index),
         name -> {
-          IndexRows rows = new IndexRows(shown, index);
+          IndexRows rows = new IndexRows(scope.shown(), index);
           CompletableFuture<CollectionView> view =
               scope
                   .openView(viewOf(index), IndexRows.VERSION, rows)
@@ -129,14 +128,14 @@ final class Indexes {
             || !all.remove(name(index), own)
         ? CompletableFuture.completedFuture(false)
         : store(index.isText())
-            .thenCompose(done -> scope.engine().replica().dropView(scope.id(), viewOf(index)))
+            .thenCompose(done -> replica.dropView(scope.id(), viewOf(index)))
             .thenApply(done -> true);
   }
 
   private CompletionStage<Void> store(boolean isText) {
     List<Index> now =
         all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
-    return scope.engine().replica().putState(Records.indexes(record(isText), now));
+    return replica.putState(Records.indexes(record(isText), now));
   }
 
   /** Deletes all, also those that were never opened since the start. */
@@ -147,12 +146,7 @@ final class Indexes {
               all.clear();
               List<CompletableFuture<Void>> gone = new ArrayList<>();
               for (Index index : known) {
-                gone.add(
-                    scope
-                        .engine()
-                        .replica()
-                        .dropView(scope.id(), viewOf(index))
-                        .toCompletableFuture());
+                gone.add(replica.dropView(scope.id(), viewOf(index)).toCompletableFuture());
               }
               gone.add(store(false).toCompletableFuture());
               gone.add(store(true).toCompletableFuture());
@@ -161,9 +155,7 @@ final class Indexes {
   }
 
   CompletionStage<List<IndexStatus>> status() {
-    return scope
-        .engine()
-        .replica()
+    return replica
         .documentCount(scope.id())
         .thenApply(
             count ->

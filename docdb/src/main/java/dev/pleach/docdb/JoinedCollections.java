@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,14 @@ import org.slf4j.LoggerFactory;
 final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final Holdings holdings;
+  private final CollectionFactory factory;
+  private final Optional<AttachmentKeeper> keeper;
   private final Secrets secrets;
   private final Choices choices;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
-  private final Map<String, CompletableFuture<CollectionScope>> opened = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<LocalCollection>> opened = new ConcurrentHashMap<>();
 
   /** How often each name had been erased when it was joined: that is the scope to be left. */
   private final Map<String, Integer> lives = new ConcurrentHashMap<>();
@@ -38,8 +42,17 @@ final class JoinedCollections {
   /** The last work on each name that is not done; it never fails. */
   private final Map<String, CompletableFuture<Void>> turns = new ConcurrentHashMap<>();
 
-  JoinedCollections(PleachParts engine, Secrets secrets, Choices choices) {
-    this.engine = engine;
+  JoinedCollections(
+      Replica replica,
+      Holdings holdings,
+      CollectionFactory factory,
+      Optional<AttachmentKeeper> keeper,
+      Secrets secrets,
+      Choices choices) {
+    this.replica = replica;
+    this.holdings = holdings;
+    this.factory = factory;
+    this.keeper = keeper;
     this.secrets = secrets;
     this.choices = choices;
   }
@@ -50,7 +63,7 @@ final class JoinedCollections {
   }
 
   /** Returns a collection that was opened before; for any thread. */
-  Optional<CompletionStage<CollectionScope>> opened(String name) {
+  Optional<CompletionStage<LocalCollection>> opened(String name) {
     return Optional.ofNullable(opened.get(name));
   }
 
@@ -76,14 +89,14 @@ final class JoinedCollections {
   boolean isSettled() {
     return turns.isEmpty()
         && arrivals.isEmpty()
-        && openScopes().noneMatch(CollectionScope::isObserved);
+        && openCollections().noneMatch(open -> open.observers().isObserved());
   }
 
   void unload() {
-    openScopes().forEach(CollectionScope::unload);
+    openCollections().forEach(LocalCollection::unload);
   }
 
-  private Stream<CollectionScope> openScopes() {
+  private Stream<LocalCollection> openCollections() {
     return opened.values().stream()
         .filter(open -> open.isDone() && !open.isCompletedExceptionally())
         .map(CompletableFuture::join);
@@ -101,7 +114,7 @@ final class JoinedCollections {
         () ->
             choices
                 .comes(name, isArriving)
-                .thenCompose(noted -> follow(new CollectionScope(engine, secrets, name)))
+                .thenCompose(noted -> follow(factory.create(holdings, secrets, name)))
                 .whenComplete(
                     (joined, failure) -> {
                       if (failure != null) {
@@ -110,23 +123,23 @@ final class JoinedCollections {
                     }));
   }
 
-  private CompletionStage<Void> follow(CollectionScope scope) {
+  private CompletionStage<Void> follow(LocalCollection collection) {
+    CollectionScope scope = collection.scope();
     lives.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
     return scope
         .join()
         .thenAccept(
             joined -> {
-              engine.keeper().ifPresent(keeper -> keeper.follow(scope));
+              keeper.ifPresent(one -> one.follow(scope, holdings));
               if (choices.isArriving(scope.name())) {
                 arrivals.put(scope.name(), awaitPeer(scope));
               }
-              report("open", openIfIndexed(scope));
+              report("open", openIfIndexed(collection));
             });
   }
 
   private CompletableFuture<Void> awaitPeer(CollectionScope scope) {
-    return engine
-        .replica()
+    return replica
         .awaitInSync(scope.id())
         .thenCompose(agreed -> choices.arrived(scope.name()))
         .thenRun(() -> arrivals.remove(scope.name()))
@@ -139,58 +152,58 @@ final class JoinedCollections {
   }
 
   /** Indexes are kept up, and go on being made, also while nobody asks for the collection. */
-  private CompletionStage<Void> openIfIndexed(CollectionScope scope) {
-    return engine
-        .holdings()
-        .during(
-            scope
-                .indexes()
-                .areThere()
-                .thenAccept(
-                    areThere -> {
-                      if (areThere && names.contains(scope.name())) {
-                        var unused = open(scope.name());
-                      }
-                    }));
+  private CompletionStage<Void> openIfIndexed(LocalCollection collection) {
+    CollectionScope scope = collection.scope();
+    return holdings.during(
+        collection
+            .indexes()
+            .areThere()
+            .thenAccept(
+                areThere -> {
+                  if (areThere && names.contains(scope.name())) {
+                    var unused = open(scope.name());
+                  }
+                }));
   }
 
   /** Opens a collection that is here. */
-  CompletionStage<CollectionScope> open(String name) {
-    CompletableFuture<CollectionScope> known = opened.get(name);
+  CompletionStage<LocalCollection> open(String name) {
+    CompletableFuture<LocalCollection> known = opened.get(name);
     if (known != null) {
       return known;
     }
-    CompletableFuture<CollectionScope> open =
+    CompletableFuture<LocalCollection> open =
         inTurn(name, () -> openNow(name)).toCompletableFuture();
     opened.put(name, open);
     return open.whenComplete(
-        (scope, failure) -> {
+        (collection, failure) -> {
           if (failure != null && opened.remove(name, open)) { // so that the next one tries again
             LOG.error("could not open a collection", failure);
           }
         });
   }
 
-  private CompletionStage<CollectionScope> openNow(String name) {
+  private CompletionStage<LocalCollection> openNow(String name) {
     if (!names.contains(name)) {
       throw new UnknownCollectionException(name);
     }
-    return new CollectionScope(engine, secrets, name).open();
+    return factory.create(holdings, secrets, name).open();
   }
 
   /** Leaves a collection and deletes what follows from its documents, which stay in the store. */
   CompletionStage<Void> leave(String name) {
-    Supplier<CompletionStage<CollectionScope>> going = take(name);
+    Supplier<CompletionStage<LocalCollection>> going = take(name);
     return inTurn(
         name,
         () ->
             going
                 .get()
                 .thenCompose(
-                    scope ->
-                        scope
+                    collection ->
+                        collection
+                            .scope()
                             .leave()
-                            .thenCompose(left -> scope.forget())
+                            .thenCompose(left -> collection.forget())
                             .thenCompose(gone -> went(name))));
   }
 
@@ -199,18 +212,18 @@ final class JoinedCollections {
    * all of them, or they go.
    */
   CompletionStage<Void> drop(String name) {
-    Supplier<CompletionStage<CollectionScope>> going = take(name);
+    Supplier<CompletionStage<LocalCollection>> going = take(name);
     return inTurn(
         name,
         () ->
             going
                 .get()
                 .thenCompose(
-                    scope ->
-                        scope
+                    collection ->
+                        collection
                             .forget()
                             .thenCompose(gone -> choices.drop(name))
-                            .thenCompose(noted -> engine.replica().discard(scope.id()))
+                            .thenCompose(noted -> replica.discard(collection.scope().id()))
                             .thenCompose(gone -> went(name))));
   }
 
@@ -218,11 +231,11 @@ final class JoinedCollections {
    * Takes a name out; what is returned gives its scope once it is its turn. That begins a moment
    * before an opening in the turn before completes, so the lane must not wait for it.
    */
-  private Supplier<CompletionStage<CollectionScope>> take(String name) {
+  private Supplier<CompletionStage<LocalCollection>> take(String name) {
     names.remove(name);
-    CompletableFuture<CollectionScope> open = opened.remove(name);
-    Supplier<CollectionScope> unopened =
-        () -> new CollectionScope(engine, secrets.with(this::life), name);
+    CompletableFuture<LocalCollection> open = opened.remove(name);
+    Supplier<LocalCollection> unopened =
+        () -> factory.create(holdings, secrets.with(this::life), name);
     return () ->
         open == null
             ? CompletableFuture.completedFuture(unopened.get())

@@ -2,9 +2,10 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.port.Transport;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.function.Function;
 final class JoinedDatabase {
   private final DatabaseId id;
   private final Optional<MembersHandle> members;
+  private final Replica replica;
+  private final EngineLane lane;
   private final CompletableFuture<Catalogue> catalogue = new CompletableFuture<>();
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
@@ -30,9 +33,12 @@ final class JoinedDatabase {
   private boolean isUnloaded;
   private volatile boolean hasTopics;
 
-  private JoinedDatabase(DatabaseId id, Optional<MembersHandle> members) {
+  private JoinedDatabase(
+      DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineLane lane) {
     this.id = id;
     this.members = members;
+    this.replica = replica;
+    this.lane = lane;
   }
 
   /**
@@ -40,26 +46,30 @@ final class JoinedDatabase {
    * can read them.
    */
   static CompletionStage<JoinedDatabase> load(
-      PleachParts engine, PleachOptions options, DatabaseId id) {
-    Function<Secrets, CompletionStage<Catalogue>> opener =
-        secrets -> {
-          Choices choices =
-              new Choices(engine.replica(), options.store().states(), id, options.keeps());
-          return new Catalogue(engine, secrets, choices, options.collectionsMax()).open();
-        };
+      DatabaseId id,
+      Replica replica,
+      EngineLane lane,
+      Holdings holdings,
+      Function<Secrets, CompletionStage<Catalogue>> opener) {
     return id.isClosed()
-        ? engine.replica().members(id).thenCompose(members -> closed(engine, members, opener))
-        : new JoinedDatabase(id, Optional.empty())
+        ? replica
+            .members(id)
+            .thenCompose(
+                members ->
+                    closed(
+                        new JoinedDatabase(id, Optional.of(members), replica, lane),
+                        holdings,
+                        opener))
+        : new JoinedDatabase(id, Optional.empty(), replica, lane)
             .open(opener, new ReadAccess(false, Optional.of(id), List.of()));
   }
 
   private static CompletionStage<JoinedDatabase> closed(
-      PleachParts engine,
-      MembersHandle members,
+      JoinedDatabase joined,
+      Holdings holdings,
       Function<Secrets, CompletionStage<Catalogue>> opener) {
-    JoinedDatabase joined = new JoinedDatabase(members.database(), Optional.of(members));
-    return engine
-        .holdings()
+    MembersHandle members = joined.members.orElseThrow();
+    return holdings
         .keep(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
         .thenCompose(subscribed -> members.readAccess())
         .thenCompose(access -> joined.openIfReadable(opener, access));
@@ -101,32 +111,25 @@ final class JoinedDatabase {
   }
 
   /** Returns what carries messages among those who may read a closed database. */
-  synchronized List<MembersBroadcaster> broadcasters(PleachParts engine) {
+  synchronized List<MembersBroadcaster> broadcasters(TopicFactory topics) {
     if (broadcasters.isEmpty()) {
       hasTopics = true;
       MembersHandle known = members.orElseThrow();
-      for (Transport transport : engine.transports()) {
-        transport
-            .broadcaster()
-            .map(open -> new MembersBroadcaster(engine, known, open, transport.self()))
-            .ifPresent(broadcasters::add);
-      }
+      broadcasters.addAll(topics.broadcasters(known));
       List<MembersBroadcaster> all = List.copyOf(broadcasters);
-      engine.lane().await(() -> known.watch(state -> all.forEach(MembersBroadcaster::update)));
-      all.forEach(one -> engine.lane().await(one::update));
+      lane.await(() -> known.watch(state -> all.forEach(MembersBroadcaster::update)));
+      all.forEach(one -> lane.await(one::update));
     }
     return List.copyOf(broadcasters);
   }
 
   /** Sets which collections are kept, also before they can be read here. */
-  CompletionStage<Void> keep(PleachParts engine, CollectionPatterns patterns) {
-    return engine
-        .lane()
-        .call(
+  CompletionStage<Void> keep(CollectionPatterns patterns) {
+    return lane.call(
             () ->
                 isOpening
                     ? catalogue.thenCompose(known -> known.keep(patterns))
-                    : engine.replica().putState(Records.kept(id, patterns)))
+                    : replica.putState(Records.kept(id, patterns)))
         .thenCompose(stage -> stage);
   }
 

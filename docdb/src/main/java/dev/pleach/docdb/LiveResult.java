@@ -1,12 +1,14 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.port.Scheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
@@ -24,7 +26,10 @@ import org.slf4j.LoggerFactory;
 final class LiveResult implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveResult.class);
 
-  private final CollectionScope scope;
+  private final String collection;
+  private final CollectionObservers observers;
+  private final Scheduler engine;
+  private final Executor events;
   private final Filter filter;
   private final LongFunction<List<Document>> query;
   private final ResultListener listener;
@@ -39,52 +44,57 @@ final class LiveResult implements Watch {
   private final ResultWindow window;
   private Optional<List<ResultWindow.Row>> told = Optional.empty();
 
-  private LiveResult(
-      CollectionScope scope,
+  LiveResult(
+      String collection,
+      CollectionObservers observers,
+      Scheduler engine,
+      Executor events,
       Filter filter,
       LongFunction<List<Document>> query,
       ResultWindow window,
       ResultListener listener) {
-    this.scope = scope;
+    this.collection = collection;
+    this.observers = observers;
+    this.engine = engine;
+    this.events = events;
     this.filter = filter;
     this.query = query;
     this.window = window;
     this.listener = listener;
-    this.observation =
-        scope.observe(List.of(), (id, before, now, isLocal) -> note(id, before, now));
+    this.observation = observers.observe(List.of(), new ChangeObserver());
   }
 
-  /**
-   * Begins a watch.
-   *
-   * @param query returns the first so many documents that match, whole and in order
-   */
-  static Watch begin(
-      CollectionScope scope,
-      Filter filter,
-      LongFunction<List<Document>> query,
-      ResultWindow window,
-      ResultListener listener) {
-    scope.requireOpen();
-    LiveResult live = new LiveResult(scope, filter, query, window, listener);
+  /** Runs the first query as soon as changes are observed. */
+  void begin() {
     var unused =
-        live.observation.whenComplete(
+        observation.whenComplete(
             (begun, failure) ->
-                live.offLane(
+                offLane(
                     () -> {
                       if (failure != null) {
-                        throw EngineLane.unwrapped(failure);
+                        throw Tasks.unwrapped(failure);
                       }
-                      begun.whenGone(() -> live.offLane(live::gone));
-                      live.refill(window.room());
+                      refill(window.room());
                     }));
-    return live;
+  }
+
+  private final class ChangeObserver implements Observation.Observer {
+    @Override
+    public void changed(
+        Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
+      note(id, before, after);
+    }
+
+    @Override
+    public void gone() {
+      offLane(LiveResult.this::gone);
+    }
   }
 
   @Override
   public void close() {
     closed = true;
-    var unused = observation.thenAccept(scope::end);
+    var unused = observation.thenAccept(observers::end);
   }
 
   // ---- on the lane
@@ -95,7 +105,7 @@ final class LiveResult implements Watch {
       noted.put(id, now);
       if (!isUnderWay) {
         isUnderWay = true;
-        scope.engine().lane().run(this::goOn);
+        engine.run(this::goOn);
       }
     }
   }
@@ -118,7 +128,7 @@ final class LiveResult implements Watch {
   }
 
   private void offLane(Runnable work) {
-    scope.engine().events().execute(() -> run(work));
+    events.execute(() -> run(work));
   }
 
   // ---- on the listeners' thread
@@ -144,7 +154,7 @@ final class LiveResult implements Watch {
           window.fill(found, found.size() < count, changes);
           tellOrRefill(Find.saturatedAdd(count, count));
         };
-    scope.engine().lane().run(() -> handOver(fill));
+    engine.run(() -> handOver(fill));
   }
 
   private void tellOrRefill(long count) {
@@ -158,13 +168,13 @@ final class LiveResult implements Watch {
       tell(now.stream().map(ResultWindow.Row::shown).toList(), changes);
     }
     told = Optional.of(now);
-    scope.engine().lane().run(this::goOn);
+    engine.run(this::goOn);
   }
 
   /** What was erased must not stay on a screen. */
   private void gone() {
     tell(List.of(), ResultDifference.between(told.orElse(List.of()), List.of()));
-    throw new UnknownCollectionException(scope.name());
+    throw new UnknownCollectionException(collection);
   }
 
   private void tell(List<Document> documents, List<ResultChange> changes) {

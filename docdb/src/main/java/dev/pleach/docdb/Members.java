@@ -10,11 +10,15 @@ import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.member.MemberEntries;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.WallClock;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import java.time.Duration;
@@ -28,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,18 +51,32 @@ import java.util.stream.Collectors;
 public final class Members {
   private static final int ID_CHARS_MIN = 4;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Executor events;
+  private final Entropy entropy;
+  private final WallClock clock;
   private final JoinedDatabase database;
   private final MembersHandle members;
 
-  Members(PleachParts engine, JoinedDatabase database) {
-    this.engine = engine;
+  Members(
+      Replica replica,
+      EngineLane lane,
+      Executor events,
+      Entropy entropy,
+      WallClock clock,
+      JoinedDatabase database) {
+    this.replica = replica;
+    this.lane = lane;
+    this.events = events;
+    this.entropy = entropy;
+    this.clock = clock;
     this.database = database;
     this.members = database.members().orElseThrow();
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {
-    return engine.lane().await(work);
+    return lane.await(work);
   }
 
   /** Returns the members and open invites, in the order in which they came. */
@@ -72,7 +91,7 @@ public final class Members {
   }
 
   private Member shown(dev.pleach.dag.member.Member member, Map<ScopeId, String> collections) {
-    PeerId self = engine.replica().peerId();
+    PeerId self = replica.peerId();
     List<Member.Device> devices = new ArrayList<>();
     for (Device device : member.devices()) {
       PeerId peer = new PeerId(device.key());
@@ -158,15 +177,10 @@ public final class Members {
         new Naming(
             secrets.documents(collection),
             secrets.membership(collection).scopeId(),
-            engine.replica().erasures());
+            replica.erasures());
     List<Value> ids = new ArrayList<>();
     for (DocumentId document : documents) {
-      await(
-              () ->
-                  engine
-                      .replica()
-                      .history(document)
-                      .thenApply(all -> naming.inHistory(document, all)))
+      await(() -> replica.history(document).thenApply(all -> naming.inHistory(document, all)))
           .ifPresent(ids::add);
     }
     return ids;
@@ -222,7 +236,7 @@ public final class Members {
    */
   public InviteSecret archiveSecret() {
     String record = Records.archived(database.id());
-    Optional<byte[]> known = await(() -> engine.replica().state(record));
+    Optional<byte[]> known = await(() -> replica.state(record));
     if (known.isPresent()) {
       return InviteSecret.of(known.get());
     }
@@ -231,35 +245,33 @@ public final class Members {
         () ->
             members.write(
                 (entries, state) -> List.of(entries.inviteByArchive(state, secret.bytes()))));
-    await(() -> engine.replica().putState(StateRecord.put(record, secret.bytes())));
+    await(() -> replica.putState(StateRecord.put(record, secret.bytes())));
     return secret;
   }
 
   private InviteSecret newSecret() {
     byte[] bytes = new byte[InviteSecret.BYTES];
-    engine.entropy().fill(bytes);
+    entropy.fill(bytes);
     return InviteSecret.of(bytes);
   }
 
   private OptionalLong expires(Optional<Duration> terms) {
     return terms
         .map(
-            time ->
-                OptionalLong.of(
-                    Instant.ofEpochMilli(engine.clock().millis()).plus(time).toEpochMilli()))
+            time -> OptionalLong.of(Instant.ofEpochMilli(clock.millis()).plus(time).toEpochMilli()))
         .orElse(OptionalLong.empty());
   }
 
   private Invite link(InviteSecret secret, boolean isForLater) {
-    ReplicaStatus status = await(() -> engine.replica().status());
-    List<PeerAddress> own = engine.replica().listenAddresses();
+    ReplicaStatus status = await(() -> replica.status());
+    List<PeerAddress> own = replica.listenAddresses();
     List<PeerAddress> peers =
         isForLater
             ? Reach.alsoWithoutUs(database.commonScope(), own, status)
             : Reach.of(database.commonScope(), own, status);
     return new Invite(
         database.id(),
-        Reach.withHosts(peers, HostRequest.hosts(engine, database.id()), status),
+        Reach.withHosts(peers, HostRequest.hosts(replica, lane, database.id()), status),
         List.of(),
         Optional.empty(),
         Optional.of(secret));
@@ -391,7 +403,7 @@ public final class Members {
    */
   public Watch watch(Runnable listener) {
     dev.pleach.replica.Subscription subscription =
-        await(() -> members.watch(state -> engine.events().execute(listener)));
+        await(() -> members.watch(state -> events.execute(listener)));
     return subscription::close;
   }
 

@@ -1,10 +1,13 @@
 package dev.pleach.docdb;
 
 import dev.pleach.port.Broadcaster;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.Topic;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.SealedBroadcaster;
+import dev.pleach.replica.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +24,8 @@ final class MembersBroadcaster implements Broadcaster {
   /** How long the former secret holds. */
   private static final Duration CHANGING = Duration.ofSeconds(10);
 
-  private final PleachParts engine;
+  private final Scheduler scheduler;
+  private final Entropy entropy;
   private final MembersHandle members;
   private final Broadcaster open;
   private final PeerId self;
@@ -29,8 +33,10 @@ final class MembersBroadcaster implements Broadcaster {
   private byte[] secret = {};
   private Optional<Broadcaster> sealed = Optional.empty();
 
-  MembersBroadcaster(PleachParts engine, MembersHandle members, Broadcaster open, PeerId self) {
-    this.engine = engine;
+  MembersBroadcaster(
+      Scheduler scheduler, Entropy entropy, MembersHandle members, Broadcaster open, PeerId self) {
+    this.scheduler = scheduler;
+    this.entropy = entropy;
     this.members = members;
     this.open = open;
     this.self = self;
@@ -65,14 +71,14 @@ final class MembersBroadcaster implements Broadcaster {
       return;
     }
     secret = current.clone();
-    sealed = Optional.of(new SealedBroadcaster(open, self, current, engine.entropy()));
+    sealed = Optional.of(new SealedBroadcaster(open, self, current, entropy));
     List<Subscription> former = new ArrayList<>();
     for (Listening one : listening) {
       one.now.ifPresent(former::add);
       one.begin();
     }
     if (!former.isEmpty()) {
-      engine.lane().runAfter(CHANGING, () -> former.forEach(Subscription::close));
+      scheduler.runAfter(CHANGING, () -> former.forEach(Subscription::close));
     }
   }
 

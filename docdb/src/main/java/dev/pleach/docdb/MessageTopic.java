@@ -1,15 +1,15 @@
 package dev.pleach.docdb;
 
-import dev.pleach.dag.DatabaseId;
 import dev.pleach.port.Broadcaster;
+import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
 import dev.pleach.port.Topic;
-import dev.pleach.port.Transport;
 import dev.pleach.replica.SealedBroadcaster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -28,39 +28,23 @@ public final class MessageTopic {
   /** Messages that wait for one listener; further ones are lost. */
   private static final int WAITING_MAX = 1_024;
 
-  private final PleachParts engine;
+  private final Scheduler scheduler;
+  private final Executor events;
+  private final Entropy entropy;
   private final List<Broadcaster> broadcasters;
   private final Topic topic;
 
-  MessageTopic(PleachParts engine, List<Broadcaster> broadcasters, String name) {
-    this.engine = engine;
+  MessageTopic(
+      Scheduler scheduler,
+      Executor events,
+      Entropy entropy,
+      List<Broadcaster> broadcasters,
+      String name) {
+    this.scheduler = scheduler;
+    this.events = events;
+    this.entropy = entropy;
     this.broadcasters = broadcasters;
     this.topic = new Topic(name);
-  }
-
-  static MessageTopic open(PleachParts engine, String name) {
-    return new MessageTopic(
-        engine,
-        engine.transports().stream().flatMap(one -> one.broadcaster().stream()).toList(),
-        name);
-  }
-
-  static MessageTopic among(PleachParts engine, List<MembersBroadcaster> members, String name) {
-    return new MessageTopic(engine, List.copyOf(members), name);
-  }
-
-  /** Those who have an open database share its id, which is the secret that seals messages. */
-  static MessageTopic among(PleachParts engine, DatabaseId database, String name) {
-    List<Broadcaster> broadcasters = new ArrayList<>();
-    for (Transport transport : engine.transports()) {
-      transport
-          .broadcaster()
-          .map(
-              open ->
-                  new SealedBroadcaster(open, transport.self(), database.bytes(), engine.entropy()))
-          .ifPresent(broadcasters::add);
-    }
-    return new MessageTopic(engine, broadcasters, name);
   }
 
   /** Returns the name. */
@@ -100,15 +84,13 @@ public final class MessageTopic {
             waiting.decrementAndGet();
             return;
           }
-          engine
-              .events()
-              .execute(
-                  () -> {
-                    waiting.decrementAndGet();
-                    if (!isOver.get()) {
-                      listener.message(from, message);
-                    }
-                  });
+          events.execute(
+              () -> {
+                waiting.decrementAndGet();
+                if (!isOver.get()) {
+                  listener.message(from, message);
+                }
+              });
         });
   }
 
@@ -138,6 +120,10 @@ public final class MessageTopic {
    */
   public EphemeralValues shareValues(Duration timeToLive) {
     return new EphemeralValues(
-        engine, new MessageTopic(engine, broadcasters, name() + "/values"), timeToLive);
+        scheduler,
+        events,
+        entropy,
+        new MessageTopic(scheduler, events, entropy, broadcasters, name() + "/values"),
+        timeToLive);
   }
 }

@@ -14,10 +14,13 @@ final class Observation {
   /** Told of each document that came, changed or went. Called on the lane. */
   interface Observer {
     void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal);
+
+    /** Called when the collection is dropped or erased; no document is reported then. */
+    default void gone() {}
   }
 
   private final Observer observer;
-  private volatile Runnable whenGone = () -> {};
+
   private Optional<Value> upTo = Optional.empty();
   private boolean isWhole;
 
@@ -41,12 +44,7 @@ final class Observation {
     }
   }
 
-  /** Says what to do if the collection is dropped or erased, which tells of no document. */
-  void whenGone(Runnable task) {
-    whenGone = task;
-  }
-
   void gone() {
-    whenGone.run();
+    observer.gone();
   }
 }

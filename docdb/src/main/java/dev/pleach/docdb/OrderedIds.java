@@ -2,6 +2,8 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Hex;
 import dev.pleach.dag.Value;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.WallClock;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,21 +23,33 @@ final class OrderedIds {
   /** The clock of the last one: it may not be inserted yet. */
   private final AtomicLong last = new AtomicLong();
 
-  String next(CollectionScope scope) {
-    long now = Math.max(0, Math.min(MILLIS_MAX, scope.engine().clock().millis())) << COUNTER_BITS;
-    long least = Math.max(now, greatest(scope) + 1);
+  private final CollectionScope scope;
+  private final Indexes indexes;
+  private final WallClock wallClock;
+  private final Entropy entropy;
+
+  OrderedIds(CollectionScope scope, Indexes indexes, WallClock wallClock, Entropy entropy) {
+    this.scope = scope;
+    this.indexes = indexes;
+    this.wallClock = wallClock;
+    this.entropy = entropy;
+  }
+
+  String next() {
+    long now = Math.max(0, Math.min(MILLIS_MAX, wallClock.millis())) << COUNTER_BITS;
+    long least = Math.max(now, greatest() + 1);
     long clock = last.updateAndGet(before -> Math.max(before + 1, least));
     byte[] random = new byte[Long.BYTES];
-    scope.engine().entropy().fill(random);
+    entropy.fill(random);
     return PREFIX
         + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
         + "-"
         + Hex.format(random);
   }
 
-  private static long greatest(CollectionScope scope) {
+  private long greatest() {
     Filter range = Filter.and(Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"));
-    return Query.in(scope, scope.indexes(), range, Sort.descending(Document.ID), 1)
+    return Query.in(scope, indexes, range, Sort.descending(Document.ID), 1)
         .run()
         .map(document -> ((Value.Text) document.id().orElseThrow()).value())
         .filter(OrderedIds::isOne)

@@ -43,7 +43,14 @@ public final class Pleach implements AutoCloseable {
   private final Optional<EngineThread> thread;
   private final Scheduler events;
   private volatile boolean hasEnded;
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final ChunkSets sets;
+  private final Attachments attachments;
+  private final DatabaseNames names;
+  private final Transactions transactions;
+  private final TopicFactory topics;
+  private final UndoManagers undoManagers = new UndoManagers();
   private final Neighbours neighbours;
   private final Optional<AttachmentKeeper> keeper;
   private final Databases databases;
@@ -58,45 +65,50 @@ public final class Pleach implements AutoCloseable {
     TrackingScheduler tracker =
         new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
     events = Tasks.newWorker(tracker, "pleach-events");
-    keeper =
-        options.keepsAttachments()
-            ? Optional.of(
-                new AttachmentKeeper(
-                    Tasks.newWorker(tracker, "pleach-attachments"), options.roomForAttachments()))
-            : Optional.empty();
     try {
-      Replica replica = openReplica(tracker);
-      EngineLane lane = new EngineLane(replica.scheduler(), tracker);
-      UndoManagers undoManagers = new UndoManagers();
-      engine =
-          new PleachParts(
+      replica = openReplica(tracker);
+      lane = new EngineLane(replica.scheduler(), tracker);
+      sets = openSets(replica, lane);
+      attachments = new Attachments(replica, lane, sets, options.entropy());
+      keeper =
+          options.keepsAttachments()
+              ? Optional.of(
+                  new AttachmentKeeper(
+                      replica,
+                      lane,
+                      attachments,
+                      Tasks.newWorker(tracker, "pleach-attachments"),
+                      options.roomForAttachments()))
+              : Optional.empty();
+      names = new DatabaseNames(replica, lane, options.store().states());
+      transactions = new Transactions(replica, lane, undoManagers);
+      topics =
+          new TopicFactory(
+              options.transports(), replica.scheduler(), this::tell, options.entropy());
+      CollectionFactory collections =
+          new CollectionFactory(
               replica,
               lane,
               this::tell,
               options.entropy(),
-              options.transports(),
               options.wallClock(),
-              options.rule(),
-              keeper,
-              openSets(replica, lane),
-              undoManagers,
-              new DatabaseNames(replica, lane, options.store().states()),
-              new Transactions(replica, lane, undoManagers),
-              new Holdings(replica, scope -> {}));
-      databases = new Databases(engine, options);
-      neighbours = new Neighbours(engine.replica());
+              new WriteRules(options.rule(), options.entropy()),
+              transactions,
+              undoManagers);
+      databases = new Databases(replica, lane, collections, keeper, options);
+      neighbours = new Neighbours(replica);
     } catch (RuntimeException e) {
       end();
       throw e;
     }
   }
 
-  private Replica openReplica(Scheduler lane) {
+  private Replica openReplica(Scheduler scheduler) {
     ReplicaPorts ports =
         new ReplicaPorts(
             options.store(),
             options.keys(),
-            lane,
+            scheduler,
             options.ticker(),
             options.wallClock(),
             options.entropy(),
@@ -196,7 +208,7 @@ public final class Pleach implements AutoCloseable {
    * @param name 1 to 255 characters without control characters; names that differ in case differ
    */
   public Database database(String name) {
-    return joined(engine.names().findOrGive(name, this::randomId));
+    return joined(names.findOrGive(name, this::randomId));
   }
 
   /** Returns the database that has a name on this device, if one has; none is created. */
@@ -231,8 +243,7 @@ public final class Pleach implements AutoCloseable {
    * @param owner what the owner is called; only members that may read see it
    */
   public Database createClosedDatabase(String owner) {
-    DatabaseId database =
-        engine.lane().await(() -> engine.replica().foundDatabase(owner)).database();
+    DatabaseId database = lane.await(() -> replica.foundDatabase(owner)).database();
     return joinDatabase(database);
   }
 
@@ -242,8 +253,7 @@ public final class Pleach implements AutoCloseable {
    * or from it, and releases that do not know of it cannot join.
    */
   public Database createClosedDatabaseWithKeyPerCollection(String owner) {
-    return joinDatabase(
-        engine.lane().await(() -> engine.replica().foundDatabase(owner, true)).database());
+    return joinDatabase(lane.await(() -> replica.foundDatabase(owner, true)).database());
   }
 
   /**
@@ -253,7 +263,7 @@ public final class Pleach implements AutoCloseable {
    * @param database what {@link DatabaseId#parse} reads from an address
    */
   public Database joinDatabase(DatabaseId database) {
-    return engine.lane().await(() -> joinDatabaseAsync(database));
+    return lane.await(() -> joinDatabaseAsync(database));
   }
 
   /**
@@ -289,7 +299,7 @@ public final class Pleach implements AutoCloseable {
     String self = "/p2p/" + replica().peerId();
     for (PeerAddress peer : invite.peers()) {
       if (replica().canDial(peer) && !peer.text().endsWith(self)) {
-        engine.lane().await(() -> replica().addReplicator(peer));
+        lane.await(() -> replica().addReplicator(peer));
       }
     }
     return database;
@@ -307,7 +317,7 @@ public final class Pleach implements AutoCloseable {
       known.keep(patterns);
       known.release();
     } else {
-      engine.lane().await(() -> noteKept(invite.database(), new CollectionPatterns(patterns)));
+      lane.await(() -> noteKept(invite.database(), new CollectionPatterns(patterns)));
     }
     return join(invite, device);
   }
@@ -317,14 +327,11 @@ public final class Pleach implements AutoCloseable {
   }
 
   private void accept(DatabaseId database, InviteSecret secret, String device) {
-    engine
-        .lane()
-        .await(
-            () ->
-                engine
-                    .replica()
-                    .members(database)
-                    .thenCompose(members -> members.accept(secret.bytes(), device)));
+    lane.await(
+        () ->
+            replica
+                .members(database)
+                .thenCompose(members -> members.accept(secret.bytes(), device)));
   }
 
   /** As {@link #joinDatabase}. */
@@ -334,7 +341,7 @@ public final class Pleach implements AutoCloseable {
         .thenApply(
             hold -> {
               findPeers(database);
-              return new Database(engine, databases, database, Optional.of(hold));
+              return handle(database, Optional.of(hold));
             });
   }
 
@@ -350,17 +357,35 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if it was not
    */
   public Database database(DatabaseId database) {
-    engine.lane().requireOutside();
+    lane.requireOutside();
     return handle(database).load();
   }
 
   private Database handle(DatabaseId database) {
-    return new Database(engine, databases, database, Optional.empty());
+    return handle(database, Optional.empty());
+  }
+
+  private Database handle(DatabaseId database, Optional<Databases.Hold> hold) {
+    return new Database(
+        replica,
+        lane,
+        names,
+        transactions,
+        undoManagers,
+        topics,
+        this::members,
+        databases,
+        database,
+        hold);
+  }
+
+  private Members members(JoinedDatabase database) {
+    return new Members(replica, lane, this::tell, options.entropy(), options.wallClock(), database);
   }
 
   /** Returns what keeps and reads that which is too long for documents. */
   public Attachments attachments() {
-    return new Attachments(engine);
+    return attachments;
   }
 
   /**
@@ -389,19 +414,17 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalStateException if it was called before
    */
   public synchronized void hostFor(HostTerms terms) {
-    Host made = new Host(engine, options.store(), databases, terms);
+    Host made = new Host(replica, lane, options.store(), databases, terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }
     host = Optional.of(made);
-    engine.lane().await(() -> engine.lane().call(made::start).thenCompose(started -> started));
+    lane.await(() -> lane.call(made::start).thenCompose(started -> started));
   }
 
   /** Returns the users that have databases here, by name; none without {@link #hostFor}. */
   public List<HostedUser> hostedUsers() {
-    return engine
-        .lane()
-        .await(() -> engine.lane().call(() -> host.map(Host::users).orElse(List.of())));
+    return lane.await(() -> lane.call(() -> host.map(Host::users).orElse(List.of())));
   }
 
   /**
@@ -413,16 +436,14 @@ public final class Pleach implements AutoCloseable {
   public void leaveDatabase(DatabaseId database) {
     CompletionStage<JoinedDatabase> open = databases.remove(database);
     neighbours.leave(database);
-    host.ifPresent(one -> engine.lane().run(() -> one.left(database)));
-    engine
-        .lane()
-        .await(
-            () ->
-                open.thenCompose(this::leave)
-                    .thenCompose(left -> engine.replica().putState(Records.noDatabase(database)))
-                    .thenCompose(left -> engine.replica().putState(LeftAs.removal(database)))
-                    .thenCompose(left -> engine.replica().putState(Host.removal(database)))
-                    .thenCompose(left -> noteKept(database, CollectionPatterns.ALL)));
+    host.ifPresent(one -> replica.scheduler().run(() -> one.left(database)));
+    lane.await(
+        () ->
+            open.thenCompose(this::leave)
+                .thenCompose(left -> replica.putState(Records.noDatabase(database)))
+                .thenCompose(left -> replica.putState(LeftAs.removal(database)))
+                .thenCompose(left -> replica.putState(Host.removal(database)))
+                .thenCompose(left -> noteKept(database, CollectionPatterns.ALL)));
   }
 
   private CompletionStage<Void> leave(JoinedDatabase joined) {
@@ -433,7 +454,7 @@ public final class Pleach implements AutoCloseable {
             .orElseGet(() -> CompletableFuture.completedFuture(null));
     return joined.members().isEmpty()
         ? left
-        : left.thenCompose(done -> engine.replica().leaveClosed(joined.id()));
+        : left.thenCompose(done -> replica.leaveClosed(joined.id()));
   }
 
   /**
@@ -444,7 +465,7 @@ public final class Pleach implements AutoCloseable {
    * @param name 1 to 256 characters
    */
   public MessageTopic topic(String name) {
-    return MessageTopic.open(engine, name);
+    return topics.plain(name);
   }
 
   /**
@@ -473,7 +494,7 @@ public final class Pleach implements AutoCloseable {
   public BackupResult backup(OutputStream out, BackupOptions choices) throws IOException {
     List<Database> all = databases();
     try {
-      return new Backups(engine).ofAll(all, out, choices);
+      return new Backups(replica, lane).ofAll(all, out, choices);
     } finally {
       all.forEach(Database::release);
     }
@@ -499,7 +520,7 @@ public final class Pleach implements AutoCloseable {
 
   /** As {@link #restore(InputStream)}, telling now and then how far it has come. */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    return new Backups(engine).restore(in, progress, this::joinRestored);
+    return new Backups(replica, lane).restore(in, progress, this::joinRestored);
   }
 
   /** The invite comes first, so that a closed database can be read once it is joined. */
@@ -518,13 +539,13 @@ public final class Pleach implements AutoCloseable {
    * @throws dev.pleach.port.StoreException if the medium fails or lacks room; nothing is lost
    */
   public void compact() {
-    engine.lane().await(engine.sets()::collect);
+    lane.await(sets::collect);
     options.store().compact();
   }
 
   /** Returns what takes the room of this device, without reading documents or attachments. */
   public RoomUsage usage() {
-    return engine.lane().await(engine.sets()::usage);
+    return lane.await(sets::usage);
   }
 
   /**
@@ -547,7 +568,7 @@ public final class Pleach implements AutoCloseable {
 
   /** Returns the replica, for peers, replicators and status. */
   public Replica replica() {
-    return engine.replica();
+    return replica;
   }
 
   /**
@@ -558,13 +579,13 @@ public final class Pleach implements AutoCloseable {
    */
   @Override
   public void close() {
-    engine.lane().requireOutside();
+    lane.requireOutside();
     if (closed.compareAndSet(false, true)) {
       databases.close();
-      host.ifPresent(one -> engine.lane().run(one::flush));
+      host.ifPresent(one -> replica.scheduler().run(one::flush));
       keeper.ifPresent(AttachmentKeeper::close);
-      engine.replica().close();
-      engine.lane().close();
+      replica.close();
+      lane.close();
       end();
       storages.forEach(storage -> Tasks.runAndLogFailure(storage::close));
       afterClose.run();

@@ -15,16 +15,17 @@ final class Recording {
   private final List<UndoStep.Part> parts = new ArrayList<>();
 
   /** Returns edits that add their changes to this recording. */
-  List<DocumentEdit> track(CollectionScope scope, List<DocumentEdit> edits) {
-    return edits.stream().map(edit -> track(scope, edit)).toList();
+  List<DocumentEdit> track(
+      CollectionScope scope, CollectionSchema schema, List<DocumentEdit> edits) {
+    return edits.stream().map(edit -> track(scope, schema, edit)).toList();
   }
 
-  private DocumentEdit track(CollectionScope scope, DocumentEdit edit) {
+  private DocumentEdit track(CollectionScope scope, CollectionSchema schema, DocumentEdit edit) {
     Reversible.Start[] start = new Reversible.Start[1];
     return EditHooks.around(
         edit,
         (editor, before) -> start[0] = Reversible.start(editor),
-        (editor, after) -> add(scope, edit.name(), start[0].end(editor)));
+        (editor, after) -> add(scope, schema, edit.name(), start[0].end(editor)));
   }
 
   /** Returns an edit that undoes a part, and adds its own change to this recording. */
@@ -33,12 +34,18 @@ final class Recording {
     return EditHooks.after(
         new DocumentEdit(
             part.first(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
-        (editor, after) -> add(part.scope(), part.first(), start[0].end(editor)));
+        (editor, after) -> add(part.scope(), part.schema(), part.first(), start[0].end(editor)));
   }
 
-  private void add(CollectionScope scope, DocumentName first, Optional<Reversible> change) {
+  private void add(
+      CollectionScope scope,
+      CollectionSchema schema,
+      DocumentName first,
+      Optional<Reversible> change) {
     change.ifPresent(
-        made -> parts.add(new UndoStep.Part(scope, first, scope.naming().current(first), made)));
+        made ->
+            parts.add(
+                new UndoStep.Part(scope, schema, first, scope.naming().current(first), made)));
   }
 
   /** Forgets what a transaction has tried: its commit makes all edits anew. */

@@ -3,7 +3,9 @@ package dev.pleach.docdb;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.Decoded;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.replica.Archives;
+import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreImport;
 import java.io.ByteArrayInputStream;
@@ -20,12 +22,14 @@ import java.util.Optional;
  */
 final class SavedDocuments {
   private final CollectionScope scope;
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
 
-  SavedDocuments(CollectionScope scope) {
+  SavedDocuments(CollectionScope scope, Replica replica, EngineLane lane) {
     this.scope = scope;
-    this.engine = scope.engine();
-    engine.lane().requireOutside();
+    this.replica = replica;
+    this.lane = lane;
+    lane.requireOutside();
     scope.requireOpen();
   }
 
@@ -42,7 +46,7 @@ final class SavedDocuments {
 
   byte[] save(Value id) {
     DocumentName name = scope.naming().name(id);
-    if (engine.lane().await(() -> engine.replica().heads(name.documentId())).isEmpty()) {
+    if (lane.await(() -> replica.heads(name.documentId())).isEmpty()) {
       throw new IllegalArgumentException(
           "'"
               + scope.name()
@@ -55,7 +59,7 @@ final class SavedDocuments {
     if (!name.equals(scope.naming().first(id))) {
       names.add(erasureList());
     }
-    return new Archives(engine.replica()).save(names);
+    return new Archives(replica).save(names);
   }
 
   boolean merge(byte[] given) {
@@ -73,9 +77,8 @@ final class SavedDocuments {
     }
     try {
       StoreImport.Report report =
-          accepted(
-              new Archives(engine.replica()).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
-      engine.lane().await(engine.replica().erasures()::obeyed);
+          accepted(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
+      lane.await(replica.erasures()::obeyed);
       return report.added() > 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -5,13 +5,14 @@ import dev.pleach.crdt.Path;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Replica;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,17 @@ final class SchemaVersion {
   private static final Path FIELD = Path.of("$version");
 
   private final CollectionScope scope;
+  private final CollectionSchema schema;
   private final Replica replica;
+  private final Executor events;
   private final DocumentName name;
   private final DocumentId document;
 
-  SchemaVersion(CollectionScope scope) {
+  SchemaVersion(CollectionScope scope, CollectionSchema schema, Replica replica, Executor events) {
     this.scope = scope;
-    this.replica = scope.engine().replica();
+    this.schema = schema;
+    this.replica = replica;
+    this.events = events;
     this.name = scope.naming().first(Value.NULL);
     this.document = scope.naming().current(name).documentId();
   }
@@ -115,16 +120,16 @@ final class SchemaVersion {
             })
         .handle(
             (done, failure) -> {
-              if (failure == null || EngineLane.unwrapped(failure) instanceof NotAllowedException) {
+              if (failure == null || Tasks.unwrapped(failure) instanceof NotAllowedException) {
                 return null;
               }
-              throw EngineLane.unwrapped(failure);
+              throw Tasks.unwrapped(failure);
             });
   }
 
   int newest() {
-    int own = of(scope.schema().source());
-    return Math.max(own, in(scope.engine().read(document)));
+    int own = of(schema.source());
+    return Math.max(own, in(scope.snapshot(document)));
   }
 
   /** Subscribes before it reads, so no version is missed; one that comes twice is told once. */
@@ -160,9 +165,9 @@ final class SchemaVersion {
     }
 
     synchronized void heard(int version) {
-      if (version > Math.max(told, scope.schema().version())) {
+      if (version > Math.max(told, schema.version())) {
         told = version;
-        scope.engine().events().execute(() -> tell(version));
+        events.execute(() -> tell(version));
       }
     }
 

@@ -21,6 +21,7 @@ final class TransactionalAccess implements CollectionAccess {
   private final OpenTransaction transaction;
   private final CollectionAccess committed;
   private final CollectionScope scope;
+  private final CollectionSchema schema;
   private final UndoManagers undoManagers;
 
   private final Map<DocumentName, Value> ids = new ConcurrentHashMap<>();
@@ -40,10 +41,12 @@ final class TransactionalAccess implements CollectionAccess {
       OpenTransaction transaction,
       CollectionAccess committed,
       CollectionScope scope,
+      CollectionSchema schema,
       UndoManagers undoManagers) {
     this.transaction = transaction;
     this.committed = committed;
     this.scope = scope;
+    this.schema = schema;
     this.undoManagers = undoManagers;
   }
 
@@ -140,7 +143,9 @@ final class TransactionalAccess implements CollectionAccess {
       }
     }
     return transaction.edit(
-        undoManagers.follow(scope, true) ? transaction.recording().track(scope, edits) : edits,
+        undoManagers.follow(scope, true)
+            ? transaction.recording().track(scope, schema, edits)
+            : edits,
         before.size() - known,
         results -> {
           for (int i = 0; i < edited.size(); i++) {

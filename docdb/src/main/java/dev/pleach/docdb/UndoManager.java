@@ -3,7 +3,9 @@ package dev.pleach.docdb;
 import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,7 +38,10 @@ public final class UndoManager implements AutoCloseable {
   /** The steps that are kept, unless {@link #setDepth} says otherwise. */
   public static final int DEPTH_DEFAULT = 100;
 
-  private final PleachParts engine;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Transactions transactions;
+  private final UndoManagers undoManagers;
   private final ScopeId catalogue;
   private final Set<String> collections;
 
@@ -54,8 +59,17 @@ public final class UndoManager implements AutoCloseable {
   private int calls;
   private boolean isClosed;
 
-  UndoManager(PleachParts engine, ScopeId catalogue, Set<String> collections) {
-    this.engine = engine;
+  UndoManager(
+      Replica replica,
+      EngineLane lane,
+      Transactions transactions,
+      UndoManagers undoManagers,
+      ScopeId catalogue,
+      Set<String> collections) {
+    this.replica = replica;
+    this.lane = lane;
+    this.transactions = transactions;
+    this.undoManagers = undoManagers;
     this.catalogue = catalogue;
     this.collections = collections;
   }
@@ -144,7 +158,7 @@ public final class UndoManager implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    engine.undoManagers().remove(this);
+    undoManagers.remove(this);
     clear();
   }
 
@@ -242,8 +256,8 @@ public final class UndoManager implements AutoCloseable {
   }
 
   private boolean takeBack(Deque<UndoStep> from, Deque<UndoStep> to) {
-    engine.lane().requireOutside();
-    engine.transactions().requireOutside();
+    lane.requireOutside();
+    transactions.requireOutside();
     synchronized (turn) {
       endStep();
       for (Optional<Next> next = newest(from); next.isPresent(); next = newest(from)) {
@@ -290,13 +304,13 @@ public final class UndoManager implements AutoCloseable {
       Recording recording = new Recording();
       List<DocumentEdit> edits = edits(next, recording);
       if (parts.size() == 1) { // a transaction would copy the document, and work twice
-        engine.lane().await(() -> engine.replica().editMany(edits));
+        lane.await(() -> replica.editMany(edits));
         return recording.parts();
       }
-      dev.pleach.replica.Transaction transaction = engine.replica().transaction();
-      engine.lane().await(() -> EditHooks.addTo(transaction, edits));
+      dev.pleach.replica.Transaction transaction = replica.transaction();
+      lane.await(() -> EditHooks.addTo(transaction, edits));
       recording.clear();
-      if (engine.lane().await(() -> transaction.commit(() -> true)).isPresent()) {
+      if (lane.await(() -> transaction.commit(() -> true)).isPresent()) {
         return recording.parts();
       }
     }
@@ -310,7 +324,7 @@ public final class UndoManager implements AutoCloseable {
     List<DocumentEdit> edits = new ArrayList<>();
     for (UndoStep.Part part : parts) {
       Reversible.Copies known = copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
-      edits.add(part.scope().schema().track(validation, recording.undo(part, known)));
+      edits.add(part.schema().track(validation, recording.undo(part, known)));
     }
     return EditHooks.afterAll(
         edits,

@@ -21,7 +21,12 @@ final class UndoStep {
    * @param first its name for edits
    * @param name the name that held it then
    */
-  record Part(CollectionScope scope, DocumentName first, DocumentName name, Reversible change) {
+  record Part(
+      CollectionScope scope,
+      CollectionSchema schema,
+      DocumentName first,
+      DocumentName name,
+      Reversible change) {
     /** True if it was erased, its history forgotten, or its collection dropped. */
     boolean isGone() {
       return scope.isClosed() || !scope.naming().current(first).equals(name);
@@ -45,7 +50,9 @@ final class UndoStep {
             ? Optional.empty()
             : parts.get(parts.size() - 1).change().joined(part.change());
     if (joined.isPresent()) {
-      parts.set(parts.size() - 1, new Part(part.scope(), part.first(), part.name(), joined.get()));
+      parts.set(
+          parts.size() - 1,
+          new Part(part.scope(), part.schema(), part.first(), part.name(), joined.get()));
     } else {
       parts.add(part);
     }

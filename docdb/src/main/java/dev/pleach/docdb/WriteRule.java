@@ -1,14 +1,7 @@
 package dev.pleach.docdb;
 
-import dev.pleach.crdt.ContainerRef;
-import dev.pleach.crdt.Op;
-import dev.pleach.crdt.OpKind;
-import dev.pleach.crdt.Payload;
-import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Says which writes count in the collections of closed databases, beyond what roles say: a price
@@ -38,32 +31,6 @@ public interface WriteRule {
     /** Copies the set. */
     public Write {
       fields = Set.copyOf(fields);
-    }
-
-    static Write of(String member, Role role, String collection, Payload written) {
-      Set<String> fields = new TreeSet<>();
-      boolean isDelete = false;
-      for (Op op : written.ops()) {
-        field(op).ifPresent(fields::add);
-        isDelete |= op.kind() == OpKind.CLEAR && op.container().parent().isEmpty();
-      }
-      return new Write(member, role, collection, fields, isDelete);
-    }
-
-    /** A field is removed by an op of the document itself, and written by one of its own. */
-    private static Optional<String> field(Op op) {
-      ContainerRef at = op.container();
-      if (at.parent().isEmpty()) {
-        return op.kind() == OpKind.REMOVE ? text(op.values().get(0)) : Optional.empty();
-      }
-      while (at.parent().orElseThrow().parent().isPresent()) {
-        at = at.parent().orElseThrow();
-      }
-      return at.key().flatMap(Write::text);
-    }
-
-    private static Optional<String> text(Value key) {
-      return key instanceof Value.Text text ? Optional.of(text.value()) : Optional.empty();
     }
   }
 }

@@ -6,8 +6,8 @@ import dev.pleach.crdt.EditException;
 import dev.pleach.crdt.Path;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -405,7 +405,7 @@ final class Writer {
         .apply(schema.validated(edits))
         .exceptionally(
             failure -> {
-              throw translated(EngineLane.unwrapped(failure));
+              throw translated(Tasks.unwrapped(failure));
             });
   }
 

@@ -14,7 +14,6 @@
  *       DocumentHistory}
  *   <li>live queries: {@link Watch}, {@code Watcher}, {@link ChangeEvent}
  *   <li>which collections there are: {@code Catalogue}, {@code Records}
- *   <li>what all parts share: {@code PleachParts}
  * </ul>
  *
  * <p>What needs none of these has a package below {@code internal}, promised to nobody:

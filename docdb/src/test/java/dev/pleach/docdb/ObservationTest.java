@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.port.Scheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,10 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ObservationTest {
   private static CompletionStage<?> after(
-      EngineLane lane, int tasks, Supplier<CompletionStage<?>> work) {
+      Scheduler lane, int tasks, Supplier<CompletionStage<?>> work) {
     return tasks == 0
         ? work.get()
-        : lane.call(() -> after(lane, tasks - 1, work)).thenCompose(stage -> stage);
+        : CompletableFuture.supplyAsync(() -> after(lane, tasks - 1, work), lane::run)
+            .thenCompose(stage -> stage);
   }
 
   /** One of these delays puts the commit between the last page and the end. */
@@ -27,10 +28,10 @@ class ObservationTest {
     try (Node node = Node.alone()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       notes.insertOne(Document.of("_id", "a"));
-      EngineLane lane = notes.scope.engine().lane();
+      Scheduler lane = node.pleach().replica().scheduler();
       List<Value> shown = new CopyOnWriteArrayList<>();
       Supplier<CompletionStage<?>> observe =
-          () -> notes.scope.observeAll((id, before, after, isLocal) -> shown.add(id));
+          () -> notes.local().observers().observeAll((id, before, after, isLocal) -> shown.add(id));
 
       after(
               lane,

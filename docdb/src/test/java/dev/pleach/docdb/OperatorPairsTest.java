@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.Tasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,7 @@ class OperatorPairsTest {
   /** Refused on this type of field, so there is nothing to converge. */
   private static Void unlessRefused(UpdateResult result, Throwable failure) {
     if (failure != null) {
-      assertThat(EngineLane.unwrapped(failure))
+      assertThat(Tasks.unwrapped(failure))
           .isInstanceOf(InvalidQueryException.class)
           .hasMessageContaining("'f");
     }

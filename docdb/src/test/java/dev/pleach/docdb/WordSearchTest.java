@@ -110,7 +110,7 @@ class WordSearchTest {
       defects.createIndex(Index.text("title", "notes"));
       List<Document> found = defects.find(Filter.text("damp wal*")).limit(20).toList();
       assertThat(found).hasSize(1);
-      String plain = Records.indexes(defects.scope.id());
+      String plain = Records.indexes(defects.local().scope().id());
       byte[] record =
           node.pleach().replica().state(plain).toCompletableFuture().join().orElseThrow();
       assertThat(Records.indexes(plain, record)).containsExactly(Index.ascending("title"));

@@ -1,10 +1,8 @@
 package dev.pleach.docdb.internal.lane;
 
-import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ReplicaClosedException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -13,7 +11,7 @@ import java.util.function.Supplier;
  * Runs tasks on the engine's lane, and lets callers wait for them. Waiting on the lane itself would
  * never end, so it is refused. Any thread may call.
  */
-public final class EngineLane implements ForwardingScheduler {
+public final class EngineLane {
   private final Scheduler scheduler;
   private final TrackingScheduler tracker;
   private volatile boolean closed;
@@ -29,11 +27,6 @@ public final class EngineLane implements ForwardingScheduler {
     this.tracker = tracker;
   }
 
-  @Override
-  public Scheduler inner() {
-    return scheduler;
-  }
-
   /** Runs a task on the lane; what it throws fails the result. */
   public <T> CompletionStage<T> call(Supplier<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -41,7 +34,7 @@ public final class EngineLane implements ForwardingScheduler {
       result.completeExceptionally(new ReplicaClosedException());
       return result;
     }
-    run(
+    scheduler.run(
         () -> {
           try {
             result.complete(task.get());
@@ -66,7 +59,7 @@ public final class EngineLane implements ForwardingScheduler {
       waitUntilDone(result);
       return result.get();
     } catch (ExecutionException e) {
-      throw unwrapped(e);
+      throw Tasks.unwrapped(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(
@@ -80,10 +73,10 @@ public final class EngineLane implements ForwardingScheduler {
    */
   private void waitUntilDone(CompletableFuture<?> result) throws InterruptedException {
     StallDetector detector = new StallDetector(tracker);
-    while (!await(result, StallDetector.CHECK_INTERVAL)) {
+    while (!scheduler.await(result, StallDetector.CHECK_INTERVAL)) {
       requireOpen(result);
       detector.check();
-      run(() -> {});
+      scheduler.run(() -> {});
     }
   }
 
@@ -101,19 +94,6 @@ public final class EngineLane implements ForwardingScheduler {
     if (closed && !result.isDone()) {
       throw new ReplicaClosedException();
     }
-  }
-
-  /** Returns the failure behind the wrappers of futures. */
-  public static RuntimeException unwrapped(Throwable failure) {
-    Throwable cause = failure;
-    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-        && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    if (cause instanceof Error error) {
-      throw error;
-    }
-    return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
   }
 
   public boolean isCurrent() {

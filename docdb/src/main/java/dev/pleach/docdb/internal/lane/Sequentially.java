@@ -37,7 +37,7 @@ public final class Sequentially<T> {
       }
       result.complete(null);
     } catch (RuntimeException e) {
-      result.completeExceptionally(EngineLane.unwrapped(e));
+      result.completeExceptionally(Tasks.unwrapped(e));
     }
   }
 
