@@ -409,7 +409,8 @@ public record PleachOptions(
 
     /**
      * Sets which writes count in closed databases, beyond what roles say. All programs that open
-     * one need the same rule.
+     * one need the same rule. Give the rule a {@linkplain WriteRule#withVersion version}, or views
+     * and indexes are rebuilt at every start.
      */
     public Builder rule(WriteRule one) {
       rule = Optional.of(one);

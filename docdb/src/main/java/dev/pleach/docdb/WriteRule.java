@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.member.Role;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -17,6 +18,38 @@ import java.util.Set;
 public interface WriteRule {
   /** Returns true if the write counts. Called on the engine's thread; must return soon. */
   boolean allows(Write write);
+
+  /**
+   * Returns the version of this rule, or empty if the rule has none, which is the default.
+   *
+   * <p>The views and indexes of a closed database depend on the rule. Without a version, a node
+   * rebuilds them at every start. With a version, a node rebuilds them only if the version differs
+   * from the version of the previous start. The version stays on this device.
+   */
+  default OptionalInt version() {
+    return OptionalInt.empty();
+  }
+
+  /**
+   * Returns this rule with a {@linkplain #version version}. Change the version whenever the rule
+   * changes, or queries keep returning the documents that the previous rule produced.
+   *
+   * @param version any number that no different rule has had
+   */
+  default WriteRule withVersion(int version) {
+    WriteRule rule = this;
+    return new WriteRule() {
+      @Override
+      public boolean allows(Write write) {
+        return rule.allows(write);
+      }
+
+      @Override
+      public OptionalInt version() {
+        return OptionalInt.of(version);
+      }
+    };
+  }
 
   /**
    * One change of a document.

@@ -4,6 +4,7 @@ import dev.pleach.crdt.ContainerRef;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.member.Role;
 import dev.pleach.port.Entropy;
@@ -11,6 +12,7 @@ import dev.pleach.replica.MemberRule;
 import dev.pleach.replica.ScopeMembership;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,16 +40,25 @@ final class WriteRules {
   }
 
   /**
-   * Returns the version under which a view is stored. The rows of a view depend on the rule, which
-   * may differ at each start, so a random version forces a rebuild.
+   * Returns the version under which a view is stored. The rows of a view depend on the rule, so the
+   * result includes the version of the rule. If the rule has no version, a random result forces a
+   * rebuild.
    */
   int viewVersion(ScopeMembership membership, int version) {
-    if (applicableTo(membership).isEmpty()) {
+    Optional<WriteRule> rule = applicableTo(membership);
+    if (rule.isEmpty()) {
       return version;
     }
-    byte[] random = new byte[Integer.BYTES];
-    entropy.fill(random);
-    return ByteBuffer.wrap(random).getInt();
+    OptionalInt ruleVersion = rule.get().version();
+    byte[] bytes = new byte[Integer.BYTES];
+    if (ruleVersion.isPresent()) {
+      ByteBuffer both =
+          ByteBuffer.allocate(2 * Integer.BYTES).putInt(version).putInt(ruleVersion.getAsInt());
+      bytes = Digest.sha256(both.array()).bytes();
+    } else {
+      entropy.fill(bytes);
+    }
+    return ByteBuffer.wrap(bytes).getInt();
   }
 
   private static WriteRule.Write write(

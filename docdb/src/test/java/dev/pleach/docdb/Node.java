@@ -94,6 +94,12 @@ final class Node implements AutoCloseable {
     return restart();
   }
 
+  /** Restarts as a program with another rule. */
+  Node restartWithRule(WriteRule other) {
+    rule = Optional.of(other);
+    return restart();
+  }
+
   /** Restarts as a node that others rely on, on a given lane. */
   Node restartAsHostOn(Scheduler given) {
     lane = Optional.of(given);

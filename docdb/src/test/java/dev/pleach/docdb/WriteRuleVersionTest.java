@@ -1,0 +1,87 @@
+package dev.pleach.docdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.adapter.inmem.InMemNetwork;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.member.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A rebuild of a view merges each document again, and thereby calls the rule. */
+class WriteRuleVersionTest {
+  private static final Index BY_PRICE = Index.of(List.of("price"));
+  private static final WriteRule NO_PRICES = write -> !write.fields().contains("price");
+
+  private final InMemNetwork network = InMemNetwork.create();
+  private final AtomicInteger calls = new AtomicInteger();
+  private final WriteRule allowAll =
+      write -> {
+        if (write.collection().equals("goods")) {
+          calls.incrementAndGet();
+        }
+        return true;
+      };
+  private final Node node = new Node(network, allowAll.withVersion(1));
+  private DatabaseId id;
+
+  @BeforeEach
+  void receiveDocumentFromPeer() {
+    try (Node owner = new Node(network)) {
+      Database database = owner.pleach().createClosedDatabase("Owner");
+      id = database.id();
+      Collection theirs = database.createCollection("goods");
+      theirs.insertOne(Document.of("_id", "rose"));
+      theirs.updateOne(Filter.eq("_id", "rose"), Update.set("price", 3));
+      Collection goods =
+          node.pleach()
+              .join(database.members().invite(InviteTerms.of(Role.READ)))
+              .awaitCollection("goods", Duration.ofMinutes(1));
+      Eventually.shows(goods, Document.of("_id", "rose", "price", 3));
+      goods.createIndex(BY_PRICE);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private Collection restartWith(WriteRule rule) {
+    node.pleach().close();
+    calls.set(0);
+    Collection goods = node.restartWithRule(rule).database(id).collection("goods");
+    goods.createIndex(BY_PRICE); // waits until the index is ready
+    return goods;
+  }
+
+  private static long countPriced(Collection goods) {
+    return goods.countDocuments(Filter.eq("price", 3));
+  }
+
+  @Test
+  void sameVersion_rebuildsNothing() {
+    assertThat(countPriced(restartWith(allowAll.withVersion(1)))).isOne();
+    assertThat(calls).hasValue(0);
+  }
+
+  @Test
+  void otherVersion_appliesTheNewRule() {
+    Collection goods = restartWith(NO_PRICES.withVersion(2));
+
+    assertThat(goods.findById("rose")).contains(Document.of("_id", "rose"));
+    assertThat(countPriced(goods)).isZero();
+    assertThat(countPriced(restartWith(allowAll.withVersion(1)))).isOne();
+  }
+
+  @Test
+  void noVersion_rebuildsAtEveryStart() {
+    assertThat(countPriced(restartWith(NO_PRICES))).isZero();
+    assertThat(countPriced(restartWith(allowAll))).isOne();
+    assertThat(calls).hasPositiveValue();
+  }
+}
