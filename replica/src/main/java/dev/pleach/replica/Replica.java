@@ -23,7 +23,6 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.ScopeWatch;
-import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -70,7 +69,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
     Replica replica = new Replica(ports, options);
     replica.engine.resume();
     replica.engine.links().start();
-    FormerStates.delete(ports.store(), replica.ports.scheduler(), replica.lane::isOpen);
+
     replica.ports.scheduler().run(replica.engine.replicators()::start);
     return replica;
   }

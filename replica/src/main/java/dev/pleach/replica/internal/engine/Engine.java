@@ -52,6 +52,7 @@ import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.intake.KnownInvalid;
 import dev.pleach.replica.internal.intake.Quotas;
 import dev.pleach.replica.internal.ledger.Collector;
+import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
@@ -61,6 +62,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import dev.pleach.replica.internal.view.Views;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +85,7 @@ public final class Engine {
 
   private final ReplicaPorts ports;
   private final EngineExecutor lane;
+  private final JobRunner jobs;
   private final Scopes scopes;
   private final Subscriptions subscriptions = new Subscriptions();
   private final HotDocuments documents;
@@ -109,6 +112,7 @@ public final class Engine {
   public Engine(ReplicaPorts ports, EngineExecutor lane, ReplicaOptions options) {
     this.ports = ports;
     this.lane = lane;
+    jobs = new JobRunner(lane, ports.ticker());
     OwnAuthor author = new OwnAuthor(ports.keys(), ports.store());
     stored = new StoredReplica(ports.store());
     scopes = new Scopes(new MemberLogs(ports, author::id, stored.blocks()));
@@ -124,23 +128,23 @@ public final class Engine {
     chunks = new ChunkTable(ports.store());
     fetches = new ChunkFetches(ports.scheduler(), chunks);
     quotas = new Quotas(committer, intake);
-    links = new PeerLinks(ports, lane, stored, quotas, replicators, intake::forget, fetches);
+    links = new PeerLinks(ports, lane, jobs, stored, quotas, replicators, intake::forget, fetches);
     ReplicaEvents events = stored.events();
     events.listen(links);
     events.listen(quotas);
     documents.timeBy(links.clock());
     changes = new ChangeReaders(scopes, new MovedDocuments(ports.store().indexes()));
     events.listen(changes);
-    resting = new RestingDocuments(lane, ports.ticker(), committer);
+    resting = new RestingDocuments(lane, jobs, ports.ticker(), committer);
     reader = new DocumentReader(documents, resting, committer.holds(), stored.erased());
-    views = new Views(ports.store(), ports.scheduler(), ports.ticker(), committer, reader::visible);
+    views = new Views(ports.store(), ports.scheduler(), jobs, committer, reader::visible);
     committer.follow(views);
     events.listen(views);
     events.listen(new Comparisons(ports.scheduler(), links));
     events.listen(resting);
-    roots = new Roots(lane, ports.ticker(), committer, documents, resting);
+    roots = new Roots(jobs, committer, documents, resting);
     stored.offerBy((scope, peer) -> scopes.access(scope).isOffered(peer));
-    recount = new Recount(ports.scheduler(), committer, this::mergeAgain);
+    recount = new Recount(jobs, committer, this::mergeAgain);
     committer.whenOthersCount(document -> mergeAgain(List.of(document)));
     members =
         new MemberChanges(
@@ -152,7 +156,8 @@ public final class Engine {
             this::join,
             links::offerAgain);
     events.listen(members);
-    erasures = new ErasureLists(lane, committer, commits, ports.wallClock(), this::leaveAndDrop);
+    erasures =
+        new ErasureLists(lane, jobs, committer, commits, ports.wallClock(), this::leaveAndDrop);
     committer.forgetShownBy(resting::forget);
     events.listen(erasures);
   }
@@ -285,6 +290,7 @@ public final class Engine {
     committer.holds().resume(ports.scheduler(), ports.wallClock(), links::mayBring);
     erasures.resume();
     members.resume();
+    FormerStates.delete(ports.store(), jobs);
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {
@@ -309,7 +315,7 @@ public final class Engine {
     if (collector.isPresent()) {
       throw new IllegalStateException("the sets of chunks are open already");
     }
-    Collector made = new Collector(ports, committer, this::readLatest, finder, limit);
+    Collector made = new Collector(ports, jobs, committer, this::readLatest, finder, limit);
     collector = Optional.of(made);
     stored.events().listen(made);
     return made;
@@ -479,7 +485,7 @@ public final class Engine {
 
   /** Returns those with changes of this device that do not count, by collection. */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted(DatabaseId database) {
-    return OwnUncounted.in(lane, committer, recount.scopes(memberLog(database)));
+    return OwnUncounted.in(jobs, committer, recount.scopes(memberLog(database)));
   }
 
   /** Returns the blocks of a document that are not shown here. */
@@ -558,6 +564,7 @@ public final class Engine {
   }
 
   public void close() {
+    jobs.close();
     commits.close();
     committer.holds().close();
     replicators.close();
@@ -565,10 +572,9 @@ public final class Engine {
     fetches.close();
     collector.ifPresent(Collector::close);
     changes.close();
-    recount.close();
-    roots.close();
+
     members.close();
-    erasures.close();
+
     views.close();
     remember();
     resting.close();

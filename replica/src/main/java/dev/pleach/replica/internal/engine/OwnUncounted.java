@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
@@ -25,41 +24,31 @@ final class OwnUncounted {
   /** Documents whose ids are read at a time. */
   private static final int PAGE = 256;
 
-  private final EngineExecutor lane;
   private final Committer committer;
   private final ArrayDeque<ScopeId> left;
   private final Map<ScopeId, List<DocumentId>> found = new TreeMap<>();
-  private final CompletableFuture<Map<ScopeId, List<DocumentId>>> result =
-      new CompletableFuture<>();
+
   private byte[] from = new byte[0];
 
-  private OwnUncounted(EngineExecutor lane, Committer committer, List<ScopeId> scopes) {
-    this.lane = lane;
+  private OwnUncounted(Committer committer, List<ScopeId> scopes) {
+
     this.committer = committer;
     this.left = new ArrayDeque<>(scopes);
   }
 
   /** Returns them by collection; without those where there is none. */
   static CompletionStage<Map<ScopeId, List<DocumentId>>> in(
-      EngineExecutor lane, Committer committer, List<ScopeId> scopes) {
-    OwnUncounted search = new OwnUncounted(lane, committer, scopes);
-    search.turn();
-    return search.result;
+      JobRunner jobs, Committer committer, List<ScopeId> scopes) {
+    OwnUncounted search = new OwnUncounted(committer, scopes);
+    return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(search::step))
+        .thenApply(done -> search.found);
   }
 
-  private void turn() {
-    try {
-      while (!left.isEmpty() && !lane.isTimeUp()) {
-        step(left.element());
-      }
-      if (left.isEmpty()) {
-        result.complete(found);
-      } else {
-        lane.run(this::turn);
-      }
-    } catch (RuntimeException e) {
-      result.completeExceptionally(e);
+  private boolean step() {
+    if (!left.isEmpty()) {
+      step(left.element());
     }
+    return !left.isEmpty();
   }
 
   private void step(ScopeId scope) {

@@ -11,17 +11,20 @@ import dev.pleach.dag.member.Member;
 import dev.pleach.dag.member.MemberState;
 import dev.pleach.dag.member.Seen;
 import dev.pleach.port.Batch;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Problem;
+import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.turns.BackgroundJob;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -43,18 +46,17 @@ final class Recount {
   /** Documents that are looked at, and merged anew if need be, in one task. */
   private static final int PAGE = 64;
 
-  private final Scheduler scheduler;
+  private final JobRunner jobs;
   private final Committer committer;
   private final Consumer<List<DocumentId>> again;
-  private boolean isOver;
 
   /**
    * Begins with nothing to do.
    *
    * @param again merges documents anew and tells whoever shows them
    */
-  Recount(Scheduler scheduler, Committer committer, Consumer<List<DocumentId>> again) {
-    this.scheduler = scheduler;
+  Recount(JobRunner jobs, Committer committer, Consumer<List<DocumentId>> again) {
+    this.jobs = jobs;
     this.committer = committer;
     this.again = again;
   }
@@ -112,7 +114,28 @@ final class Recount {
                     missed.mended().contains(scope)
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    step(new Run(log, all.known(), before, now, heads, missed, scopes), 0, new byte[0]);
+    start(new Run(log, all.known(), before, now, heads, missed, scopes));
+  }
+
+  /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
+  private void start(Run run) {
+    List<BackgroundJob> parts = new ArrayList<>();
+    run.scopes()
+        .forEach(scope -> parts.add(BackgroundJob.scanning(from -> step(run, scope, from))));
+    parts.add(
+        () -> {
+          done(run);
+          return false;
+        });
+    var unused =
+        jobs.runNow(JobRunner.Policy.CONTINUOUS, BackgroundJob.inOrder(parts))
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null && !(failure instanceof ReplicaClosedException)) {
+                    LOG.error(
+                        "documents could not be merged again after a change of members", failure);
+                  }
+                });
   }
 
   private static Set<AuthorId> authors(MemberState state) {
@@ -123,15 +146,7 @@ final class Recount {
     return authors;
   }
 
-  private void step(Run run, int scope, byte[] from) {
-    if (isOver) {
-      return;
-    }
-    if (scope == run.scopes().size()) {
-      done(run);
-      return;
-    }
-    ScopeId id = run.scopes().get(scope);
+  private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
     List<DocumentId> page = committer.rows().pageOfScope(id, from, PAGE);
     List<DocumentId> found =
         page.stream()
@@ -145,9 +160,9 @@ final class Recount {
       again.accept(found);
       reportOwn(id, found);
     }
-    boolean isLast = page.size() < PAGE;
-    byte[] next = isLast ? new byte[0] : Arrays.copyOf(page.get(PAGE - 1).bytes(), ID + 1);
-    scheduler.run(() -> step(run, isLast ? scope + 1 : scope, next));
+    return page.size() < PAGE
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOf(page.get(PAGE - 1).bytes(), ID + 1));
   }
 
   private void reportOwn(ScopeId scope, List<DocumentId> documents) {
@@ -214,11 +229,6 @@ final class Recount {
     records.add(StateRecord.put(record(run.log()), heads.toByteArray()));
     run.missed().record().ifPresent(records::add);
     committer.store().commit(Batch.ofStates(records));
-  }
-
-  /** What is left is done after the next start. */
-  void close() {
-    isOver = true;
   }
 
   private static String record(LiveLog log) {

@@ -7,17 +7,14 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.StateRoot;
 import dev.pleach.port.HeadStore;
-import dev.pleach.port.Ticker;
-import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.StoreTime;
-import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,24 +41,16 @@ final class Roots {
   /** Documents whose ids are read at a time. */
   private static final int PAGE = 256;
 
-  private final EngineExecutor lane;
-  private final Ticker ticker;
+  private final JobRunner jobs;
   private final HeadStore heads;
   private final Committer committer;
   private final HotDocuments documents;
   private final RestingDocuments resting;
   private Map<ScopeId, byte[]> remembered = new HashMap<>();
   private Optional<Answer> last = Optional.empty();
-  private boolean closed;
 
-  Roots(
-      EngineExecutor lane,
-      Ticker ticker,
-      Committer committer,
-      HotDocuments documents,
-      RestingDocuments resting) {
-    this.lane = lane;
-    this.ticker = ticker;
+  Roots(JobRunner jobs, Committer committer, HotDocuments documents, RestingDocuments resting) {
+    this.jobs = jobs;
     this.heads = committer.store().heads();
     this.committer = committer;
     this.documents = documents;
@@ -70,9 +59,6 @@ final class Roots {
 
   /** Looks at all documents, in tasks between which others have their turns. */
   CompletionStage<ReplicaRoots> compute() {
-    if (closed) {
-      return CompletableFuture.failedFuture(new ReplicaClosedException());
-    }
     Optional<Answer> same = last.filter(this::isCurrent);
     if (same.isPresent()) {
       return same.get().result;
@@ -81,10 +67,14 @@ final class Roots {
     if (busy.isPresent()) { // it may have passed what has moved since: all who wait share the next
       return busy.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
     }
-    Answer answer = new Answer(now(), scopes(), new CompletableFuture<>());
-    last = Optional.of(answer);
-    new Run(answer).turn();
-    return answer.result;
+    long time = now();
+    List<ScopeId> scopes = scopes();
+    Run run = new Run(scopes);
+    CompletableFuture<ReplicaRoots> result =
+        jobs.runNow(JobRunner.Policy.THROTTLED, jobs.timeSliced(run::step))
+            .thenApply(done -> run.end());
+    last = Optional.of(new Answer(time, scopes, result));
+    return result;
   }
 
   private long now() {
@@ -111,14 +101,8 @@ final class Roots {
     last = Optional.empty();
   }
 
-  /** Whoever waits is told. */
-  void close() {
-    closed = true;
-    last.ifPresent(answer -> answer.result.completeExceptionally(new ReplicaClosedException()));
-  }
-
   private final class Run {
-    private final CompletableFuture<ReplicaRoots> result;
+
     private final ArrayDeque<ScopeId> left;
     private final Map<ScopeId, byte[]> before = remembered;
     private final Map<ScopeId, byte[]> seen = new HashMap<>();
@@ -130,25 +114,15 @@ final class Roots {
     private byte[] from = new byte[0];
     private final ArrayDeque<DocumentId> page = new ArrayDeque<>();
 
-    Run(Answer answer) {
-      this.result = answer.result;
-      this.left = new ArrayDeque<>(answer.scopes);
+    Run(List<ScopeId> joined) {
+      this.left = new ArrayDeque<>(joined);
     }
 
-    void turn() {
-      long began = ticker.nanos();
-      try {
-        while (!result.isDone() && !left.isEmpty() && !lane.isTimeUp()) {
-          step(left.element());
-        }
-        if (left.isEmpty()) {
-          end();
-        } else if (!result.isDone()) {
-          lane.runAfter(Duration.ofNanos(Math.max(0, ticker.nanos() - began)), this::turn);
-        }
-      } catch (RuntimeException e) {
-        result.completeExceptionally(e);
+    boolean step() {
+      if (!left.isEmpty()) {
+        step(left.element());
       }
+      return !left.isEmpty();
     }
 
     private void step(ScopeId scope) {
@@ -193,12 +167,11 @@ final class Roots {
       contents.writeBytes(content.bytes());
     }
 
-    private void end() {
+    ReplicaRoots end() {
       if (remembered == before) { // else some of it holds no longer
         remembered = seen;
       }
-      result.complete(
-          new ReplicaRoots(StateRoot.ofReplica(scopes), Digest.sha256(contents.toByteArray())));
+      return new ReplicaRoots(StateRoot.ofReplica(scopes), Digest.sha256(contents.toByteArray()));
     }
   }
 

@@ -10,7 +10,6 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.LocalCommits;
@@ -20,8 +19,8 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -49,7 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class ErasureLists implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureLists.class);
   private static final String OBEYED = "obeyed/";
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
   /** Blocks that are read for one step, and documents after which it ends. */
   private static final int BLOCKS_PER_STEP = 64;
@@ -68,9 +65,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
 
   private final Set<ScopeId> lists = new HashSet<>();
   private final Set<DocumentId> dueEditions = new LinkedHashSet<>();
-  private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
-  private boolean isDue;
-  private boolean isOver;
+  private final JobRunner.Handle job;
 
   /**
    * Wires the parts.
@@ -79,11 +74,13 @@ public final class ErasureLists implements ReplicaEvents.Listener {
    */
   public ErasureLists(
       EngineExecutor lane,
+      JobRunner jobs,
       Committer committer,
       LocalCommits commits,
       WallClock clock,
       Consumer<ScopeId> leave) {
     this.lane = lane;
+    this.job = jobs.register(JobRunner.Policy.RETRYING, this::runStep);
     this.committer = committer;
     this.leave = leave;
     this.editions = new NextEditions(committer.store().indexes());
@@ -202,13 +199,8 @@ public final class ErasureLists implements ReplicaEvents.Listener {
 
   /** Completes once all is done that can be done with what is here; fails if the store does. */
   public CompletionStage<Void> done() {
-    CompletableFuture<Void> result = new CompletableFuture<>();
-    if (isIdle()) {
-      result.complete(null);
-    } else {
-      waiting.add(result);
-    }
-    return result;
+    wake();
+    return job.whenIdle();
   }
 
   private boolean isIdle() {
@@ -216,38 +208,22 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private void wake() {
-    if (!isDue && !isIdle()) {
-      isDue = true;
-      lane.run(this::turn);
+    if (!isIdle()) {
+      job.start();
     }
   }
 
-  private void turn() {
-    if (isOver) {
-      return;
-    }
+  private boolean runStep() {
     try {
       step();
     } catch (StoreException e) {
-      LOG.warn("erasing goes on once the store can be written: {}", e.getMessage());
-      end(result -> result.completeExceptionally(e));
-      lane.runAfter(AFTER_FAILURE, this::turn);
-      return;
+      LOG.warn("erasing continues when the store can be written again: {}", e.getMessage());
+      throw e;
     } finally {
       committer.erased().settled();
       committer.trim();
     }
-    isDue = false;
-    wake();
-    if (isIdle()) {
-      end(result -> result.complete(null));
-    }
-  }
-
-  private void end(Consumer<CompletableFuture<Void>> how) {
-    List<CompletableFuture<Void>> all = List.copyOf(waiting);
-    waiting.clear();
-    all.forEach(how);
+    return !isIdle();
   }
 
   private void step() {
@@ -339,11 +315,5 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     taken.forEach(dueEditions::remove);
     taken.forEach(editions::settled);
     step.due().stream().filter(editions::isAwaited).forEach(dueEditions::add);
-  }
-
-  /** What is left is done after the next start. */
-  public void close() {
-    isOver = true;
-    end(result -> result.completeExceptionally(new ReplicaClosedException()));
   }
 }

@@ -19,6 +19,8 @@ import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.BackgroundJob;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +49,7 @@ public final class Collector implements ReplicaEvents.Listener {
   private static final Duration FIRST_SWEEP = Duration.ofMinutes(1);
   private static final Duration NEXT_SWEEP = Duration.ofMinutes(15);
 
-  private record Job(BooleanSupplier step, CompletableFuture<Void> done) {}
+  private record Job(BackgroundJob work, CompletableFuture<Void> done) {}
 
   private final Scheduler lane;
   private final Ticker ticker;
@@ -64,7 +65,7 @@ public final class Collector implements ReplicaEvents.Listener {
   private final Set<Digest> read = new LinkedHashSet<>();
 
   private Scheduler.Cancellation nextSweep;
-  private boolean isStepDue;
+  private final JobRunner.Handle runner;
   private boolean isLookDue;
   private boolean isRoomDue;
   private boolean isClosed;
@@ -77,6 +78,7 @@ public final class Collector implements ReplicaEvents.Listener {
    */
   public Collector(
       ReplicaPorts ports,
+      JobRunner jobRunner,
       Committer committer,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
@@ -88,6 +90,7 @@ public final class Collector implements ReplicaEvents.Listener {
     namers = new Namers(ledger, members, committer, states, finder);
     sweeps = new Sweeps(ports.store(), ledger, members, holds, limit);
     hasLimit = limit.isPresent();
+    runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
     nextSweep = lane.runAfter(FIRST_SWEEP, () -> sweep(true));
     lookSoon();
   }
@@ -174,7 +177,7 @@ public final class Collector implements ReplicaEvents.Listener {
   }
 
   public CompletableFuture<Void> collect() {
-    return begin(Sweeps.inTurn(List.of(checking(), sweeps.unnamed(true), makingRoom())));
+    return begin(BackgroundJob.inOrder(List.of(checking(), sweeps.unnamed(true), makingRoom())));
   }
 
   public CompletableFuture<Void> erase(ChunkSet set) {
@@ -182,27 +185,27 @@ public final class Collector implements ReplicaEvents.Listener {
     edit.set(set.id()).set(SetRow.ERASED);
     edit.write();
     members.adoptIfHere(set);
-    return begin(() -> sweeps.deleteSome(set.id()));
+    return begin(() -> !sweeps.deleteSome(set.id()));
   }
 
   // ---- steps
 
-  private BooleanSupplier checking() {
-    return Sweeps.inTurn(
+  private BackgroundJob checking() {
+    return BackgroundJob.inOrder(
         List.of(
-            Sweeps.walk(from -> namers.check(Namers.NAMED, from)),
-            Sweeps.walk(from -> namers.check(Namers.UNREAD, from))));
+            BackgroundJob.scanning(from -> namers.check(Namers.NAMED, from)),
+            BackgroundJob.scanning(from -> namers.check(Namers.UNREAD, from))));
   }
 
-  private BooleanSupplier makingRoom() {
-    BooleanSupplier work = sweeps.makingRoom();
+  private BackgroundJob makingRoom() {
+    BackgroundJob work = sweeps.makingRoom();
     boolean[] isBegun = {false};
     return () -> {
       if (!isBegun[0] && sweeps.isCrowded()) {
         isBegun[0] = true;
         writeDown();
       }
-      return !isBegun[0] || work.getAsBoolean();
+      return isBegun[0] && work.step();
     };
   }
 
@@ -226,16 +229,16 @@ public final class Collector implements ReplicaEvents.Listener {
   private void sweep(boolean isFirst) {
     nextSweep = lane.runAfter(NEXT_SWEEP, () -> sweep(false));
     holds.stream().filter(Hold::isLeft).forEach(this::forget);
-    BooleanSupplier unnamed = sweeps.unnamed(false);
+    BackgroundJob unnamed = sweeps.unnamed(false);
     var unused =
         begin(
-            Sweeps.inTurn(
+            BackgroundJob.inOrder(
                 List.of(
-                    isFirst ? checking() : () -> true,
-                    () -> !isFirst && ledger.totals().unnamedBytes() == 0 || unnamed.getAsBoolean(),
+                    isFirst ? checking() : () -> false,
+                    () -> (isFirst || ledger.totals().unnamedBytes() != 0) && unnamed.step(),
                     () -> {
                       writeDown();
-                      return true;
+                      return false;
                     })));
   }
 
@@ -245,7 +248,7 @@ public final class Collector implements ReplicaEvents.Listener {
     holds.remove(hold);
   }
 
-  private CompletableFuture<Void> begin(BooleanSupplier work) {
+  private CompletableFuture<Void> begin(BackgroundJob work) {
     if (isClosed) {
       return CompletableFuture.failedFuture(new ReplicaClosedException());
     }
@@ -259,29 +262,28 @@ public final class Collector implements ReplicaEvents.Listener {
     return namers.isBehind() || members.isAdopting();
   }
 
+  private boolean hasWork() {
+    return isBehind() || !jobs.isEmpty();
+  }
+
   private void stepSoon() {
-    if (!isStepDue && (isBehind() || !jobs.isEmpty())) {
-      isStepDue = true;
-      lane.run(this::step);
+    if (hasWork()) {
+      runner.start();
     }
   }
 
   /** What fails is tried again with the next commit or sweep. */
-  private void step() {
-    isStepDue = false;
-    if (isClosed) {
-      return;
-    }
+  private boolean step() {
     try {
       if (members.isAdopting()) {
         members.adoptSome();
       } else if (namers.isBehind()) {
         namers.step();
       }
-      if (!isBehind() && !jobs.isEmpty() && jobs.element().step().getAsBoolean()) {
+      if (!isBehind() && !jobs.isEmpty() && !jobs.element().work().step()) {
         jobs.removeFirst().done().complete(null);
       }
-      stepSoon();
+      return hasWork();
     } catch (StoreException e) {
       LOG.debug("attachments stay as they are for now", e);
       failJobs(e);
@@ -289,6 +291,7 @@ public final class Collector implements ReplicaEvents.Listener {
       LOG.error("attachments stay as they are for now", e);
       failJobs(e);
     }
+    return false;
   }
 
   private void failJobs(RuntimeException failure) {

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.ledger;
 import dev.pleach.dag.Digest;
 import dev.pleach.port.Store;
 import dev.pleach.replica.RoomUsage;
+import dev.pleach.replica.internal.turns.BackgroundJob;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,14 +14,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Says which sets go, and deletes them. Each piece of work is a {@link BooleanSupplier} that does
- * one step and returns true after its last; the ledger is up to date before each. For the engine's
- * lane alone.
+ * Creates the jobs that select and delete attachments. The collector runs a step of such a job only
+ * while the reference counts are up to date. Only tasks of the engine may call.
  */
 final class Sweeps {
   /** Running time for which a set stays that nothing names. */
@@ -47,29 +45,8 @@ final class Sweeps {
     this.limit = limit;
   }
 
-  /** Returns work that goes through a table, by steps that say where to go on. */
-  static BooleanSupplier walk(Function<byte[], Optional<byte[]>> step) {
-    byte[][] from = {Ledger.ANY};
-    return () -> {
-      Optional<byte[]> next = step.apply(from[0]);
-      next.ifPresent(key -> from[0] = key);
-      return next.isEmpty();
-    };
-  }
-
-  /** Returns work that does one piece after the other. */
-  static BooleanSupplier inTurn(List<BooleanSupplier> pieces) {
-    Deque<BooleanSupplier> left = new ArrayDeque<>(pieces);
-    return () -> {
-      if (left.element().getAsBoolean()) {
-        left.removeFirst();
-      }
-      return left.isEmpty();
-    };
-  }
-
-  private BooleanSupplier visiting(BiConsumer<Digest, SetRow> visitor) {
-    return walk(
+  private BackgroundJob visiting(BiConsumer<Digest, SetRow> visitor) {
+    return BackgroundJob.scanning(
         from -> {
           List<Ledger.Row> rows = ledger.page(Ledger.SETS, Ledger.ANY, from, SETS_PER_STEP);
           rows.forEach(row -> visitor.accept(Digest.of(row.key()), SetRow.read(row.value())));
@@ -80,12 +57,12 @@ final class Sweeps {
   }
 
   /** Returns work that deletes sets; each is judged again when its turn has come. */
-  private BooleanSupplier deleting(Deque<Digest> ids, Predicate<Digest> stillGoes) {
+  private BackgroundJob deleting(Deque<Digest> ids, Predicate<Digest> stillGoes) {
     return () -> {
       Optional.ofNullable(ids.peekFirst())
           .filter(id -> !(isBegun(id) || stillGoes.test(id)) || deleteSome(id))
           .ifPresent(id -> ids.removeFirst());
-      return ids.isEmpty();
+      return !ids.isEmpty();
     };
   }
 
@@ -107,9 +84,9 @@ final class Sweeps {
    *
    * @param isAsked whether those go at once whose documents have all left the store
    */
-  BooleanSupplier unnamed(boolean isAsked) {
+  BackgroundJob unnamed(boolean isAsked) {
     Deque<Digest> ids = new ArrayDeque<>();
-    return inTurn(
+    return BackgroundJob.inOrder(
         List.of(
             visiting(
                 (id, set) -> {
@@ -149,11 +126,11 @@ final class Sweeps {
   }
 
   /** Returns work that deletes what others have as well, until there is room. */
-  BooleanSupplier makingRoom() {
+  BackgroundJob makingRoom() {
     List<Used> found = new ArrayList<>();
     Deque<Digest> ids = new ArrayDeque<>();
-    BooleanSupplier deleting = deleting(ids, this::makesWay);
-    return inTurn(
+    BackgroundJob deleting = deleting(ids, this::makesWay);
+    return BackgroundJob.inOrder(
         List.of(
             visiting(
                 (id, set) -> {
@@ -164,9 +141,9 @@ final class Sweeps {
             () -> {
               found.sort(Comparator.comparingLong(Used::place));
               found.forEach(one -> ids.add(one.id()));
-              return true;
+              return false;
             },
-            () -> deleting.getAsBoolean() || !isBegun(ids.element()) && hasRoomFor(0)));
+            () -> deleting.step() && (isBegun(ids.element()) || !hasRoomFor(0))));
   }
 
   private boolean makesWay(Digest id) {

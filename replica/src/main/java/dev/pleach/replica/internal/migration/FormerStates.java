@@ -2,53 +2,42 @@ package dev.pleach.replica.internal.migration;
 
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
-import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.turns.BackgroundJob;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
 
 /**
  * Deletes the table {@code past}, in which earlier releases kept up to 64 states of each document.
  * It is done in small steps, so that everything else goes on meanwhile.
  */
 public final class FormerStates {
-  private static final Logger LOG = LoggerFactory.getLogger(FormerStates.class);
+
   static final String TABLE = "past";
   private static final int ROWS_EACH = 1_024;
   private static final byte[] ALL = {};
 
   private FormerStates() {}
 
-  /**
-   * Begins.
-   *
-   * @param isOpen false once the replica is closed: then the rest goes the next time
-   */
-  public static void delete(Store store, Scheduler lane, BooleanSupplier isOpen) {
-    lane.run(() -> deleteFrom(ALL, store, lane, isOpen));
+  /** Starts the deletion. After a failure or a shutdown, the next start continues the deletion. */
+  public static void delete(Store store, JobRunner jobs) {
+    jobs.register(
+            JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(from -> deletePage(store, from)))
+        .start();
   }
 
-  private static void deleteFrom(byte[] from, Store store, Scheduler lane, BooleanSupplier isOpen) {
-    if (!isOpen.getAsBoolean()) {
-      return;
-    }
+  private static Optional<byte[]> deletePage(Store store, byte[] from) {
     List<byte[]> keys = new ArrayList<>();
-    try {
-      store
-          .indexes()
-          .scan(TABLE, ALL, from, (key, value) -> keys.add(key) && keys.size() < ROWS_EACH);
-      if (!keys.isEmpty()) {
-        List<IndexRow> gone = keys.stream().map(key -> IndexRow.delete(TABLE, key)).toList();
-        store.commit(new Batch(List.of(), List.of(), gone, List.of()));
-        byte[] last = keys.get(keys.size() - 1);
-        lane.run(() -> deleteFrom(last, store, lane, isOpen));
-      }
-    } catch (StoreException e) {
-      LOG.debug("former states are deleted after the next start", e);
+    store
+        .indexes()
+        .scan(TABLE, ALL, from, (key, value) -> keys.add(key) && keys.size() < ROWS_EACH);
+    if (keys.isEmpty()) {
+      return Optional.empty();
     }
+    List<IndexRow> deletions = keys.stream().map(key -> IndexRow.delete(TABLE, key)).toList();
+    store.commit(new Batch(List.of(), List.of(), deletions, List.of()));
+    return Optional.of(keys.get(keys.size() - 1));
   }
 }

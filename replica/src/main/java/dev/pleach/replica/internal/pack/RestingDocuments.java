@@ -8,14 +8,15 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +49,8 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   /** Documents that are looked at in one turn. */
   private static final int PAGE = 1_000;
 
-  private final Scheduler scheduler;
+  private final JobRunner jobs;
+  private final JobRunner.Handle packing;
   private final Ticker ticker;
   private final Committer committer;
   private final Packer packer;
@@ -60,11 +62,12 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   /** Those whose blocks are being packed. */
   private final Set<DocumentId> queue = new LinkedHashSet<>();
 
-  private boolean isDue;
+  private boolean isPacking;
   private boolean isOver;
 
-  public RestingDocuments(EngineExecutor lane, Ticker ticker, Committer committer) {
-    this.scheduler = lane;
+  public RestingDocuments(EngineExecutor lane, JobRunner jobs, Ticker ticker, Committer committer) {
+    this.jobs = jobs;
+    this.packing = jobs.register(JobRunner.Policy.CONTINUOUS, this::packStep);
     this.ticker = ticker;
     this.committer = committer;
     this.packer = new Packer(committer.store(), committer.rows(), lane);
@@ -74,18 +77,15 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   /** Earlier builds packed nothing: once in the life of a store all of its documents are tried. */
   public void resume() {
     if (committer.store().states().get(ALL_TRIED).isEmpty()) {
-      scheduler.runAfter(REST, () -> tryAll(new byte[0]));
+      jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::tryAll))
+          .startAfter(REST);
     }
   }
 
-  private void tryAll(byte[] from) {
-    if (isOver) {
-      return;
-    }
+  private Optional<byte[]> tryAll(byte[] from) {
     if (!queue.isEmpty()) { // those of the page before
       packNext();
-      scheduler.run(() -> tryAll(from));
-      return;
+      return Optional.of(from);
     }
     List<DocumentId> page = new ArrayList<>();
     committer
@@ -101,19 +101,11 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
             });
     if (page.size() == PAGE) {
       byte[] last = page.get(PAGE - 1).bytes();
-      scheduler.run(() -> tryAll(Arrays.copyOf(last, last.length + 1)));
-    } else {
-      awaitRest(); // for those of the last page
-      write(StateRecord.put(ALL_TRIED, new byte[] {1}));
+      return Optional.of(Arrays.copyOf(last, last.length + 1));
     }
-  }
-
-  private void write(StateRecord record) {
-    try {
-      committer.store().commit(Batch.ofStates(List.of(record)));
-    } catch (StoreException e) {
-      LOG.debug("documents are tried again at the next start", e);
-    }
+    packing.startAfter(REST); // Packs the documents of the last page.
+    committer.store().commit(Batch.ofStates(List.of(StateRecord.put(ALL_TRIED, new byte[] {1}))));
+    return Optional.empty();
   }
 
   @Override
@@ -128,31 +120,19 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
 
   private void changes(DocumentId document) {
     changed.put(document, ticker.nanos());
-    awaitRest();
+    packing.startAfter(REST);
   }
 
-  private void awaitRest() {
-    if (!isDue) {
-      isDue = true;
-      scheduler.runAfter(REST, this::turn);
+  /** Packs the documents that had changed when the round began, and then plans the next round. */
+  private boolean packStep() {
+    if (!isPacking) {
+      queue.addAll(changed.keySet());
     }
-  }
-
-  private void turn() {
-    queue.addAll(changed.keySet());
-    packAll();
-  }
-
-  /** One step at a time, so that nobody waits long. */
-  private void packAll() {
-    if (!isOver && packNext()) {
-      scheduler.run(this::packAll);
-    } else {
-      isDue = false;
-      if (!isOver && !changed.isEmpty()) {
-        awaitRest();
-      }
+    isPacking = packNext();
+    if (!isPacking && !changed.isEmpty()) {
+      packing.startAfter(REST);
     }
+    return isPacking;
   }
 
   /** Goes on with a pack; returns false if there is nothing left to do. */

@@ -4,6 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.BlockStore;
 import dev.pleach.replica.internal.store.Packs;
+import dev.pleach.replica.internal.turns.BackgroundJob;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -16,7 +17,7 @@ import java.util.Set;
  * seconds at least; later it may lie in a pack, and then the documents that have packs are looked
  * through. For the engine's lane alone.
  */
-final class CommitSearch {
+final class CommitSearch implements BackgroundJob {
   private final BlockStore blocks;
   private final Packs packs;
   private final Iterator<Cid> commits;
@@ -30,8 +31,8 @@ final class CommitSearch {
     this.commits = commits.iterator();
   }
 
-  /** Takes a step; returns false if there is none left. */
-  boolean step() {
+  @Override
+  public boolean step() {
     if (commits.hasNext()) {
       Cid commit = commits.next();
       blocks

@@ -15,6 +15,7 @@ import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
+import dev.pleach.replica.Replicator;
 import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.SelectedReplica;
@@ -23,6 +24,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Inbox;
+import dev.pleach.replica.internal.turns.JobRunner;
 import dev.pleach.replica.internal.turns.PeerAccount;
 import dev.pleach.replica.internal.turns.TurnResult;
 import dev.pleach.replica.internal.turns.Turns;
@@ -70,6 +72,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public PeerLinks(
       ReplicaPorts ports,
       EngineExecutor lane,
+      JobRunner jobs,
       StoredReplica replica,
       PeerLink.BlockSink sink,
       Replicators replicators,
@@ -87,7 +90,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.pools = new Pools(ports, links, this::end, replicators);
     this.clocks = new PeerClocks(ports.wallClock(), ports.ticker());
     this.memories = new PeerMemories(ports.store(), clocks, replica.events());
-    this.receipts = new Receipts(lane, ports.store(), replica, audiences::of);
+    this.receipts = new Receipts(lane, jobs, ports.store(), replica, audiences::of);
     replicators.reportTo(replica.events()::report);
     this.turns = new Turns(ports.scheduler(), ports.ticker());
     replicators.afterDial(this::dutyDialled);

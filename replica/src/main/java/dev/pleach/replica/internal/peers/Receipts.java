@@ -12,7 +12,9 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
+import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,10 +25,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -44,6 +46,7 @@ public final class Receipts implements ReplicaEvents.Listener {
   private static final Duration AGAIN_MAX = Duration.ofSeconds(30);
 
   private final EngineExecutor lane;
+  private final JobRunner jobs;
   private final Store store;
   private final StoredReplica replica;
   private final Function<Collection<ScopeId>, List<PeerLink>> links;
@@ -99,10 +102,12 @@ public final class Receipts implements ReplicaEvents.Listener {
 
   Receipts(
       EngineExecutor lane,
+      JobRunner jobs,
       Store store,
       StoredReplica replica,
       Function<Collection<ScopeId>, List<PeerLink>> links) {
     this.lane = lane;
+    this.jobs = jobs;
     this.store = store;
     this.replica = replica;
     this.links = links;
@@ -122,7 +127,7 @@ public final class Receipts implements ReplicaEvents.Listener {
     CommitSearch search = new CommitSearch(store.blocks(), replica.rows().packs(), commits);
     inSlices(
         wait,
-        search::step,
+        search,
         () ->
             search
                 .documents()
@@ -139,21 +144,23 @@ public final class Receipts implements ReplicaEvents.Listener {
     return wait;
   }
 
-  private void inSlices(Wait wait, BooleanSupplier step, Runnable then) {
-    try {
-      while (!wait.result.isDone()) {
-        if (!step.getAsBoolean()) {
-          then.run();
-          return;
-        }
-        if (lane.isTimeUp()) {
-          lane.run(() -> inSlices(wait, step, then));
-          return;
-        }
-      }
-    } catch (RuntimeException e) {
-      wait.result.completeExceptionally(e);
-    }
+  /** Runs a job and then an action, unless the wait ends first. */
+  private void inSlices(Wait wait, BackgroundJob job, Runnable then) {
+    BackgroundJob untilWaitEnds = () -> !wait.result.isDone() && job.step();
+    var unused =
+        jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(untilWaitEnds))
+            .thenRun(
+                () -> {
+                  if (!wait.result.isDone()) {
+                    then.run();
+                  }
+                })
+            .exceptionally(
+                failure -> {
+                  wait.result.completeExceptionally(
+                      Objects.requireNonNullElse(failure.getCause(), failure));
+                  return null;
+                });
   }
 
   private void list(Wait wait, Set<DocumentId> documents, Duration timeout) {

@@ -11,7 +11,6 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
@@ -21,8 +20,9 @@ import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
+import dev.pleach.replica.internal.turns.BackgroundJob;
+import dev.pleach.replica.internal.turns.JobRunner;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   private final Store store;
   private final Scheduler lane;
-  private final Ticker ticker;
+  private final JobRunner jobs;
   private final Committer committer;
   private final MovedDocuments moved;
   private final Function<DocumentId, Optional<DocumentSnapshot>> documents;
@@ -72,7 +72,6 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   /** Views that are dropped and have rows that cannot be read, and so not deleted. */
   private final Set<String> unclear = new HashSet<>();
 
-  private long stepBegunNanos;
   private boolean closed;
 
   /**
@@ -83,12 +82,12 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   public Views(
       Store store,
       Scheduler lane,
-      Ticker ticker,
+      JobRunner jobs,
       Committer committer,
       Function<DocumentId, Optional<DocumentSnapshot>> documents) {
     this.store = store;
     this.lane = lane;
-    this.ticker = ticker;
+    this.jobs = jobs;
     this.committer = committer;
     this.documents = documents;
     this.moved = new MovedDocuments(store.indexes());
@@ -117,9 +116,9 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     views.put(name, open);
     forgetIfItFails(open);
     if (before.isEmpty()) {
-      first(open, () -> fill(open));
+      start(open, () -> fill(open));
     } else if (before.get().isOf(version) && !wasBeingFilled(open, before.get())) {
-      first(open, () -> catchUp(open));
+      start(open, () -> catchUp(open));
     } else {
       clear(
           name,
@@ -127,7 +126,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
           open.caughtUp(),
           () -> {
             write(List.of(), open.at(Position.START));
-            fill(open);
+            return fill(open);
           });
     }
     return open.caughtUp();
@@ -163,7 +162,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     LOG.warn("rows of {} were damaged on disk; it is made anew of its documents", open.name);
     open.renew();
     forgetIfItFails(open);
-    first(open, () -> catchUp(open));
+    start(open, () -> catchUp(open));
   }
 
   /** Goes on with what was being dropped. */
@@ -221,6 +220,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
         () -> {
           write(List.of(), unclear.remove(name) ? elsewhere(name) : StateRecord.delete(name));
           gone.complete(null);
+          return Optional.empty();
         });
     return gone;
   }
@@ -233,60 +233,53 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   // ---- steps
 
-  private void first(OpenView open, Runnable step) {
-    first(open.caughtUp(), step);
+  /** One step in clearing or building a view. */
+  private interface Step {
+    /** Does the work, and returns the next step, or empty after the last step. */
+    Optional<Step> run();
   }
 
-  private void first(CompletableFuture<?> result, Runnable step) {
-    lane.run(() -> run(result, step));
+  private void start(OpenView open, Step first) {
+    start(open.caughtUp(), first);
   }
 
-  /** The lane is free for others as long as the step before has held it. */
-  private void next(CompletableFuture<?> result, Runnable step) {
-    long nanos = ticker.nanos() - stepBegunNanos;
-    if (nanos > 0) {
-      lane.runAfter(Duration.ofNanos(nanos), () -> run(result, step));
-    } else {
-      first(result, step);
-    }
-  }
-
-  private void run(CompletableFuture<?> result, Runnable step) {
-    stepBegunNanos = ticker.nanos();
-    try {
-      if (closed) {
-        throw new ReplicaClosedException();
-      }
-      step.run();
-    } catch (RuntimeException e) {
-      result.completeExceptionally(e);
-    }
+  /** Runs a chain of steps as a job. The last step completes the result; an exception fails it. */
+  private void start(CompletableFuture<?> result, Step first) {
+    Step[] current = {first};
+    BackgroundJob job =
+        () -> {
+          Optional<Step> next = current[0].run();
+          next.ifPresent(step -> current[0] = step);
+          return next.isPresent();
+        };
+    var unused =
+        jobs.run(JobRunner.Policy.THROTTLED, job)
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  }
+                });
   }
 
   /** Notes what is being done, so that it goes on after a crash, and deletes all rows. */
-  private void clear(
-      String name, ViewRecord record, CompletableFuture<?> result, Runnable afterwards) {
+  private void clear(String name, ViewRecord record, CompletableFuture<?> result, Step afterwards) {
     write(List.of(), record.put(name));
-    first(result, () -> clearOn(name, record, Optional.empty(), result, afterwards));
+    start(result, () -> clearOn(name, record, Optional.empty(), afterwards));
   }
 
-  private void clearOn(
-      String name,
-      ViewRecord record,
-      Optional<IndexRow> last,
-      CompletableFuture<?> result,
-      Runnable afterwards) {
+  private Optional<Step> clearOn(
+      String name, ViewRecord record, Optional<IndexRow> last, Step afterwards) {
     if (ViewRecord.find(store.states(), name).filter(record::equals).isEmpty()) {
       throw new IllegalStateException(name + " was opened or dropped meanwhile");
     }
     List<IndexRow> rows = rowsToClear(name, record, last);
     if (rows.isEmpty()) {
-      afterwards.run();
-    } else {
-      write(rows, record.put(name));
-      Optional<IndexRow> newLast = Optional.of(rows.get(rows.size() - 1));
-      next(result, () -> clearOn(name, record, newLast, result, afterwards));
+      return afterwards.run();
     }
+    write(rows, record.put(name));
+    Optional<IndexRow> newLast = Optional.of(rows.get(rows.size() - 1));
+    return Optional.of(() -> clearOn(name, record, newLast, afterwards));
   }
 
   /** Rows that cannot be read stay: nobody looks for them where the view is made anew. */
@@ -303,13 +296,13 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   }
 
   /** Begins a view that has no rows: with those of its source, if that can be read. */
-  private void fill(OpenView open) {
+  private Optional<Step> fill(OpenView open) {
     Position now = MovedDocuments.after(StoreTime.read(store.indexes()).now());
-    open.source()
-        .map(source -> views.get(ViewRecord.name(open.scope, source)))
-        .filter(OpenView::isCurrent)
-        .ifPresentOrElse(
-            source -> fillOn(open, source, Optional.empty(), now), () -> catchUp(open));
+    Optional<OpenView> source =
+        open.source()
+            .map(name -> views.get(ViewRecord.name(open.scope, name)))
+            .filter(OpenView::isCurrent);
+    return source.isPresent() ? fillOn(open, source.get(), Optional.empty(), now) : catchUp(open);
   }
 
   /**
@@ -318,9 +311,10 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
    *
    * @param began what has moved since is taken in afterwards, as by any view that is behind
    */
-  private void fillOn(OpenView open, OpenView source, Optional<ViewRow> last, Position began) {
+  private Optional<Step> fillOn(
+      OpenView open, OpenView source, Optional<ViewRow> last, Position began) {
     if (views.get(open.name) != open) {
-      return;
+      return Optional.empty();
     }
     Optional<List<ViewRow>> page = page(source, last);
     List<ViewRow> rows = page.orElse(List.of());
@@ -336,8 +330,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
       flush(open);
     }
     committer.trim();
-    next(
-        open.caughtUp(),
+    return Optional.of(
         rows.isEmpty()
             ? () -> catchUp(open)
             : () -> fillOn(open, source, Optional.of(rows.get(rows.size() - 1)), began));
@@ -354,22 +347,21 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     }
   }
 
-  private void catchUp(OpenView open) {
+  private Optional<Step> catchUp(OpenView open) {
     if (views.get(open.name) != open) {
-      return;
+      return Optional.empty();
     }
-    CompletableFuture<OpenView> caughtUp = open.caughtUp();
+    boolean hasMore = true;
     try {
-      if (step(open)) {
-        next(caughtUp, () -> catchUp(open));
-      } else {
-        caughtUp.complete(open);
-      }
+      hasMore = step(open);
     } catch (CorruptDataException e) {
       open.leavePlace();
-      next(caughtUp, () -> catchUp(open));
+    }
+    if (!hasMore) {
+      open.caughtUp().complete(open);
     }
     committer.trim();
+    return hasMore ? Optional.of(() -> catchUp(open)) : Optional.empty();
   }
 
   /** Takes in the documents that moved next; returns false if there are none. */

@@ -7,10 +7,11 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FormerStatesTest {
@@ -34,16 +35,17 @@ class FormerStatesTest {
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
     HandTurnedLane lane = new HandTurnedLane();
-    AtomicBoolean isOpen = new AtomicBoolean(true);
+    EngineExecutor executor = new EngineExecutor(lane, lane);
+    JobRunner jobs = new JobRunner(executor, lane);
 
-    FormerStates.delete(store, lane, isOpen::get);
+    FormerStates.delete(store, jobs);
     lane.turnSome(1);
-    isOpen.set(false);
+    jobs.close();
     int left = rowsOf(FormerStates.TABLE);
     lane.turn();
     assertThat(rowsOf(FormerStates.TABLE)).as("closed").isEqualTo(left).isBetween(1, ROWS - 1);
 
-    FormerStates.delete(store, lane, () -> true);
+    FormerStates.delete(store, new JobRunner(executor, lane));
     lane.turn();
 
     assertThat(rowsOf(FormerStates.TABLE)).isZero();
