@@ -14,7 +14,7 @@ import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.archive.Bundle;
 import dev.pleach.replica.internal.archive.Snapshot;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.LaneCalls;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayInputStream;
@@ -40,7 +40,7 @@ import java.util.function.Predicate;
  */
 public final class Archives {
   private final Replica replica;
-  private final Committer committer;
+  private final Engine engine;
   private final ChunkTable chunks;
   private final LaneCalls lane;
 
@@ -67,9 +67,10 @@ public final class Archives {
   /** Makes those of a replica. */
   public Archives(Replica replica) {
     this.replica = replica;
-    this.committer = replica.engine.committer();
+    this.engine = replica.engine;
     this.chunks = replica.engine.chunks();
-    this.lane = new LaneCalls(replica.lane, committer.store(), committer.rows());
+    this.lane =
+        new LaneCalls(replica.lane, engine.localStore().store(), engine.localStore().rows());
   }
 
   /**
@@ -79,9 +80,8 @@ public final class Archives {
    */
   public StoreExport.Report write(Content content, OutputStream out, TransferProgress progress)
       throws IOException {
-    try (Snapshot snapshot = new Snapshot(replica.ports.entropy())) {
-      snapshot.takeScopes(
-          lane, committer, content.scopes(), content.chunks().orElse(bytes -> List.of()));
+    try (Snapshot snapshot = engine.newSnapshot(lane)) {
+      snapshot.takeScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean hasAll = content.chunks().isEmpty();
       List<ChunkSet> sets = snapshot.sets();
       Bundle.Manifest written =
@@ -128,8 +128,8 @@ public final class Archives {
    * @throws UncheckedIOException if the temporary file fails
    */
   public byte[] save(List<DocumentName> documents) {
-    try (Snapshot snapshot = new Snapshot(replica.ports.entropy())) {
-      snapshot.takeDocuments(lane, committer, List.copyOf(documents));
+    try (Snapshot snapshot = engine.newSnapshot(lane)) {
+      snapshot.takeDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       var unused =
           new ArchiveWriter(snapshot, (at, of) -> {})
@@ -190,9 +190,7 @@ public final class Archives {
   private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
       throws IOException {
     Bundle.Manifest said = reader.manifest();
-    try (ArchiveIntake intake =
-        new ArchiveIntake(
-            lane, committer, replica.peerId(), replica.ports.entropy(), said.databases())) {
+    try (ArchiveIntake intake = engine.newArchiveIntake(lane, said.databases())) {
       while (reader.hasList()) {
         intake.take(reader.nextList());
         progress.at(reader.blocksRead(), said.blocks());
@@ -214,7 +212,7 @@ public final class Archives {
       isAny |= !fresh.isEmpty();
     }
     if (isAny) {
-      lane.run(() -> committer.events().tell(ReplicaEvents.Listener::chunksRestored));
+      lane.run(() -> engine.events().tell(ReplicaEvents.Listener::chunksRestored));
     }
   }
 }

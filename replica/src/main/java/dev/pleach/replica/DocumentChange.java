@@ -8,15 +8,16 @@ import dev.pleach.dag.block.Frontier;
 import java.util.List;
 
 /**
- * What a durable commit did to one document. Local and remote commits are told alike.
+ * A durable change to one document, as subscribers receive it.
  *
  * @param scope the scope of the document
  * @param document the document
- * @param isLocal whether this replica's own author wrote it
- * @param before the merged state before; empty state if the document is new
- * @param after the merged state now
- * @param heads the heads now
- * @param added the blocks that came in, in causal order
+ * @param isLocal whether this replica made the change
+ * @param before the merged state before the change; the empty state if the document is new
+ * @param after the merged state after the change
+ * @param heads the heads after the change; empty if the document was erased
+ * @param added the blocks that became visible, in causal order
+ * @param cause the reason for the change
  */
 public record DocumentChange(
     ScopeId scope,
@@ -25,9 +26,22 @@ public record DocumentChange(
     DocumentSnapshot before,
     DocumentSnapshot after,
     Frontier heads,
-    List<Block> added) {
+    List<Block> added,
+    ChangeCause cause) {
   /** Copies the list. */
   public DocumentChange {
     added = List.copyOf(added);
+  }
+
+  /** Creates a change with the cause {@link ChangeCause#COMMITTED}. */
+  public DocumentChange(
+      ScopeId scope,
+      DocumentId document,
+      boolean isLocal,
+      DocumentSnapshot before,
+      DocumentSnapshot after,
+      Frontier heads,
+      List<Block> added) {
+    this(scope, document, isLocal, before, after, heads, added, ChangeCause.COMMITTED);
   }
 }

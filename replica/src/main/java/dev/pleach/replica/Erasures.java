@@ -42,7 +42,7 @@ public final class Erasures {
   Erasures(EngineExecutor lane, Engine engine) {
     this.lane = lane;
     this.engine = engine;
-    this.erased = engine.committer().erased();
+    this.erased = engine.localStore().erased();
   }
 
   /**
@@ -93,7 +93,7 @@ public final class Erasures {
     List<DocumentName> names = List.copyOf(along);
     return lane.call(
             () -> {
-              names.forEach(name -> requireIn(engine.committer().scopes().require(list), name));
+              names.forEach(name -> requireIn(engine.scopes().require(list), name));
               eraser(list, scope).eraseWhole(names);
               return engine.erasures().done();
             })
@@ -108,7 +108,7 @@ public final class Erasures {
   }
 
   private Eraser eraser(ScopeId list, ScopeMembership scope) {
-    return new Eraser(engine.committer(), engine.commits(), list, scope);
+    return engine.newEraser(list, scope);
   }
 
   /** Each part is obeyed before the next is written, and others have their turns in between. */

@@ -60,7 +60,7 @@ public final class MembersHandle {
   /** Returns by what this device finds collections; it changes with the log ({@link #watch}). */
   public CompletionStage<ReadAccess> readAccess() {
     return lane.call(
-        () -> engine.memberLog(database).readAccess(engine.committer().erased()::isWhole));
+        () -> engine.memberLog(database).readAccess(engine.localStore().erased()::isWhole));
   }
 
   /**

@@ -97,7 +97,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   /** Returns who signs our blocks at present; see {@link ReplicaStatus#formerAuthors}. */
   public AuthorId authorId() {
-    return engine.committer().author().id();
+    return engine.author().id();
   }
 
   /** Returns where others can dial us. */
@@ -133,7 +133,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   /** Returns the scopes joined. */
   public CompletionStage<Set<ScopeId>> scopes() {
-    return lane.call(() -> Set.copyOf(engine.committer().scopes().all().keySet()));
+    return lane.call(() -> Set.copyOf(engine.scopes().all().keySet()));
   }
 
   /** Returns true if a scope is joined; reads the store, on the caller's thread. */
@@ -154,7 +154,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * closes. In contrast to a subscription it has no document merged.
    */
   public void watchScopes(Consumer<ScopeMembership> listener) {
-    engine.committer().events().listen(new ScopeWatch(engine.committer().scopes(), listener));
+    engine.events().listen(new ScopeWatch(engine.scopes(), listener));
   }
 
   /**
@@ -186,7 +186,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * has seen none in part.
    */
   public long transactionStamp() {
-    return engine.committer().holds().stamp().get();
+    return engine.holds().stamp().get();
   }
 
   /** Makes one edit; as {@link #edit(List)}. */
@@ -247,7 +247,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   /** Leaves all scopes of a closed database, as {@link #leave} does with one. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
-    return run(() -> engine.committer().scopes().of(database).forEach(engine::leave));
+    return run(() -> engine.scopes().of(database).forEach(engine::leave));
   }
 
   /** Returns a document's merged state, or empty if it has no block here. */
@@ -277,7 +277,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
 
   /** Returns the documents of a scope that have blocks, in the order of their ids. */
   public CompletionStage<List<DocumentId>> documents(ScopeId scope) {
-    return lane.call(() -> engine.committer().documentsOf(scope));
+    return lane.call(() -> engine.localStore().documentsOf(scope));
   }
 
   /**
@@ -469,7 +469,7 @@ public final class Replica extends ReplicaPeers implements AutoCloseable {
    * of a transaction that changes them. The list is sorted.
    */
   public CompletionStage<List<DocumentId>> documentsAwaitingTransactions() {
-    return lane.call(() -> engine.committer().holds().documents());
+    return lane.call(() -> engine.holds().documents());
   }
 
   /** Returns the hashes to compare replicas by; reads every document. */

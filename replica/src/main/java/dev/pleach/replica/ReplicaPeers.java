@@ -34,7 +34,7 @@ abstract class ReplicaPeers {
     this.lane = new EngineExecutor(given.scheduler(), given.ticker());
     this.ports = given.with(problems.watched(given.store()), lane);
     this.engine = new Engine(ports, lane, options);
-    engine.committer().events().listen(problems);
+    engine.events().listen(problems);
   }
 
   /** Returns true if some transport dials addresses of this form. */

@@ -7,7 +7,10 @@ import dev.pleach.dag.sketch.Symbols;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import org.junit.jupiter.api.Test;
 
 /** What is kept at an end is what a look at every document finds, and nothing that is older. */
@@ -21,7 +24,12 @@ class KeptTalliesTest {
   private record Seen(long documents, Sum128 digest, Symbols sketch) {}
 
   private Seen seen() {
-    StoredReplica replica = new StoredReplica(store);
+    StoredReplica replica =
+        new StoredReplica(
+            new LocalStore(store, new ReplicaEvents()),
+            new Scopes(),
+            new ReplicaEvents(),
+            () -> false);
     replica.resume();
     replica.join(OneReplica.SCOPE);
     ScopeView scope = replica.scope(OneReplica.ID).orElseThrow();

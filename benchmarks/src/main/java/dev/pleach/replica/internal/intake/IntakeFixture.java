@@ -7,15 +7,10 @@ import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.scope.StoredReplica;
 import java.util.List;
 
 /** The intake of a replica without the session that feeds it and the lane that it runs on. */
@@ -28,22 +23,17 @@ public final class IntakeFixture {
     Scopes scopes = new Scopes();
     ScopeMembership membership = ScopeMembership.open(secret);
     scopes.add(membership);
-    StoredReplica stored = new StoredReplica(store);
-    stored.join(membership);
-    OwnAuthor self = new OwnAuthor(InMemKeyStore.of(key, key), store);
-    Committer committer =
-        new Committer(
-            store,
-            scopes,
-            new HotDocuments(self::id, bytes -> {}, Ticker.system(), options, stored.blocks()),
-            new Subscriptions(),
-            stored,
-            self);
+    StandaloneCommitter parts =
+        StandaloneCommitter.of(store, InMemKeyStore.of(key, key), scopes, options);
+    parts.replica().join(membership);
     intake =
         new DeliveryIntake(
-            committer,
+            parts.local(),
+            scopes,
+            parts.replica().events(),
+            parts.committer(),
             new AwaitingParents(options),
-            new AwaitingSignature(options, stored.blocks()::contains),
+            new AwaitingSignature(options, parts.local().blocks()::contains),
             new KnownInvalid(options.rejectedMax()));
   }
 

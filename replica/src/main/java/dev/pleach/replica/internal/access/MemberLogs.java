@@ -5,12 +5,13 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.BlockReader;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,9 +26,11 @@ public final class MemberLogs {
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
   private final Map<DatabaseId, LiveLog> logs = new TreeMap<>();
-  private Consumer<DatabaseId> whenRead = database -> {};
+  private final ReplicaEvents events;
 
-  public MemberLogs(ReplicaPorts ports, Supplier<AuthorId> author, BlockReader blocks) {
+  public MemberLogs(
+      ReplicaPorts ports, Supplier<AuthorId> author, BlockReader blocks, ReplicaEvents events) {
+    this.events = events;
     this.ports = ports;
     this.author = author;
     this.blocks = blocks;
@@ -47,17 +50,15 @@ public final class MemberLogs {
   /** Returns the log of a closed database; it may have no entry here yet. */
   public LiveLog log(DatabaseId database) {
     return logs.computeIfAbsent(
-        database, id -> new LiveLog(id, ports, author, blocks, () -> whenRead.accept(id)));
+        database,
+        id ->
+            new LiveLog(
+                id, ports, author, blocks, () -> events.tell(any -> any.memberLogLoaded(id))));
   }
 
-  /** Tells a listener of each log that has been read, and of those that are from now on. */
-  public void whenRead(Consumer<DatabaseId> listener) {
-    whenRead = listener;
-    logs.values().stream()
-        .filter(LiveLog::wasRead)
-        .map(LiveLog::database)
-        .toList()
-        .forEach(listener);
+  /** Returns the databases whose logs have been loaded. */
+  public List<DatabaseId> loaded() {
+    return logs.values().stream().filter(LiveLog::wasRead).map(LiveLog::database).toList();
   }
 
   /** Returns those that were asked for. */

@@ -24,6 +24,9 @@ import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.intake.KnownInvalid;
 import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +46,9 @@ public final class ArchiveIntake implements AutoCloseable {
   private static final int BLOCKS_PER_TURN = 128;
 
   private final LaneCalls lane;
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+
   private final PeerId self;
   private final DeliveryIntake intake;
   private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
@@ -70,12 +75,17 @@ public final class ArchiveIntake implements AutoCloseable {
    */
   public ArchiveIntake(
       LaneCalls lane,
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
       Committer committer,
       PeerId self,
       Entropy entropy,
       List<DatabaseId> databases) {
     this.lane = lane;
-    this.committer = committer;
+    this.local = local;
+    this.scopes = scopes;
+
     this.self = self;
     this.later = new Spool(entropy);
     databases.stream()
@@ -85,18 +95,21 @@ public final class ArchiveIntake implements AutoCloseable {
     ReplicaOptions options = ReplicaOptions.defaults();
     intake =
         new DeliveryIntake(
+            local,
+            scopes,
+            events,
             committer,
             new AwaitingParents(options),
-            AwaitingSignature.ofOneSource(options, committer.blocks()::contains),
+            AwaitingSignature.ofOneSource(options, local.blocks()::contains),
             new KnownInvalid(options.rejectedMax()),
             scope -> Optional.of(access(scope)));
   }
 
   private Access access(ScopeId scope) {
     ScopeMembership log = logs.get(scope);
-    return log == null || committer.scopes().find(scope).isPresent()
-        ? committer.scopes().access(scope)
-        : committer.scopes().logs().of(log);
+    return log == null || scopes.find(scope).isPresent()
+        ? scopes.access(scope)
+        : scopes.logs().of(log);
   }
 
   /** Returns how many blocks were not here. */
@@ -123,7 +136,7 @@ public final class ArchiveIntake implements AutoCloseable {
 
   private Set<ScopeId> judgedByLog(List<Piece> pieces) {
     return pieces.stream()
-        .flatMap(piece -> committer.scopes().find(piece.name().scope()).stream())
+        .flatMap(piece -> scopes.find(piece.name().scope()).stream())
         .filter(scope -> scope.closedDatabase().isPresent() && !scope.isMemberLog())
         .map(ScopeMembership::scopeId)
         .collect(Collectors.toSet());
@@ -161,10 +174,10 @@ public final class ArchiveIntake implements AutoCloseable {
   }
 
   private boolean setAside(Piece piece) {
-    if (committer.rows().packs().of(piece.document()).isWhole()) {
+    if (local.rows().packs().of(piece.document()).isWhole()) {
       return false;
     }
-    committer.damage().suspect(piece.document(), new CorruptDataException("a pack is unreadable"));
+    local.damage().suspect(piece.document(), new CorruptDataException("a pack is unreadable"));
     unreadable.computeIfAbsent(piece.name(), any -> new ArrayList<>()).addAll(piece.blocks());
     return true;
   }
@@ -214,10 +227,10 @@ public final class ArchiveIntake implements AutoCloseable {
 
   private boolean isLacking(DocumentName name, Cid cid) {
     DocumentId document = name.documentId();
-    return !committer.erased().isGone(name.scope(), document)
-        && !committer.damage().isDamaged(document)
-        && !committer.vouchers().contains(cid) // it lacks something where it comes from, too
-        && !committer.blocks().contains(document, cid);
+    return !local.erased().isGone(name.scope(), document)
+        && !local.damage().isDamaged(document)
+        && !local.vouchers().contains(cid) // it lacks something where it comes from, too
+        && !local.blocks().contains(document, cid);
   }
 
   /** Nothing more comes of a document once another has followed it. */

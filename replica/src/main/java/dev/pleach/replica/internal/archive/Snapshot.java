@@ -7,8 +7,10 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +26,10 @@ import java.util.function.Predicate;
  * thread, which is not the engine's.
  */
 public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
+  private final LaneCalls lane;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final ReplicaEvents events;
   private final Spool first;
   private final Spool again;
 
@@ -33,24 +39,28 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
   private final Map<Digest, ChunkSet> sets = new LinkedHashMap<>();
   private long blocks;
 
-  public Snapshot(Entropy entropy) {
+  public Snapshot(
+      LaneCalls lane, LocalStore local, Scopes scopes, ReplicaEvents events, Entropy entropy) {
+    this.lane = lane;
+    this.local = local;
+    this.scopes = scopes;
+    this.events = events;
     first = new Spool(entropy);
     again = new Spool(entropy);
   }
 
   /** Takes all documents of some scopes, and notes the chunks that they name. */
-  public void takeScopes(
-      LaneCalls lane, Committer committer, Predicate<ScopeId> scopes, ChunkSet.Finder finder) {
-    take(lane, committer, SnapshotWalk.ofScopes(committer, scopes, finder));
+  public void takeScopes(Predicate<ScopeId> isWanted, ChunkSet.Finder finder) {
+    take(SnapshotWalk.ofScopes(local, scopes, isWanted, finder));
   }
 
   /** Takes some documents, as far as they are here. */
-  public void takeDocuments(LaneCalls lane, Committer committer, List<DocumentName> names) {
-    take(lane, committer, SnapshotWalk.ofDocuments(committer, names));
+  public void takeDocuments(List<DocumentName> names) {
+    take(SnapshotWalk.ofDocuments(local, scopes, names));
   }
 
-  private void take(LaneCalls lane, Committer committer, SnapshotWalk walk) {
-    committer.events().listen(walk);
+  private void take(SnapshotWalk walk) {
+    events.listen(walk);
     try {
       SnapshotWalk.Slice slice;
       do {
@@ -63,7 +73,7 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
         slice.sets().forEach(set -> sets.putIfAbsent(set.id(), set));
       } while (!slice.isLast());
     } finally {
-      committer.events().ignore(walk);
+      events.ignore(walk);
     }
   }
 

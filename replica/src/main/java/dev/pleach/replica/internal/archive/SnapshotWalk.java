@@ -7,12 +7,14 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentBlocks;
-import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.access.Access;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,9 +50,11 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
 
   private record Reading(DocumentName name, Iterator<SignedBlock> blocks) {}
 
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+
   private final Predicate<DocumentName> isWanted;
-  private final Predicate<ScopeId> scopes;
+  private final Predicate<ScopeId> isInScope;
   private final ChunkSet.Finder finder;
   private final Deque<DocumentId> due = new ArrayDeque<>();
   private final List<Piece> takenBack = new ArrayList<>();
@@ -59,32 +63,40 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   /** Of documents that were read again: up to where. */
   private final Map<DocumentId, List<Cid>> tips = new HashMap<>();
 
+  /** The wanted documents that a removal is about to delete. */
+  private final Map<DocumentId, DocumentName> removing = new HashMap<>();
+
   private Optional<byte[]> from;
   private Optional<Reading> reading = Optional.empty();
   private int round;
 
   private SnapshotWalk(
-      Committer committer,
-      Predicate<ScopeId> scopes,
+      LocalStore local,
+      Scopes scopes,
+      Predicate<ScopeId> isInScope,
       Predicate<DocumentName> isWanted,
       ChunkSet.Finder finder,
       Optional<byte[]> from) {
-    this.committer = committer;
+    this.local = local;
     this.scopes = scopes;
+
+    this.isInScope = isInScope;
     this.isWanted = isWanted;
     this.finder = finder;
     this.from = from;
   }
 
   static SnapshotWalk ofScopes(
-      Committer committer, Predicate<ScopeId> scopes, ChunkSet.Finder finder) {
-    return new SnapshotWalk(committer, scopes, name -> true, finder, Optional.of(new byte[0]));
+      LocalStore local, Scopes scopes, Predicate<ScopeId> isInScope, ChunkSet.Finder finder) {
+    return new SnapshotWalk(
+        local, scopes, isInScope, name -> true, finder, Optional.of(new byte[0]));
   }
 
-  static SnapshotWalk ofDocuments(Committer committer, List<DocumentName> names) {
+  static SnapshotWalk ofDocuments(LocalStore local, Scopes scopes, List<DocumentName> names) {
     SnapshotWalk walk =
         new SnapshotWalk(
-            committer,
+            local,
+            scopes,
             scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
             names::contains,
             bytes -> List.of(),
@@ -94,17 +106,20 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> sender) {
-    if (scopes.test(scope)) {
-      moved.add(document);
+  public void removing(DocumentName name) {
+    if (isInScope.test(name.scope()) && isWanted.test(name)) {
+      removing.put(name.documentId(), name);
     }
   }
 
   @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    if (scopes.test(scope)) {
-      documents.stream().filter(isWanted).forEach(this::takeBack);
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.COMMITTED && isInScope.test(change.scope())) {
+      moved.add(change.document());
+    } else if (change.isRemoval()) {
+      change
+          .documents()
+          .forEach(id -> Optional.ofNullable(removing.remove(id)).ifPresent(this::takeBack));
     }
   }
 
@@ -141,12 +156,12 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
 
   private void page(byte[] start) {
     List<DocumentId> seen = new ArrayList<>();
-    committer
+    local
         .rows()
         .forEachEntry(
             start,
             (document, entry) -> {
-              if (scopes.test(entry.name().scope())) {
+              if (isInScope.test(entry.name().scope())) {
                 due.add(document);
               }
               return seen.add(document) && seen.size() < ENTRIES_PER_PAGE;
@@ -160,14 +175,13 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
 
   private void begin(DocumentId id, Slice slice) {
     Optional<DocumentRows.Entry> entry =
-        committer.rows().entry(id).filter(found -> isWanted.test(found.name()));
+        local.rows().entry(id).filter(found -> isWanted.test(found.name()));
     if (entry.isEmpty()) {
       return;
     }
     DocumentName name = entry.get().name();
     StoredDocument view =
-        new StoredDocument(
-            committer.store(), committer.rows(), committer.vouchers(), id, entry.get());
+        new StoredDocument(local.store(), local.rows(), local.vouchers(), id, entry.get());
     List<Cid> known = tips.getOrDefault(id, List.of());
     moved.remove(id);
     if (round > 0 && tips.put(id, view.tips().stream().map(Tip::cid).toList()) == null) {
@@ -179,7 +193,7 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   /** Returns how much work it was, in blocks of a usual length. */
   private long read(Reading document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
-    Access access = committer.scopes().access(document.name().scope());
+    Access access = scopes.access(document.name().scope());
     long work = 0;
     while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
       SignedBlock next = document.blocks().next();

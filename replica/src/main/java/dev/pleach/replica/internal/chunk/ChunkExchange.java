@@ -28,23 +28,20 @@ public final class ChunkExchange {
   /** The rest of the chunk that is being sent. */
   private Deque<byte[]> parts = new ArrayDeque<>();
 
-  private Runnable whenAsking = () -> {};
-  private Consumer<byte[]> whenOther = frame -> {};
+  private final Runnable whenAsking;
+  private final Consumer<byte[]> whenOther;
 
-  ChunkExchange(ChunkTable table, ChunkFetches fetches, int frameBytesMax) {
+  ChunkExchange(
+      ChunkTable table,
+      ChunkFetches fetches,
+      int frameBytesMax,
+      Runnable whenAsking,
+      Consumer<byte[]> whenOther) {
+    this.whenAsking = whenAsking;
+    this.whenOther = whenOther;
     this.table = table;
     this.fetches = fetches;
     this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEAD_BYTES;
-  }
-
-  /** Sets what runs when the peer is to be asked, whoever's turn it is. */
-  public void whenAsking(Runnable task) {
-    whenAsking = task;
-  }
-
-  /** Sets what is given the frames that are about no chunk. */
-  public void whenOther(Consumer<byte[]> listener) {
-    whenOther = listener;
   }
 
   /** Sends such a frame, unless the peer has not read very many. */

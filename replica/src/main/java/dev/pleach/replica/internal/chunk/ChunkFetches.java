@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +85,15 @@ public final class ChunkFetches {
     this.table = table;
   }
 
-  /** Returns what asks and answers over a connection that takes frames of this length. */
-  public ChunkExchange exchange(int frameBytesMax) {
-    return new ChunkExchange(table, this, frameBytesMax);
+  /**
+   * Creates the chunk exchange of one connection.
+   *
+   * @param whenAsking runs when a frame for the peer has been queued
+   * @param whenOther receives the frames that are not about a chunk
+   */
+  public ChunkExchange exchange(
+      int frameBytesMax, Runnable whenAsking, Consumer<byte[]> whenOther) {
+    return new ChunkExchange(table, this, frameBytesMax, whenAsking, whenOther);
   }
 
   /** Fetches a chunk; fails with {@link ChunkUnavailableException} if no peer has it. */

@@ -7,19 +7,13 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerId;
-import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.internal.access.Access;
-import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.MovedDocuments;
-import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>State record {@code held/} and the document in hexadecimal: since when, in milliseconds since
  * 1970(8), and the digests of the heads that are shown(32 each).
  */
-public final class Holds implements ReplicaEvents.Listener {
+public final class Holds {
   private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
   private static final String RECORD = "held/";
   private static final int DIGEST_BYTES = 32;
@@ -54,17 +48,14 @@ public final class Holds implements ReplicaEvents.Listener {
   /** The rest may lie on a device that is lost, and later edits of others are behind the hold. */
   private static final Duration WAIT_MAX = Duration.ofDays(1);
 
-  private static final Duration LOOK_AGAIN = Duration.ofHours(1);
-
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
   private final HotDocuments documents;
-  private final Subscriptions subscriptions;
+
   private final Map<DocumentId, Held> held = new HashMap<>();
   private Waits waits = new Waits();
-  private BiPredicate<PeerId, ScopeId> mayBring = (peer, scope) -> true;
-  private WallClock clock = () -> 0;
-  private Optional<Scheduler> lane = Optional.empty();
-  private boolean isLooking;
+  private final BiPredicate<PeerId, ScopeId> mayBring;
+  private final WallClock clock;
   private final TransactionStamp stamp = new TransactionStamp();
   private boolean isShowing;
 
@@ -78,32 +69,34 @@ public final class Holds implements ReplicaEvents.Listener {
    *
    * @param released the documents that were held before, with the heads that they showed
    */
-  record Change(Map<DocumentId, Frontier> released, List<StateRecord> records) {}
-
-  Holds(Committer committer, HotDocuments documents, Subscriptions subscriptions) {
-    this.committer = committer;
-    this.documents = documents;
-    this.subscriptions = subscriptions;
+  record Change(Map<DocumentId, Frontier> released, List<StateRecord> records) {
+    static final Change NONE = new Change(Map.of(), List.of());
   }
 
   /**
-   * Takes up the holds of before this start.
+   * Creates the gate. The waiting documents are read from the store at the first use.
    *
-   * @param brings false if a peer is known not to exchange a scope with this replica
+   * @param mayBring false if a peer is known not to exchange a scope with this replica
    */
-  public void resume(Scheduler scheduler, WallClock time, BiPredicate<PeerId, ScopeId> brings) {
-    lane = Optional.of(scheduler);
-    clock = time;
-    mayBring = brings;
-    lookAgain();
-  }
-
-  public void close() {
-    lane = Optional.empty();
+  public Holds(
+      LocalStore local,
+      Scopes scopes,
+      HotDocuments documents,
+      WallClock clock,
+      BiPredicate<PeerId, ScopeId> mayBring) {
+    this.local = local;
+    this.scopes = scopes;
+    this.documents = documents;
+    this.clock = clock;
+    this.mayBring = mayBring;
   }
 
   public TransactionStamp stamp() {
     return stamp;
+  }
+
+  boolean isEmpty() {
+    return held().isEmpty();
   }
 
   boolean contains(DocumentId document) {
@@ -118,7 +111,7 @@ public final class Holds implements ReplicaEvents.Listener {
   /** Returns what a document shows, if it is held. */
   public Optional<HotDocument> shown(DocumentId document) {
     return Optional.ofNullable(held().get(document))
-        .flatMap(hold -> name(document).map(name -> at(name, hold.shown())));
+        .flatMap(hold -> local.name(document).map(name -> mergeUpTo(name, hold.shown())));
   }
 
   // ---- with a batch
@@ -193,110 +186,36 @@ public final class Holds implements ReplicaEvents.Listener {
     isStale = true;
   }
 
-  /** Returns what shows the released documents that no unit moves, and the records. */
-  Batch batch(Change change, List<WriteUnit> units) {
-    if (change.released().isEmpty()) {
-      return Batch.ofStates(change.records());
-    }
-    Set<DocumentId> others = new LinkedHashSet<>(change.released().keySet());
-    units.forEach(unit -> unit.drafts().keySet().forEach(others::remove));
-    List<DocumentName> names = others.stream().flatMap(id -> name(id).stream()).toList();
-    List<IndexRow> rows = new MovedDocuments(committer.store().indexes()).again(others);
-    Batch own = new Batch(List.of(), List.of(), rows, change.records());
-    return Batch.of(List.of(own, committer.following(List.of(), names)));
-  }
-
-  /** The batch is durable: subscribers are told of what it has released. */
-  void written(Change change) {
+  /** Ends a planned change whose batch is durable. */
+  void written() {
     setShowing(false);
-    change.released().forEach((id, shown) -> name(id).ifPresent(name -> tell(name, shown)));
-    if (!held.isEmpty() && !isLooking && lane.isPresent()) {
-      isLooking = true;
-      lane.orElseThrow().runAfter(LOOK_AGAIN, this::lookAfterAWhile);
-    }
   }
 
-  private void tell(DocumentName name, Frontier shown) {
-    DocumentId id = name.documentId();
-    if (subscriptions.isWatched(name.scope(), id)) {
-      try {
-        List<Block> added = beyond(committer.blocks().history(id), shown);
-        HotDocument document = documents.open(name);
-        document.settle(added);
-        subscriptions.tell(
-            new DocumentChange(
-                name.scope(),
-                id,
-                false,
-                at(name, shown).snapshot(),
-                document.snapshot(),
-                committer.store().heads().heads(id),
-                added.stream().map(committer.scopes().access(name.scope())::opened).toList()));
-        documents.trimBytes();
-      } catch (CorruptDataException e) {
-        LOG.error("document {} cannot be shown: {}", id, e.getMessage());
-      }
-    }
-    committer.events().tell(any -> any.released(name.scope(), id));
+  /** Plans the release of a document, and of all that wait only for this document. */
+  Change planRelease(DocumentId document) {
+    return planRelease(contains(document) ? List.of(document) : List.of(), List.of());
   }
 
-  // ---- without one
-
-  /** Shows a document that is about to be edited here: nobody is to change what they cannot see. */
-  public void release(DocumentId document) {
-    if (contains(document)) {
-      releaseNow(List.of(document), List.of());
-    }
+  /** Plans the release of the documents whose wait has expired or has lost its reason. */
+  Change planExpiry() {
+    List<DocumentId> all = new ArrayList<>(held().keySet());
+    List.copyOf(waits.named()).forEach(document -> waits.moved(document, this::isMissing));
+    return planRelease(all.stream().filter(this::isOver).toList(), all);
   }
 
-  private void releaseNow(List<DocumentId> forced, List<DocumentId> changed) {
+  private Change planRelease(List<DocumentId> forced, List<DocumentId> changed) {
     Set<DocumentId> ready = new LinkedHashSet<>(forced);
     List<DocumentId> next = new ArrayList<>(changed);
     forced.forEach(document -> next.addAll(waits.remove(document)));
     ready.addAll(waits.takeReady(next));
-    Change change = release(ready);
-    try {
-      if (!change.records().isEmpty()) {
-        Committer.require(committer.store().commit(batch(change, List.of())));
-      }
-    } catch (RuntimeException e) {
-      failed();
-      throw e;
-    }
-    written(change);
-  }
-
-  private void lookAfterAWhile() {
-    isLooking = false;
-    if (lane.isPresent()) {
-      lookAgain();
-    }
-  }
-
-  @Override
-  public void removed(ScopeId scope, List<DocumentName> gone, boolean isErased) {
-    lookAgain();
-  }
-
-  /** Releases what has waited long enough, or for what is erased or not kept here any more. */
-  public void lookAgain() {
-    if (held().isEmpty()) {
-      return;
-    }
-    try {
-      List<DocumentId> changed = new ArrayList<>(held.keySet());
-      List.copyOf(waits.named()).forEach(document -> waits.moved(document, this::isMissing));
-      releaseNow(changed.stream().filter(this::isOver).toList(), changed);
-    } catch (StoreException e) {
-      LOG.warn("documents stay as they were shown: {}", e.getMessage());
-    }
+    return release(ready);
   }
 
   private boolean isOver(DocumentId document) {
     long since = Objects.requireNonNull(held.get(document)).sinceMillis();
     return Math.abs(clock.millis() - since) >= WAIT_MAX.toMillis()
         || !waits.contains(document)
-        || name(document).isEmpty();
+        || local.name(document).isEmpty();
   }
 
   // ---- what the store says
@@ -305,7 +224,7 @@ public final class Holds implements ReplicaEvents.Listener {
     if (isStale) {
       held.clear();
       waits = new Waits();
-      committer.store().states().forEach(RECORD, this::read);
+      local.store().states().forEach(RECORD, this::read);
       held.forEach(this::readNeeds);
       isStale = false;
     }
@@ -324,8 +243,9 @@ public final class Holds implements ReplicaEvents.Listener {
 
   private void readNeeds(DocumentId document, Held hold) {
     try {
-      List<Block> blocks = beyond(committer.blocks().history(document), hold.shown());
-      for (Waits.Need need : name(document).map(name -> needs(name, blocks)).orElse(List.of())) {
+      List<Block> blocks = blocksAfter(document, hold.shown());
+      for (Waits.Need need :
+          local.name(document).map(name -> needs(name, blocks)).orElse(List.of())) {
         waits.add(document, need, isMissing(need));
       }
     } catch (CorruptDataException e) {
@@ -334,7 +254,7 @@ public final class Holds implements ReplicaEvents.Listener {
   }
 
   private List<Waits.Need> needs(DocumentName name, List<Block> blocks) {
-    Access access = committer.scopes().access(name.scope());
+    Access access = scopes.access(name.scope());
     List<Waits.Need> needs = new ArrayList<>(0);
     for (Block block : blocks) {
       for (TransactionMark.Part part : TransactionMark.in(access.opened(block))) {
@@ -351,26 +271,25 @@ public final class Holds implements ReplicaEvents.Listener {
 
   private boolean isMissing(Waits.Need need) {
     TransactionMark.Part part = need.part();
-    return committer.scopes().find(part.scope()).isPresent()
-        && !committer.erased().isGone(part.scope(), part.document())
-        && committer.rows().seq(part.document(), need.author()) < part.seq();
+    return scopes.find(part.scope()).isPresent()
+        && !local.erased().isGone(part.scope(), part.document())
+        && local.rows().seq(part.document(), need.author()) < part.seq();
   }
 
-  private Optional<DocumentName> name(DocumentId document) {
-    return committer.rows().entry(document).map(DocumentRows.Entry::name);
-  }
-
-  private HotDocument at(DocumentName name, Frontier heads) {
+  /** Returns an uncached copy of a document at earlier heads. */
+  HotDocument mergeUpTo(DocumentName name, Frontier heads) {
     HotDocument then = documents.empty(name);
     if (!heads.isEmpty()) {
-      List<Block> history = committer.blocks().history(name.documentId());
+      List<Block> history = local.blocks().history(name.documentId());
       Set<Cid> below = below(history, heads);
       then.merge(history.stream().filter(block -> below.contains(block.cid())).toList());
     }
     return then;
   }
 
-  private static List<Block> beyond(List<Block> history, Frontier heads) {
+  /** Returns the stored blocks that are neither the given heads nor their ancestors. */
+  List<Block> blocksAfter(DocumentId document, Frontier heads) {
+    List<Block> history = local.blocks().history(document);
     Set<Cid> below = below(history, heads);
     return history.stream().filter(block -> !below.contains(block.cid())).toList();
   }

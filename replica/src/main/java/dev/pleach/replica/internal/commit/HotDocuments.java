@@ -48,23 +48,34 @@ public final class HotDocuments {
   private long bytes;
   private long passedBytes;
   private final Map<Integer, DocumentSnapshot> blanks = new HashMap<>();
-  private Set<DocumentId> pinned = Set.of();
+  private final Set<DocumentId> pinned;
 
   /** Until when the documents stay that took long to read, and how long that took. */
   private final Map<DocumentId, Stay> stays = new HashMap<>();
 
-  private Function<ScopeId, Access> access = scope -> Access.OPEN;
-  private WallClock clock = () -> 0;
+  private final Function<ScopeId, Access> access;
+  private final WallClock clock;
 
   private record Stay(long readNanos, long untilNanos) {}
 
-  /** Begins with no document in memory. */
+  /**
+   * Creates an empty cache.
+   *
+   * @param clock the time that edits record
+   * @param pinned a live view of the documents that are never evicted for lack of memory
+   */
   public HotDocuments(
       Supplier<AuthorId> author,
       Entropy entropy,
       Ticker ticker,
       ReplicaOptions options,
-      BlockReader blocks) {
+      BlockReader blocks,
+      Function<ScopeId, Access> access,
+      WallClock clock,
+      Set<DocumentId> pinned) {
+    this.access = access;
+    this.clock = clock;
+    this.pinned = pinned;
     this.ticker = ticker;
     this.author = author;
     this.entropy = entropy;
@@ -78,16 +89,6 @@ public final class HotDocuments {
     return types;
   }
 
-  /** Says what the members of each scope may do there; without this all are open. */
-  void accessBy(Function<ScopeId, Access> known) {
-    access = known;
-  }
-
-  /** Says what time it is for those who write; without this edits state no time. */
-  public void timeBy(WallClock known) {
-    clock = known;
-  }
-
   /** Returns a document that has no blocks yet. */
   HotDocument empty(DocumentName name) {
     return new HotDocument(
@@ -96,12 +97,7 @@ public final class HotDocuments {
         entropy,
         new Merged<>(types.of(name.rootType())),
         access.apply(name.scope()),
-        () -> clock.millis());
-  }
-
-  /** Documents in this set are not dropped for want of room; the set may change at any time. */
-  void pin(Set<DocumentId> documents) {
-    pinned = documents;
+        clock);
   }
 
   /**
@@ -123,6 +119,11 @@ public final class HotDocuments {
               return read;
             })
         .snapshot();
+  }
+
+  /** Returns the state of a document if the document is cached. */
+  public Optional<DocumentSnapshot> cachedState(DocumentId document) {
+    return ifHot(document).map(HotDocument::snapshot);
   }
 
   /** Returns what a document shows that has no blocks. */

@@ -5,13 +5,13 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.StateRecord;
-import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.OwnEntry;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.turns.EngineExecutor;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,47 +26,38 @@ import java.util.concurrent.atomic.AtomicInteger;
  * sent before the batch is durable.
  */
 public final class LocalCommits {
-  /** After a commit that failed. */
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(5);
-
   /** The new documents of a request with so many edits do not stay in memory. */
   private static final int MANY = 64;
 
   private final EngineExecutor scheduler;
   private final ReplicaOptions options;
   private final HotDocuments documents;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final OwnAuthor author;
   private final Committer committer;
+
   private final ArrayDeque<Request<?>> queue = new ArrayDeque<>();
   private final AtomicInteger queued = new AtomicInteger();
   private boolean draining;
-  private boolean isOver;
+
   private volatile Optional<ReplicaClosedException> stopped = Optional.empty();
 
   public LocalCommits(
       EngineExecutor scheduler,
       ReplicaOptions options,
       HotDocuments documents,
+      LocalStore local,
+      Scopes scopes,
+      OwnAuthor author,
       Committer committer) {
     this.scheduler = scheduler;
     this.options = options;
     this.documents = documents;
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
     this.committer = committer;
-    committer.whenUnsure(this::takeInLater);
-  }
-
-  /** Once the store answers again; other commits may come before. */
-  private void takeInLater() {
-    scheduler.runAfter(
-        LOOK_AGAIN,
-        () -> {
-          try {
-            if (!isOver) {
-              committer.takeIn();
-            }
-          } catch (StoreException e) {
-            takeInLater();
-          }
-        });
   }
 
   /** Takes a request from any thread. */
@@ -110,11 +101,6 @@ public final class LocalCommits {
     stopped = Optional.of(new ReplicaClosedException());
   }
 
-  /** Ends what was left for later. */
-  public void close() {
-    isOver = true;
-  }
-
   private void failQueued(ReplicaClosedException reason) {
     while (!queue.isEmpty()) {
       queued.decrementAndGet();
@@ -135,7 +121,7 @@ public final class LocalCommits {
       committer.commit(unit, Optional.empty());
     } catch (RuntimeException e) {
       made.forEach(request -> fail(request, e));
-      committer.scopes().failed();
+      scopes.failed();
       return;
     } catch (Error e) {
       made.forEach(request -> fail(request, e));
@@ -169,7 +155,7 @@ public final class LocalCommits {
       committer.commit(unit, Optional.empty()); // the member log may have had to say something
     } catch (RuntimeException e) {
       fail(request, e);
-      committer.scopes().failed();
+      scopes.failed();
     }
     if (request.failure.isPresent()) {
       throw request.failure.get() instanceof RuntimeException known
@@ -203,7 +189,7 @@ public final class LocalCommits {
   /** The documents may have taken some of it in: they are read again. */
   private void fail(Request<?> request, Throwable cause) {
     for (LocalEdit<?> edit : request.edits) {
-      committer.scopes().access(edit.name().scope()).failed();
+      scopes.access(edit.name().scope()).failed();
     }
     request.opened.forEach(documents::evict);
     request.failure = Optional.of(cause);
@@ -215,15 +201,15 @@ public final class LocalCommits {
    * nothing of it is in the unit yet.
    */
   private <R> Optional<MadeBlocks> make(Request<R> request, WriteUnit unit) {
-    MadeBlocks blocks = new MadeBlocks(scheduler, committer.author().key());
+    MadeBlocks blocks = new MadeBlocks(scheduler, author.key());
     try {
       for (LocalEdit<R> edit : request.edits) {
-        committer.scopes().require(edit.name().scope());
-        Access access = committer.scopes().access(edit.name().scope());
+        scopes.require(edit.name().scope());
+        Access access = scopes.access(edit.name().scope());
         access.requireWrite();
         writeDue(access, unit);
-        DocumentName name = committer.erased().current(edit.name());
-        committer.holds().release(name.documentId());
+        DocumentName name = local.erased().current(edit.name());
+        committer.prepareEdit(name.documentId());
         HotDocument document = open(name, unit, blocks);
         request.opened.add(document.id());
         boolean isOneOfMany = request.edits.size() >= MANY && document.isBlank();
@@ -259,14 +245,13 @@ public final class LocalCommits {
     while (due.isPresent()) {
       OwnEntry entry = due.get();
       Block block = documents.open(entry.log(), unit).write(entry.payload(), entry.upon());
-      unit.add(
-          entry.log(), SignedBlock.sign(entered(entry.log(), block), committer.author().key()));
+      unit.add(entry.log(), SignedBlock.sign(entered(entry.log(), block), author.key()));
       due = access.due();
     }
   }
 
   private Block entered(DocumentName name, Block block) {
-    committer.scopes().access(name.scope()).entered(block);
+    scopes.access(name.scope()).entered(block);
     return block;
   }
 

@@ -7,6 +7,8 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +25,12 @@ import java.util.Set;
  */
 public final class Rehearsal {
   private final HotDocuments documents;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final OwnAuthor author;
+  private final TransactionStamp stamp;
   private final Committer committer;
+
   private final LocalCommits commits;
   private final Entropy entropy;
   private final List<Step> steps = new ArrayList<>();
@@ -39,9 +46,21 @@ public final class Rehearsal {
   }
 
   public Rehearsal(
-      HotDocuments documents, Committer committer, LocalCommits commits, Entropy entropy) {
+      HotDocuments documents,
+      LocalStore local,
+      Scopes scopes,
+      OwnAuthor author,
+      TransactionStamp stamp,
+      Committer committer,
+      LocalCommits commits,
+      Entropy entropy) {
     this.documents = documents;
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
+    this.stamp = stamp;
     this.committer = committer;
+
     this.commits = commits;
     this.entropy = entropy;
   }
@@ -52,15 +71,15 @@ public final class Rehearsal {
     List<EditResult> results = new ArrayList<>();
     try {
       for (DocumentEdit edit : edits) {
-        committer.scopes().require(edit.name().scope());
-        committer.scopes().access(edit.name().scope()).requireWrite();
-        DocumentName name = committer.erased().current(edit.name());
+        scopes.require(edit.name().scope());
+        scopes.access(edit.name().scope()).requireWrite();
+        DocumentName name = local.erased().current(edit.name());
         HotDocument copy = copy(name);
         made.add(new Step(edit, name, !copy.edit(edit.edit()).isEmpty()));
         results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
       }
     } catch (RuntimeException e) {
-      edits.forEach(edit -> copies.remove(committer.erased().current(edit.name())));
+      edits.forEach(edit -> copies.remove(local.erased().current(edit.name())));
       throw e;
     }
     steps.addAll(made);
@@ -73,7 +92,7 @@ public final class Rehearsal {
     if (known != null) {
       return known;
     }
-    committer.holds().release(name.documentId());
+    committer.prepareEdit(name.documentId());
     HotDocument copy = documents.open(name).copy();
     documents.trim();
     if (edited.contains(name)) { // a later edit has failed, and left the former copy half done
@@ -100,14 +119,14 @@ public final class Rehearsal {
               document -> again(step, document, mark),
               (document, made) -> blocks.addAll(made.stream().map(Block::cid).toList())));
     }
-    committer.holds().stamp().begin();
+    stamp.begin();
     try {
       commits.commitNow(edits, List.of());
       return Optional.of(blocks);
     } catch (Changed e) {
       return Optional.empty();
     } finally {
-      committer.holds().stamp().end();
+      stamp.end();
     }
   }
 
@@ -126,7 +145,7 @@ public final class Rehearsal {
   }
 
   private long ownSeq(DocumentName name) {
-    return committer.rows().seq(name.documentId(), committer.author().id());
+    return local.rows().seq(name.documentId(), author.id());
   }
 
   private static List<Block> again(Step step, HotDocument document, Optional<byte[]> mark) {

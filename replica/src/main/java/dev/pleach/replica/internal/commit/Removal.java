@@ -7,17 +7,18 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.port.Batch;
-import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.HeadMove;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.util.ArrayList;
@@ -29,8 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Documents on their way out of the store: one atomic batch takes their blocks, their rows and
@@ -38,20 +37,21 @@ import org.slf4j.LoggerFactory;
  * in the same task. For the engine's lane alone.
  */
 public final class Removal {
-  private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
 
-  private final Committer committer;
+  private final LocalStore local;
   private final Store store;
   private final HotDocuments documents;
-  private final Subscriptions subscriptions;
+  private final CommitPipeline pipeline;
+  private final DerivedRows derived;
+  private final ChangePublisher publisher;
   private final StoredReplica replica;
-  private final boolean isErasure;
+  private final ChangeCause cause;
 
   private final Map<DocumentId, DocumentName> gone = new LinkedHashMap<>();
   private final Map<DocumentId, Frontier> heads = new HashMap<>();
 
   /** What the documents showed, as far as somebody watches. */
-  private final Map<DocumentId, DocumentSnapshot> shown = new HashMap<>();
+  private final Map<DocumentId, DocumentSnapshot> shown = new TreeMap<>();
 
   /** Documents that stand in the place of others, and those. */
   private final Map<DocumentName, DocumentName> successors = new LinkedHashMap<>();
@@ -60,42 +60,41 @@ public final class Removal {
   private final List<IndexRow> rows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
 
-  /**
-   * Begins with nothing.
-   *
-   * @param isErasure false if the documents leave this device alone, and nobody is told of each
-   */
   Removal(
-      Committer committer,
-      HotDocuments documents,
-      Subscriptions subscriptions,
+      LocalStore local,
       StoredReplica replica,
-      boolean isErasure) {
-    this.committer = committer;
-    this.store = committer.store();
-    this.documents = documents;
-    this.subscriptions = subscriptions;
+      HotDocuments documents,
+      CommitPipeline pipeline,
+      DerivedRows derived,
+      ChangePublisher publisher,
+      ChangeCause cause) {
+    this.local = local;
+    this.store = local.store();
     this.replica = replica;
-    this.isErasure = isErasure;
+    this.documents = documents;
+    this.pipeline = pipeline;
+    this.derived = derived;
+    this.publisher = publisher;
+    this.cause = cause;
   }
 
   /** Takes a document out, if it is here. */
   public void remove(DocumentName name) {
-    if (committer.rows().entry(name.documentId()).isPresent()) {
+    if (local.rows().entry(name.documentId()).isPresent()) {
       gone.put(name.documentId(), name);
-      committer.events().tell(any -> any.removing(name));
+      publisher.beforeRemoval(name);
     }
   }
 
   /** Marks a name, or takes its mark; it counts from now on. */
   public void mark(DocumentName name, Optional<Erased.Mark> mark) {
-    rows.add(replica.erased().put(name.documentId(), mark));
+    rows.add(local.erased().put(name.documentId(), mark));
     note(name.scope(), mark.isPresent() ? Erased.Losses::withErasure : Erased.Losses::withDiscard);
   }
 
   /** Changes what is known of the losses of a scope. */
   public void note(ScopeId scope, UnaryOperator<Erased.Losses> change) {
-    losses.put(scope, change.apply(losses.getOrDefault(scope, replica.erased().losses(scope))));
+    losses.put(scope, change.apply(losses.getOrDefault(scope, local.erased().losses(scope))));
   }
 
   /** Has a document shown anew, if it is here: it stands in the place of another one now. */
@@ -121,22 +120,30 @@ public final class Removal {
     if (gone.isEmpty() && rows.isEmpty() && states.isEmpty()) {
       return;
     }
-    committer.takeIn();
-    successors.keySet().removeIf(name -> !isToShow(name.documentId()));
-    Batch batch = batch();
-    try {
-      Committer.require(store.commit(batch));
-    } catch (StoreException e) {
-      committer.unsure(() -> settleIfWritten(isLocal));
-      throw e;
-    }
-    settle(isLocal);
+    pipeline.commit(
+        new PendingCommit() {
+          @Override
+          public Batch toBatch() {
+            successors.keySet().removeIf(name -> !isToShow(name.documentId()));
+            return batch();
+          }
+
+          @Override
+          public void publish() {
+            settle(isLocal);
+          }
+
+          @Override
+          public void recover() {
+            settleIfWritten(isLocal);
+          }
+        });
   }
 
   private boolean isToShow(DocumentId document) {
     return !gone.containsKey(document)
-        && committer.rows().entry(document).isPresent()
-        && !committer.damage().isDamaged(document);
+        && local.rows().entry(document).isPresent()
+        && !local.damage().isDamaged(document);
   }
 
   private Batch batch() {
@@ -147,14 +154,14 @@ public final class Removal {
         (id, name) -> {
           heads.put(id, store.heads().heads(id));
           moves.add(new HeadMove(id, heads.get(id), Frontier.EMPTY));
-          committer.rows().loose(id).forEach(placed -> dropped.add(placed.tip().cid()));
-          rows.addAll(MovedDocuments.forget(committer.rows(), id));
-          rows.addAll(committer.rows().deleteForked(id));
-          if (isErasure) {
+          local.rows().loose(id).forEach(placed -> dropped.add(placed.tip().cid()));
+          rows.addAll(MovedDocuments.forget(local.rows(), id));
+          rows.addAll(local.rows().deleteForked(id));
+          if (cause == ChangeCause.ERASED) {
             rows.add(MovedDocuments.gone(name, time));
-            readIfWatched(name);
+            publisher.stateIfWatched(name).ifPresent(state -> shown.put(id, state));
           }
-          if (committer.damage().isDamaged(id)) {
+          if (local.damage().isDamaged(id)) {
             states.add(Damage.removal(id));
           }
         });
@@ -164,27 +171,12 @@ public final class Removal {
     rows.addAll(new MovedDocuments(store.indexes()).again(again));
     rows.add(StoreTime.read(store.indexes()).next().row());
     Batch own = new Batch(List.of(), moves, rows, states, dropped);
-    return Batch.of(List.of(own, committer.following(gone.values(), successors.keySet())));
-  }
-
-  private void readIfWatched(DocumentName name) {
-    if (subscriptions.isWatched(name.scope(), name.documentId())) {
-      read(name).ifPresent(state -> shown.put(name.documentId(), state));
-    }
-  }
-
-  private Optional<DocumentSnapshot> read(DocumentName name) {
-    try {
-      return Optional.of(documents.glance(name));
-    } catch (CorruptDataException e) {
-      LOG.debug("nobody is told what {} showed: {}", name.documentId(), e.getMessage());
-      return Optional.empty();
-    }
+    return Batch.of(List.of(own, derived.forVisibilityChange(gone.values(), successors.keySet())));
   }
 
   private void dropVouchers(List<Cid> dropped) {
-    if (committer.vouchers().mayBeAny() && !gone.isEmpty()) {
-      committer
+    if (local.vouchers().mayBeAny() && !gone.isEmpty()) {
+      local
           .rows()
           .forEachVoucher(
               (document, cid) -> {
@@ -202,59 +194,35 @@ public final class Removal {
   /** A server that went before it could answer may have written the batch all the same. */
   private void settleIfWritten(boolean isLocal) {
     boolean isWritten =
-        gone.keySet().stream().allMatch(id -> committer.rows().entry(id).isEmpty())
+        gone.keySet().stream().allMatch(id -> local.rows().entry(id).isEmpty())
             && losses.entrySet().stream()
-                .allMatch(one -> replica.erased().isStored(one.getKey(), one.getValue()));
+                .allMatch(one -> local.erased().isStored(one.getKey(), one.getValue()));
     if (isWritten) {
       settle(isLocal);
     }
   }
 
   private void settle(boolean isLocal) {
-    replica.erased().written(losses);
-    replica.erased().settled();
-    Map<ScopeId, List<DocumentName>> byScope = new TreeMap<>();
+    local.erased().written(losses);
+    local.erased().settled();
+    Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
     losses.keySet().forEach(scope -> byScope.put(scope, new ArrayList<>()));
     gone.forEach(
         (id, name) -> {
-          committer.rows().packs().changed(id);
+          local.rows().packs().changed(id);
           documents.evict(id);
           replica.moved(name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
-          committer.damage().forget(id);
-          byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(name);
+          local.damage().forget(id);
+          byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(id);
         });
     replica.allMoved();
-    shown.keySet().stream().sorted().forEach(id -> tellGone(id, isLocal));
-    successors.forEach((name, former) -> tellSuccessor(name, former, isLocal));
-    byScope.forEach(
-        (scope, names) -> committer.events().tell(any -> any.removed(scope, names, isErasure)));
-  }
-
-  private void tellGone(DocumentId id, boolean isLocal) {
-    DocumentName name = Objects.requireNonNull(gone.get(id));
-    DocumentSnapshot before = Objects.requireNonNull(shown.get(id));
-    DocumentSnapshot nothing = documents.empty(name).snapshot();
-    subscriptions.tell(
-        new DocumentChange(name.scope(), id, isLocal, before, nothing, Frontier.EMPTY, List.of()));
-  }
-
-  private void tellSuccessor(DocumentName name, DocumentName former, boolean isLocal) {
-    DocumentId id = name.documentId();
-    if (subscriptions.isWatched(name.scope(), id)) {
-      DocumentSnapshot before =
-          shown.getOrDefault(former.documentId(), documents.empty(name).snapshot());
-      read(name)
-          .ifPresent(
-              after ->
-                  subscriptions.tell(
-                      new DocumentChange(
-                          name.scope(),
-                          id,
-                          isLocal,
-                          before,
-                          after,
-                          store.heads().heads(id),
-                          committer.history(id, List.of()))));
-    }
+    shown.forEach(
+        (id, before) ->
+            publisher.afterErasure(Objects.requireNonNull(gone.get(id)), before, isLocal));
+    successors.forEach(
+        (name, former) ->
+            publisher.afterReplacement(
+                name, Optional.ofNullable(shown.get(former.documentId())), isLocal));
+    byScope.forEach((scope, ids) -> publisher.notifyListeners(ChangeEvent.of(cause, scope, ids)));
   }
 }

@@ -1,21 +1,18 @@
 package dev.pleach.replica.internal.engine;
 
-import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Gives changes to whoever asks for them, and to whoever waits. For the engine's lane alone. */
@@ -68,26 +65,10 @@ final class ChangeReaders implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    wake(scope);
-  }
-
-  @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    if (isErased) {
-      wake(scope);
+  public void changed(ChangeEvent change) {
+    if (change.cause() != ChangeCause.DISCARDED) {
+      wake(change.scope());
     }
-  }
-
-  @Override
-  public void mended(ScopeId scope, DocumentId document) {
-    wake(scope);
-  }
-
-  @Override
-  public void released(ScopeId scope, DocumentId document) {
-    wake(scope);
   }
 
   void close() {

@@ -1,10 +1,11 @@
 package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Scheduler;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,15 +39,12 @@ final class Comparisons implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void mended(ScopeId scope, DocumentId document) {
-    scopes.add(scope);
-    compareSoon();
-  }
-
-  @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    if (isErased) {
-      erasedIn.add(scope);
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.REPAIRED) {
+      scopes.add(change.scope());
+      compareSoon();
+    } else if (change.cause() == ChangeCause.ERASED) {
+      erasedIn.add(change.scope());
       afterErasure.ifPresent(Scheduler.Cancellation::cancel);
       afterErasure = Optional.of(scheduler.runAfter(AFTER_ERASURE, this::erased));
     }

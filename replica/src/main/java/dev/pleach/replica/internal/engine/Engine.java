@@ -13,11 +13,12 @@ import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.IndexRow;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
+import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Conviction;
@@ -32,20 +33,32 @@ import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
-import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.archive.ArchiveIntake;
+import dev.pleach.replica.internal.archive.Snapshot;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.commit.ChangePublisher;
+import dev.pleach.replica.internal.commit.CommitPipeline;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DataTypes;
+import dev.pleach.replica.internal.commit.DerivedRows;
+import dev.pleach.replica.internal.commit.Forks;
+import dev.pleach.replica.internal.commit.Holds;
 import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.OwnAuthor;
+import dev.pleach.replica.internal.commit.Pins;
+import dev.pleach.replica.internal.commit.Reevaluator;
 import dev.pleach.replica.internal.commit.Rehearsal;
+import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.erasure.Eraser;
 import dev.pleach.replica.internal.erasure.ErasureLists;
+import dev.pleach.replica.internal.erasure.OwnEdits;
 import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
@@ -54,17 +67,20 @@ import dev.pleach.replica.internal.intake.Quotas;
 import dev.pleach.replica.internal.ledger.Collector;
 import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
+import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
 import dev.pleach.replica.internal.view.Views;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +102,16 @@ public final class Engine {
   private final ReplicaPorts ports;
   private final EngineExecutor lane;
   private final JobRunner jobs;
+  private final ReplicaEvents events = new ReplicaEvents();
+  private final LocalStore local;
+  private final OwnAuthor author;
+  private final Pins pins;
+  private final Forks forks;
   private final Scopes scopes;
+  private final HistoryReader histories;
+  private final CommitPipeline pipeline;
+  private final Holds holds;
+  private final TransactionReleaser releaser;
   private final Subscriptions subscriptions = new Subscriptions();
   private final HotDocuments documents;
   private final StoredReplica stored;
@@ -113,79 +138,90 @@ public final class Engine {
     this.ports = ports;
     this.lane = lane;
     jobs = new JobRunner(lane, ports.ticker());
-    OwnAuthor author = new OwnAuthor(ports.keys(), ports.store());
-    stored = new StoredReplica(ports.store());
-    scopes = new Scopes(new MemberLogs(ports, author::id, stored.blocks()));
+    Store store = ports.store();
+    PeerClocks clocks = new PeerClocks(ports.wallClock(), ports.ticker());
+
+    // The stored documents and the read path.
+    local = new LocalStore(store, events);
+    author = new OwnAuthor(ports.keys(), store);
+    pins = new Pins(store);
+    forks = new Forks(local.rows());
+    scopes = new Scopes(new MemberLogs(ports, author::id, local.blocks(), events));
+    histories = new HistoryReader(local, scopes);
     documents =
-        new HotDocuments(author::id, ports.entropy(), ports.ticker(), options, stored.blocks());
-    committer = new Committer(ports.store(), scopes, documents, subscriptions, stored, author);
-    commits = new LocalCommits(lane, options, documents, committer);
+        new HotDocuments(
+            author::id,
+            ports.entropy(),
+            ports.ticker(),
+            options,
+            local.blocks(),
+            scopes::access,
+            clocks,
+            pins.ids());
+    holds = new Holds(local, scopes, documents, ports.wallClock(), this::mayBring);
+    resting = new RestingDocuments(lane, jobs, ports.ticker(), local, scopes, documents);
+    reader = new DocumentReader(documents, resting, holds, local.erased());
+    views = new Views(store, lane, jobs, scopes, histories, documents, reader::visible);
+    roots = new Roots(jobs, local, scopes, documents, resting);
+    changes = new ChangeReaders(scopes, new MovedDocuments(store.indexes()));
+
+    // The commit pipeline.
+    pipeline = new CommitPipeline(store, jobs);
+    stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
+    var derived = new DerivedRows(documents, histories, views, resting::forget);
+    var publisher =
+        new ChangePublisher(local, scopes, documents, pins, holds, subscriptions, events);
+    var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
+    releaser = new TransactionReleaser(local, holds, pipeline, derived, publisher, jobs);
+    committer =
+        new Committer(
+            local,
+            scopes,
+            stored,
+            documents,
+            author,
+            forks,
+            holds,
+            pipeline,
+            derived,
+            publisher,
+            releaser,
+            reevaluator);
+    commits = new LocalCommits(lane, options, documents, local, scopes, author, committer);
+
+    // Peers.
     awaitingParents = new AwaitingParents(options);
-    AwaitingSignature awaitingSignature = new AwaitingSignature(options, stored.blocks()::contains);
-    KnownInvalid knownInvalid = new KnownInvalid(options.rejectedMax());
-    intake = new DeliveryIntake(committer, awaitingParents, awaitingSignature, knownInvalid);
-    replicators = new Replicators(ports, options, this::isLinked);
-    chunks = new ChunkTable(ports.store());
-    fetches = new ChunkFetches(ports.scheduler(), chunks);
-    quotas = new Quotas(committer, intake);
-    links = new PeerLinks(ports, lane, jobs, stored, quotas, replicators, intake::forget, fetches);
-    ReplicaEvents events = stored.events();
-    events.listen(links);
-    events.listen(quotas);
-    documents.timeBy(links.clock());
-    changes = new ChangeReaders(scopes, new MovedDocuments(ports.store().indexes()));
-    events.listen(changes);
-    resting = new RestingDocuments(lane, jobs, ports.ticker(), committer);
-    reader = new DocumentReader(documents, resting, committer.holds(), stored.erased());
-    views = new Views(ports.store(), ports.scheduler(), jobs, committer, reader::visible);
-    committer.follow(views);
-    events.listen(views);
-    events.listen(new Comparisons(ports.scheduler(), links));
-    events.listen(resting);
-    roots = new Roots(jobs, committer, documents, resting);
-    stored.offerBy((scope, peer) -> scopes.access(scope).isOffered(peer));
-    recount = new Recount(jobs, committer, this::mergeAgain);
-    committer.whenOthersCount(document -> mergeAgain(List.of(document)));
+    intake = newIntake(options);
+    quotas = new Quotas(local, scopes, intake);
+    replicators = new Replicators(ports, options, events, this::isLinked);
+    chunks = new ChunkTable(store);
+    fetches = new ChunkFetches(lane, chunks);
+    links =
+        new PeerLinks(
+            ports, lane, jobs, stored, quotas, replicators, intake::forget, fetches, clocks);
+
+    // Members and erasure.
+    recount = new Recount(jobs, local, scopes, events, reevaluator::reevaluate);
     members =
         new MemberChanges(
-            ports.scheduler(),
-            ports.entropy(),
-            scopes,
-            recount,
-            commits,
-            this::join,
-            links::offerAgain);
-    events.listen(members);
-    erasures =
-        new ErasureLists(lane, jobs, committer, commits, ports.wallClock(), this::leaveAndDrop);
-    committer.forgetShownBy(resting::forget);
-    events.listen(erasures);
+            lane, ports.entropy(), scopes, recount, commits, this::join, links::offerAgain);
+    var ownEdits = new OwnEdits(local, scopes, histories, author, commits, ports.wallClock());
+    erasures = new ErasureLists(lane, jobs, local, scopes, committer, ownEdits, this::leaveAndDrop);
+
+    // Listeners are notified in this order.
+    List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::listen);
+    List.of(new Comparisons(lane, links), resting, members, erasures).forEach(events::listen);
   }
 
-  /** Other blocks of these documents count now: they have moved, for whoever shows them. */
-  private void mergeAgain(List<DocumentId> again) {
-    List<IndexRow> rows = new ArrayList<>();
-    rows.addAll(new MovedDocuments(ports.store().indexes()).again(again));
-    again.forEach(document -> rows.addAll(resting.forget(document)));
-    ports.store().commit(new Batch(List.of(), List.of(), rows, List.of()));
-    roots.forget();
-    for (DocumentId document : again) {
-      committer.again(document);
-    }
-    // Whoever follows takes in all that has moved, so all of it has to be merged anew before.
-    for (DocumentId document : again) {
-      committer
-          .rows()
-          .entry(document)
-          .ifPresent(
-              entry -> {
-                changes.mended(entry.name().scope(), document);
-                views.mended(entry.name().scope(), document);
-                erasures.recount(entry.name().scope(), document);
-                collector.ifPresent(one -> one.mended(entry.name().scope(), document));
-              });
-    }
-    documents.trim();
+  private DeliveryIntake newIntake(ReplicaOptions options) {
+    return new DeliveryIntake(
+        local,
+        scopes,
+        events,
+        committer,
+        awaitingParents,
+        new AwaitingSignature(options, local.blocks()::contains),
+        new KnownInvalid(options.rejectedMax()));
   }
 
   /** What is in memory was merged without the rule. */
@@ -206,8 +242,9 @@ public final class Engine {
   public void accept(DatabaseId database, byte[] invite, String name) {
     LiveLog log = memberLog(database);
     if (log.role().isPresent() && !log.isJoined()) {
-      committer.forget(log.name());
-      roots.forget();
+      Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
+      removal.remove(log.name());
+      removal.commit(true);
       log.beginAnew();
     }
     log.accept(invite, name);
@@ -240,8 +277,42 @@ public final class Engine {
     return links.isLinked(peer);
   }
 
-  public Committer committer() {
-    return committer;
+  private boolean mayBring(PeerId peer, ScopeId scope) {
+    return links.mayBring(peer, scope);
+  }
+
+  public ReplicaEvents events() {
+    return events;
+  }
+
+  public LocalStore localStore() {
+    return local;
+  }
+
+  public Scopes scopes() {
+    return scopes;
+  }
+
+  public OwnAuthor author() {
+    return author;
+  }
+
+  public Holds holds() {
+    return holds;
+  }
+
+  public Eraser newEraser(ScopeId list, ScopeMembership scope) {
+    return new Eraser(local, scopes, documents, commits, list, scope);
+  }
+
+  public Snapshot newSnapshot(LaneCalls calls) {
+    return new Snapshot(calls, local, scopes, events, ports.entropy());
+  }
+
+  public ArchiveIntake newArchiveIntake(LaneCalls calls, List<DatabaseId> databases) {
+    PeerId self = new PeerId(ports.keys().peerKey().publicKey());
+    return new ArchiveIntake(
+        calls, local, scopes, events, committer, self, ports.entropy(), databases);
   }
 
   public LocalCommits commits() {
@@ -249,7 +320,8 @@ public final class Engine {
   }
 
   public Rehearsal rehearsal() {
-    return new Rehearsal(documents, committer, commits, ports.entropy());
+    return new Rehearsal(
+        documents, local, scopes, author, holds.stamp(), committer, commits, ports.entropy());
   }
 
   /** Takes edits from any thread. */
@@ -282,12 +354,12 @@ public final class Engine {
     scopes.all().forEach(stored::join);
     intake.resume(new PeerId(ports.keys().peerKey().publicKey()));
     replicators.resume();
-    stored.damage().start(ports.scheduler()::run);
-    committer.pins().resume();
-    committer.pins().all().forEach(this::load);
+    local.damage().start(ports.scheduler()::run);
+    pins.resume();
+    pins.all().forEach(this::load);
     views.resume();
     resting.resume();
-    committer.holds().resume(ports.scheduler(), ports.wallClock(), links::mayBring);
+    releaser.releaseExpired();
     erasures.resume();
     members.resume();
     FormerStates.delete(ports.store(), jobs);
@@ -315,9 +387,10 @@ public final class Engine {
     if (collector.isPresent()) {
       throw new IllegalStateException("the sets of chunks are open already");
     }
-    Collector made = new Collector(ports, jobs, committer, this::readLatest, finder, limit);
+    Collector made =
+        new Collector(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
     collector = Optional.of(made);
-    stored.events().listen(made);
+    events.listen(made);
     return made;
   }
 
@@ -327,25 +400,25 @@ public final class Engine {
 
   public void pin(DocumentName name) {
     scopes.require(name.scope());
-    committer.pins().add(name);
+    pins.add(name);
     load(name);
   }
 
   public boolean unpin(DocumentId document) {
-    boolean was = committer.pins().remove(document);
+    boolean was = pins.remove(document);
     documents.trim();
     return was;
   }
 
   public ScopeId join(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
-    if (scopes.find(id).isEmpty() && !stored.erased().isWhole(id)) {
+    if (scopes.find(id).isEmpty() && !local.erased().isWhole(id)) {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
       membership.closedDatabase().ifPresent(members::moved);
       links.scopeChanged(id);
-      stored.events().tell(any -> any.joined(id));
+      events.tell(any -> any.joined(id));
     }
     return id;
   }
@@ -355,7 +428,7 @@ public final class Engine {
       write(Scopes.removal(scope));
       scopes.remove(scope);
       stored.leave(scope);
-      committer.holds().lookAgain();
+      releaser.releaseExpired();
       links.scopeChanged(scope);
     }
   }
@@ -428,7 +501,7 @@ public final class Engine {
   public Subscription subscribe(
       ScopeId scope, BiConsumer<DocumentId, DocumentSnapshot> visit, DocumentListener listener) {
     scopes.require(scope);
-    for (DocumentId document : committer.documentsOf(scope)) {
+    for (DocumentId document : local.documentsOf(scope)) {
       readSound(document).ifPresent(state -> visit.accept(document, state));
     }
     return subscribe(scope, listener);
@@ -446,14 +519,14 @@ public final class Engine {
     watcher.accept(read(name, type));
     DocumentWatch watch =
         new DocumentWatch(
-            subscriptions, stored.erased(), name, () -> watcher.accept(reader.visible(name, type)));
+            subscriptions, local.erased(), name, () -> watcher.accept(reader.visible(name, type)));
     return () -> lane.call(watch::end);
   }
 
   /** Brings a document into memory, merged: what it shows may be known without that. */
   private void load(DocumentName name) {
     try {
-      committer.read(name.documentId());
+      local.name(name.documentId()).ifPresent(documents::open);
     } catch (CorruptDataException e) {
       LOG.error("document {} is left out: {}", name.documentId(), e.getMessage());
     }
@@ -476,29 +549,21 @@ public final class Engine {
 
   /** Returns all blocks of a document, as far as this device can read them in clear. */
   public List<Block> history(DocumentId document) {
-    return committer.history(document, List.of());
+    return histories.read(document);
   }
 
   public Set<Cid> uncounted(DocumentId document) {
-    return access(document).uncounted(stored.blocks().history(document));
+    return histories.access(document).uncounted(local.blocks().history(document));
   }
 
   /** Returns those with changes of this device that do not count, by collection. */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted(DatabaseId database) {
-    return OwnUncounted.in(jobs, committer, recount.scopes(memberLog(database)));
+    return OwnUncounted.in(jobs, local, scopes, recount.scopes(memberLog(database)));
   }
 
   /** Returns the blocks of a document that are not shown here. */
   public Set<Cid> hidden(DocumentId document) {
-    return access(document).hidden(stored.blocks().history(document));
-  }
-
-  private Access access(DocumentId document) {
-    return committer
-        .rows()
-        .entry(document)
-        .map(entry -> scopes.access(entry.name().scope()))
-        .orElse(Access.OPEN);
+    return histories.access(document).hidden(local.blocks().history(document));
   }
 
   public CompletionStage<ReplicaRoots> roots() {
@@ -506,7 +571,7 @@ public final class Engine {
   }
 
   public List<Conviction> convictions() {
-    return committer.forks().all();
+    return forks.all();
   }
 
   public long documentCount(ScopeId scope) {
@@ -521,20 +586,20 @@ public final class Engine {
     long count = stored.scopes().stream().mapToLong(scope -> scope.documentCount()).sum();
     return new ReplicaStatus(
         new PeerId(ports.keys().peerKey().publicKey()),
-        committer.author().id(),
+        author.id(),
         scopes.all().size(),
         count,
         awaitingParents.blocks(),
         awaitingParents.bytes(),
         commits.queued(),
         documents.size(),
-        committer.forks().count(),
+        forks.count(),
         links.status(),
         replicators.list(links::behind),
         links.offenders(),
-        stored.damage().list(),
-        List.copyOf(committer.pins().ids()),
-        committer.author().former());
+        local.damage().list(),
+        List.copyOf(pins.ids()),
+        author.former());
   }
 
   /** Writes down what would make the next meeting with each peer cheaper, if that can be done. */
@@ -547,7 +612,7 @@ public final class Engine {
    * document.
    */
   public void keepTallies() {
-    if (committer.isSure()) {
+    if (!pipeline.isInDoubt()) {
       write(stored::tallies);
     }
   }
@@ -565,8 +630,7 @@ public final class Engine {
 
   public void close() {
     jobs.close();
-    commits.close();
-    committer.holds().close();
+
     replicators.close();
     links.close();
     fetches.close();

@@ -16,6 +16,7 @@ import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
 
   private final Map<DatabaseId, UntoldScopes> unnamed = new HashMap<>();
 
+  private boolean isResumed;
   private boolean isOver;
   private boolean isUnloading;
   private final Map<DatabaseId, List<Consumer<MemberState>>> watchers = new HashMap<>();
@@ -89,10 +91,18 @@ public final class MemberChanges implements ReplicaEvents.Listener {
 
   /** What a log said when the process ended may not have been followed to the end. */
   void resume() {
-    scheduler.run(() -> scopes.logs().whenRead(this::read));
+    scheduler.run(
+        () -> {
+          isResumed = true;
+          scopes.logs().loaded().forEach(this::memberLogLoaded);
+        });
   }
 
-  private void read(DatabaseId database) {
+  @Override
+  public void memberLogLoaded(DatabaseId database) {
+    if (!isResumed) {
+      return;
+    }
     if (!scopes.of(database).isEmpty()) {
       moved(database);
     }
@@ -116,7 +126,15 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
+  public void changed(ChangeEvent change) {
+    switch (change.cause()) {
+      case COMMITTED -> committed(change.scope(), change.document(), change.added(), change.from());
+      case REPAIRED -> mended(change.scope());
+      default -> {}
+    }
+  }
+
+  private void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     if (from.isEmpty() && untold.remove(scope)) { // relays are to have this, whoever goes next
       scopes
@@ -139,8 +157,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   }
 
   /** A log that could not be read is whole again. */
-  @Override
-  public void mended(ScopeId scope, DocumentId document) {
+  private void mended(ScopeId scope) {
     scopes
         .find(scope)
         .filter(ScopeMembership::isMemberLog)

@@ -3,7 +3,8 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,22 +25,26 @@ final class OwnUncounted {
   /** Documents whose ids are read at a time. */
   private static final int PAGE = 256;
 
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+
   private final ArrayDeque<ScopeId> left;
   private final Map<ScopeId, List<DocumentId>> found = new TreeMap<>();
 
   private byte[] from = new byte[0];
 
-  private OwnUncounted(Committer committer, List<ScopeId> scopes) {
+  private OwnUncounted(LocalStore local, Scopes scopes, List<ScopeId> searched) {
 
-    this.committer = committer;
-    this.left = new ArrayDeque<>(scopes);
+    this.local = local;
+    this.scopes = scopes;
+
+    this.left = new ArrayDeque<>(searched);
   }
 
   /** Returns them by collection; without those where there is none. */
   static CompletionStage<Map<ScopeId, List<DocumentId>>> in(
-      JobRunner jobs, Committer committer, List<ScopeId> scopes) {
-    OwnUncounted search = new OwnUncounted(committer, scopes);
+      JobRunner jobs, LocalStore local, Scopes scopes, List<ScopeId> searched) {
+    OwnUncounted search = new OwnUncounted(local, scopes, searched);
     return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(search::step))
         .thenApply(done -> search.found);
   }
@@ -52,11 +57,11 @@ final class OwnUncounted {
   }
 
   private void step(ScopeId scope) {
-    Optional<Predicate<Tip>> uncounted = committer.scopes().access(scope).ownUncounted();
+    Optional<Predicate<Tip>> uncounted = scopes.access(scope).ownUncounted();
     List<DocumentId> page =
-        uncounted.isPresent() ? committer.rows().pageOfScope(scope, from, PAGE) : List.of();
+        uncounted.isPresent() ? local.rows().pageOfScope(scope, from, PAGE) : List.of();
     for (DocumentId document : page) {
-      if (committer.rows().tips(document).stream().anyMatch(uncounted.orElseThrow())) {
+      if (local.rows().tips(document).stream().anyMatch(uncounted.orElseThrow())) {
         found.computeIfAbsent(scope, any -> new ArrayList<>()).add(document);
       }
     }

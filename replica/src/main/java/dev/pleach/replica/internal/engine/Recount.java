@@ -15,7 +15,9 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.access.LiveLog;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
@@ -47,7 +49,10 @@ final class Recount {
   private static final int PAGE = 64;
 
   private final JobRunner jobs;
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final ReplicaEvents events;
+
   private final Consumer<List<DocumentId>> again;
 
   /**
@@ -55,9 +60,17 @@ final class Recount {
    *
    * @param again merges documents anew and tells whoever shows them
    */
-  Recount(JobRunner jobs, Committer committer, Consumer<List<DocumentId>> again) {
+  Recount(
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
+      Consumer<List<DocumentId>> again) {
     this.jobs = jobs;
-    this.committer = committer;
+    this.local = local;
+    this.scopes = scopes;
+    this.events = events;
+
     this.again = again;
   }
 
@@ -100,21 +113,21 @@ final class Recount {
     List<Cid> heads = log.log().heads();
     List<Cid> counted = counted(log);
     MissedKeys missed =
-        MissedKeys.of(log, log.isLimited() ? scopes(log) : List.of(), committer.store());
+        MissedKeys.of(log, log.isLimited() ? scopes(log) : List.of(), local.store());
     if (heads.equals(counted) && missed.record().isEmpty()) {
       return;
     }
     MemberState before = log.log().knows(counted) ? log.log().at(counted) : log.log().at(List.of());
     MemberState now = log.state();
     Run all = new Run(log, authors(before), before, now, heads, missed, List.of());
-    List<ScopeId> scopes =
+    List<ScopeId> affected =
         scopes(log).stream()
             .filter(
                 scope ->
                     missed.mended().contains(scope)
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    start(new Run(log, all.known(), before, now, heads, missed, scopes));
+    start(new Run(log, all.known(), before, now, heads, missed, affected));
   }
 
   /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
@@ -147,13 +160,12 @@ final class Recount {
   }
 
   private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
-    List<DocumentId> page = committer.rows().pageOfScope(id, from, PAGE);
+    List<DocumentId> page = local.rows().pageOfScope(id, from, PAGE);
     List<DocumentId> found =
         page.stream()
             .filter(
                 document ->
-                    committer.rows().tips(document).stream()
-                        .anyMatch(tip -> run.isOtherwise(id, tip)))
+                    local.rows().tips(document).stream().anyMatch(tip -> run.isOtherwise(id, tip)))
             .toList();
     if (!found.isEmpty()) {
       LOG.info("{} documents are merged anew: other blocks of them count now", found.size());
@@ -166,15 +178,14 @@ final class Recount {
   }
 
   private void reportOwn(ScopeId scope, List<DocumentId> documents) {
-    Predicate<Tip> isUncounted =
-        committer.scopes().access(scope).ownUncounted().orElse(tip -> false);
+    Predicate<Tip> isUncounted = scopes.access(scope).ownUncounted().orElse(tip -> false);
     Problem problem =
         Problem.of(
             Problem.Kind.WRITES_UNCOUNTED,
             "changes of this device do not count, since it may not write any more; ask an admin");
     documents.stream()
-        .filter(document -> committer.rows().tips(document).stream().anyMatch(isUncounted))
-        .forEach(document -> committer.events().report(problem.withDocument(scope, document)));
+        .filter(document -> local.rows().tips(document).stream().anyMatch(isUncounted))
+        .forEach(document -> events.report(problem.withDocument(scope, document)));
   }
 
   /**
@@ -190,8 +201,8 @@ final class Recount {
     Map<ScopeId, List<Cid>> seen = new TreeMap<>();
     for (ScopeId scope : scopes(log)) {
       List<Cid> tips = new ArrayList<>();
-      for (DocumentId document : committer.documentsOf(scope)) {
-        committer.rows().tips(document).stream()
+      for (DocumentId document : local.documentsOf(scope)) {
+        local.rows().tips(document).stream()
             .filter(tip -> authors.contains(tip.author()))
             .forEach(tip -> tips.add(tip.cid()));
       }
@@ -202,14 +213,14 @@ final class Recount {
 
   /** Returns the collections of a database that this device takes part in. */
   List<ScopeId> scopes(LiveLog log) {
-    return committer.scopes().of(log.database()).stream()
+    return scopes.of(log.database()).stream()
         .filter(scope -> !scope.equals(log.name().scope()))
         .toList();
   }
 
   private List<Cid> counted(LiveLog log) {
     List<Cid> heads = new ArrayList<>();
-    committer
+    local
         .store()
         .states()
         .get(record(log))
@@ -228,7 +239,7 @@ final class Recount {
     List<StateRecord> records = new ArrayList<>();
     records.add(StateRecord.put(record(run.log()), heads.toByteArray()));
     run.missed().record().ifPresent(records::add);
-    committer.store().commit(Batch.ofStates(records));
+    local.store().commit(Batch.ofStates(records));
   }
 
   private static String record(LiveLog log) {

@@ -7,11 +7,15 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.StateRoot;
 import dev.pleach.port.HeadStore;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ReplicaRoots;
-import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
@@ -33,7 +37,7 @@ import java.util.concurrent.CompletionStage;
  * else only documents that have moved are read. Others have the lane for as long as this does. For
  * the engine's lane alone.
  */
-final class Roots {
+final class Roots implements ReplicaEvents.Listener {
   /** Bytes of hashes that are remembered, of 400,000 documents at most; the rest is read again. */
   private static final long REMEMBERED_BYTES_MAX =
       Math.min(400_000L * KnownContents.ROW, Runtime.getRuntime().maxMemory() / 10);
@@ -43,16 +47,25 @@ final class Roots {
 
   private final JobRunner jobs;
   private final HeadStore heads;
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+
   private final HotDocuments documents;
   private final RestingDocuments resting;
   private Map<ScopeId, byte[]> remembered = new HashMap<>();
   private Optional<Answer> last = Optional.empty();
 
-  Roots(JobRunner jobs, Committer committer, HotDocuments documents, RestingDocuments resting) {
+  Roots(
+      JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
+      HotDocuments documents,
+      RestingDocuments resting) {
     this.jobs = jobs;
-    this.heads = committer.store().heads();
-    this.committer = committer;
+    this.heads = local.store().heads();
+    this.local = local;
+    this.scopes = scopes;
+
     this.documents = documents;
     this.resting = resting;
   }
@@ -68,21 +81,21 @@ final class Roots {
       return busy.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
     }
     long time = now();
-    List<ScopeId> scopes = scopes();
-    Run run = new Run(scopes);
+    List<ScopeId> joined = scopes();
+    Run run = new Run(joined);
     CompletableFuture<ReplicaRoots> result =
         jobs.runNow(JobRunner.Policy.THROTTLED, jobs.timeSliced(run::step))
             .thenApply(done -> run.end());
-    last = Optional.of(new Answer(time, scopes, result));
+    last = Optional.of(new Answer(time, joined, result));
     return result;
   }
 
   private long now() {
-    return StoreTime.read(committer.store().indexes()).now();
+    return StoreTime.read(local.store().indexes()).now();
   }
 
   private List<ScopeId> scopes() {
-    return List.copyOf(committer.scopes().all().keySet());
+    return List.copyOf(scopes.all().keySet());
   }
 
   /** The hashes, or whoever waits for them, and what they hold for. */
@@ -96,9 +109,12 @@ final class Roots {
   }
 
   /** Documents show something else under the same heads. */
-  void forget() {
-    remembered = new HashMap<>();
-    last = Optional.empty();
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.REEVALUATED) {
+      remembered = new HashMap<>();
+      last = Optional.empty();
+    }
   }
 
   private final class Run {
@@ -146,14 +162,14 @@ final class Roots {
     }
 
     private void readPage(ScopeId scope) {
-      page.addAll(committer.rows().pageOfScope(scope, from, PAGE));
+      page.addAll(local.rows().pageOfScope(scope, from, PAGE));
       byte[] behind = page.isEmpty() ? from : page.getLast().bytes();
       from = Arrays.copyOf(behind, 33);
     }
 
     private void document(DocumentId id) {
       Frontier now = heads.heads(id);
-      if (now.isEmpty() && committer.rows().entry(id).isEmpty()) {
+      if (now.isEmpty() && local.rows().entry(id).isEmpty()) {
         return; // it was erased since the page was read
       }
       Digest content = known.find(id, now).orElseGet(() -> shown(id).contentHash());
@@ -177,7 +193,7 @@ final class Roots {
 
   /** What a long document shows may be written down; a short one is merged, and not kept. */
   private DocumentSnapshot shown(DocumentId id) {
-    DocumentRows.Entry entry = committer.rows().entry(id).orElseThrow();
+    DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
     if (RestingDocuments.isLong(entry)) {
       documents.trim();
       return resting.read(id).orElseThrow();

@@ -1,14 +1,10 @@
 package dev.pleach.replica.internal.engine;
 
-import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +22,12 @@ public final class ScopeWatch implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+  public void changed(ChangeEvent change) {
     try {
-      scopes.find(scope).ifPresent(listener);
-    } catch (RuntimeException e) { // the blocks are durable, whatever happens here
+      if (change.cause() == ChangeCause.COMMITTED) {
+        scopes.find(change.scope()).ifPresent(listener);
+      }
+    } catch (RuntimeException e) { // The blocks are durable, so the commit must not fail.
       LOG.error("a listener of scopes failed", e);
     }
   }

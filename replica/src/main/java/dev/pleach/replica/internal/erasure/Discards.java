@@ -4,9 +4,11 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -23,12 +25,14 @@ final class Discards {
   private static final String RECORD = "discard/";
   private static final int PAGE = 64;
 
+  private final LocalStore local;
   private final Committer committer;
 
   /** The scopes, each with the id behind which its documents are looked for. */
   private final Map<ScopeId, byte[]> left = new LinkedHashMap<>();
 
-  Discards(Committer committer) {
+  Discards(LocalStore local, Committer committer) {
+    this.local = local;
     this.committer = committer;
   }
 
@@ -39,7 +43,7 @@ final class Discards {
   /** Returns the scopes that were being discarded when the process ended. */
   List<ScopeId> unfinished() {
     List<ScopeId> all = new ArrayList<>();
-    committer
+    local
         .store()
         .states()
         .forEach(RECORD, (name, value) -> all.add(ScopeId.parse(name.substring(RECORD.length()))));
@@ -54,7 +58,7 @@ final class Discards {
   /** A scope is joined again: what is left of it stays. */
   void cancel(ScopeId scope) {
     if (left.containsKey(scope)) {
-      committer.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
+      local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
       left.remove(scope);
     }
   }
@@ -66,10 +70,10 @@ final class Discards {
   void step() {
     ScopeId scope = left.keySet().iterator().next();
     List<DocumentId> page =
-        committer.rows().pageOfScope(scope, Objects.requireNonNull(left.get(scope)), PAGE);
-    Removal removal = committer.newRemoval(false);
+        local.rows().pageOfScope(scope, Objects.requireNonNull(left.get(scope)), PAGE);
+    Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
     for (DocumentId document : page) {
-      committer
+      local
           .rows()
           .entry(document)
           .map(DocumentRows.Entry::name)

@@ -9,10 +9,12 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.HotDocuments;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +32,10 @@ public final class Eraser {
   /** Bytes after which a block takes no further entry. */
   private static final int BLOCK_BYTES = 65_536;
 
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HotDocuments documents;
+
   private final LocalCommits commits;
   private final Erased erased;
   private final DocumentName list;
@@ -42,10 +47,15 @@ public final class Eraser {
    * @param list the scope in whose list is written
    * @throws IllegalArgumentException if the two have different policies
    */
-  public Eraser(Committer committer, LocalCommits commits, ScopeId list, ScopeMembership scope) {
+  public Eraser(
+      LocalStore local,
+      Scopes scopes,
+      HotDocuments documents,
+      LocalCommits commits,
+      ScopeId list,
+      ScopeMembership scope) {
     if (!Arrays.equals(
-        committer.scopes().require(list).policy().canonicalBytes(),
-        scope.policy().canonicalBytes())) {
+        scopes.require(list).policy().canonicalBytes(), scope.policy().canonicalBytes())) {
       throw new IllegalArgumentException(
           "the erasures of scope "
               + scope.scopeId()
@@ -53,9 +63,12 @@ public final class Eraser {
               + list
               + " is not");
     }
-    this.committer = committer;
+    this.local = local;
+    this.scopes = scopes;
+    this.documents = documents;
+
     this.commits = commits;
-    this.erased = committer.erased();
+    this.erased = local.erased();
     this.list = ScopeMembership.erasureListName(list);
     this.scope = scope;
   }
@@ -72,7 +85,7 @@ public final class Eraser {
     int here = 0;
     for (DocumentName name : names) {
       DocumentName first = erased.life(name);
-      List<Tip> tips = committer.rows().tips(erased.current(first).documentId());
+      List<Tip> tips = local.rows().tips(erased.current(first).documentId());
       // Asked twice, it must not take whoever has come under the same key elsewhere.
       if (!tips.isEmpty() || first.equals(name)) {
         entries.add(new Erasure.Entry(first, seen(tips, List.of()), Optional.empty()));
@@ -94,7 +107,7 @@ public final class Eraser {
     commits.commitNow(
         List.of(
             new LocalEdit<>(list, document -> document.erase(whole), (document, made) -> made),
-            write(committer.scopes().require(list.scope()), () -> entries)),
+            write(scopes.require(list.scope()), () -> entries)),
         List.of());
   }
 
@@ -109,11 +122,14 @@ public final class Eraser {
     for (DocumentEdit edit : edits) {
       DocumentName name = erased.current(edit.name());
       Optional<DocumentSnapshot> state =
-          committer.read(name.documentId()).filter(DocumentSnapshot::exists);
+          local
+              .name(name.documentId())
+              .map(stored -> documents.open(stored).snapshot())
+              .filter(DocumentSnapshot::exists);
       // An edition that is here before its entry is somebody else's, who has done the same.
       DocumentName next = Erased.nextEdition(name);
       boolean isDone =
-          committer.rows().entry(next.documentId()).isPresent() || erased.mark(next).isPresent();
+          local.rows().entry(next.documentId()).isPresent() || erased.mark(next).isPresent();
       if (state.isPresent() && !isDone) {
         all.add(edition(name, state.get(), edit.edit(), entries));
       }
@@ -129,7 +145,7 @@ public final class Eraser {
       DocumentEdit.Edit more,
       List<Erasure.Entry> entries) {
     DocumentId id = name.documentId();
-    SeenChains seen = seen(committer.rows().tips(id), committer.blocks().history(id));
+    SeenChains seen = seen(local.rows().tips(id), local.blocks().history(id));
     DocumentName next = Erased.nextEdition(name);
     List<DocumentEdit> edits =
         List.of(

@@ -6,17 +6,18 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
-import dev.pleach.port.WallClock;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Arrivals;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
@@ -54,7 +55,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   static final int DOCUMENTS_PER_STEP = 32;
 
   private final EngineExecutor lane;
+  private final LocalStore local;
+  private final Scopes scopes;
   private final Committer committer;
+
   private final Consumer<ScopeId> leave;
   private final NextEditions editions;
   private final OwnEdits own;
@@ -75,17 +79,21 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   public ErasureLists(
       EngineExecutor lane,
       JobRunner jobs,
+      LocalStore local,
+      Scopes scopes,
       Committer committer,
-      LocalCommits commits,
-      WallClock clock,
+      OwnEdits own,
       Consumer<ScopeId> leave) {
     this.lane = lane;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::runStep);
+    this.local = local;
+    this.scopes = scopes;
     this.committer = committer;
+
     this.leave = leave;
-    this.editions = new NextEditions(committer.store().indexes());
-    this.own = new OwnEdits(committer, commits, clock);
-    this.discards = new Discards(committer);
+    this.editions = new NextEditions(local.store().indexes());
+    this.own = own;
+    this.discards = new Discards(local, committer);
   }
 
   public OwnEdits ownEdits() {
@@ -102,7 +110,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     dueEditions.addAll(editions.resume());
     discards.unfinished().forEach(this::beginDiscard);
     // A copy: an id remembers the document that was last named by it, and these stay for ever.
-    committer.scopes().all().keySet().forEach(scope -> look(ScopeId.of(scope.bytes())));
+    scopes.all().keySet().forEach(scope -> look(ScopeId.of(scope.bytes())));
     wake();
   }
 
@@ -113,8 +121,16 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+  public void changed(ChangeEvent change) {
+    switch (change.cause()) {
+      case COMMITTED -> committed(change.scope(), change.document(), change.added());
+      case REPAIRED -> mended(change.scope(), change.document());
+      case REEVALUATED -> recount(change.scope(), change.document());
+      default -> {}
+    }
+  }
+
+  private void committed(ScopeId scope, DocumentId document, List<SignedBlock> added) {
     if (editions.isAwaited(document)) {
       dueEditions.add(document);
       wake();
@@ -124,11 +140,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   /** The blocks that have come again may have lost their ords. */
-  @Override
-  public void mended(ScopeId scope, DocumentId document) {
+  private void mended(ScopeId scope, DocumentId document) {
     recount(scope, document);
     dueEditions.add(document);
-    committer.rows().entry(document).ifPresent(entry -> awaitNext(entry.name()));
+    local.rows().entry(document).ifPresent(entry -> awaitNext(entry.name()));
   }
 
   private void awaitNext(DocumentName name) {
@@ -146,7 +161,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private void look(ScopeId scope) {
-    if (committer.rows().entry(list(scope)).isPresent()) {
+    if (local.rows().entry(list(scope)).isPresent()) {
       lists.add(scope);
       dueLists.put(scope, counting(scope));
       wake();
@@ -154,22 +169,22 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private Predicate<Block> counting(ScopeId scope) {
-    return committer.scopes().access(scope).erasing(() -> committer.blocks().history(list(scope)));
+    return scopes.access(scope).erasing(() -> local.blocks().history(list(scope)));
   }
 
   /**
    * Other blocks of a document count now. If it is an erasure list, what those have done that do
    * not count is taken back, and all others are obeyed anew.
    */
-  public void recount(ScopeId scope, DocumentId document) {
-    Optional<ScopeMembership> membership = committer.scopes().find(scope);
+  private void recount(ScopeId scope, DocumentId document) {
+    Optional<ScopeMembership> membership = scopes.find(scope);
     if (membership.isEmpty() || !document.equals(list(scope))) {
       return;
     }
     try {
-      ErasureStep step = new ErasureStep(committer, editions, own);
+      ErasureStep step = new ErasureStep(local, committer, editions, own);
       Predicate<Block> counts = counting(scope);
-      for (Block block : committer.blocks().history(document)) {
+      for (Block block : local.blocks().history(document)) {
         if (!counts.test(block)) {
           Erasure.of(block).ifPresent(one -> step.undo(one, one.scope(membership.get())));
         }
@@ -177,14 +192,14 @@ public final class ErasureLists implements ReplicaEvents.Listener {
       step.removal().put(StateRecord.delete(OBEYED + scope.hex()));
       step.commit(false);
     } finally {
-      committer.erased().settled();
+      local.erased().settled();
     }
     look(scope);
   }
 
   /** Leaves a scope and takes its documents out of the store; they may come again. */
   public void discard(ScopeId scope) {
-    Removal removal = committer.newRemoval(false);
+    Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
     removal.note(scope, Erased.Losses::withDiscard);
     removal.put(Discards.record(scope));
     removal.commit(true);
@@ -220,7 +235,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
       LOG.warn("erasing continues when the store can be written again: {}", e.getMessage());
       throw e;
     } finally {
-      committer.erased().settled();
+      local.erased().settled();
       committer.trim();
     }
     return !isIdle();
@@ -241,11 +256,11 @@ public final class ErasureLists implements ReplicaEvents.Listener {
 
   /** Obeys the next blocks of a list; returns false if there are none. */
   private boolean obeyNext(ScopeId scope, Predicate<Block> counts) {
-    Optional<ScopeMembership> membership = committer.scopes().find(scope);
-    long last = committer.rows().entry(list(scope)).map(DocumentRows.Entry::ord).orElse(0L);
-    Optional<byte[]> record = committer.store().states().get(OBEYED + scope.hex());
+    Optional<ScopeMembership> membership = scopes.find(scope);
+    long last = local.rows().entry(list(scope)).map(DocumentRows.Entry::ord).orElse(0L);
+    Optional<byte[]> record = local.store().states().get(OBEYED + scope.hex());
     long obeyed = record.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
-    if (membership.isEmpty() || obeyed >= last || committer.damage().isDamaged(list(scope))) {
+    if (membership.isEmpty() || obeyed >= last || local.damage().isDamaged(list(scope))) {
       return false;
     }
     try {
@@ -253,13 +268,13 @@ public final class ErasureLists implements ReplicaEvents.Listener {
       return true;
     } catch (CorruptDataException e) {
       LOG.error("erasures are obeyed once their list is whole again: {}", e.getMessage());
-      committer.damage().suspect(list(scope), e);
+      local.damage().suspect(list(scope), e);
       return false;
     }
   }
 
   private void obey(ScopeMembership list, long obeyed, long last, Predicate<Block> counts) {
-    ErasureStep step = new ErasureStep(committer, editions, own);
+    ErasureStep step = new ErasureStep(local, committer, editions, own);
     long reached = last;
     int documents = 0;
     boolean isLocal = true;
@@ -286,7 +301,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   private List<Arrivals.Arrived> blocks(ScopeId scope, long after, long last) {
     List<Arrivals.Arrived> found =
         new ArrayList<>(
-            new Arrivals(committer.store().blocks(), committer.rows())
+            new Arrivals(local.store().blocks(), local.rows())
                 .next(
                     list(scope),
                     after == 0 ? 0 : after + 1,
@@ -298,7 +313,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private void replaceNext() {
-    ErasureStep step = new ErasureStep(committer, editions, own);
+    ErasureStep step = new ErasureStep(local, committer, editions, own);
     List<DocumentId> taken = new ArrayList<>();
     Iterator<DocumentId> next = dueEditions.iterator();
     List<DocumentId> some = new ArrayList<>();

@@ -5,9 +5,11 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +29,8 @@ final class ErasureStep {
   private static final Optional<Erased.Mark> ERASED = Optional.of(Erased.Mark.ERASED);
   private static final Optional<Erased.Mark> REPLACED = Optional.of(Erased.Mark.REPLACED);
 
-  private final Committer committer;
+  private final LocalStore local;
+
   private final Erased erased;
   private final NextEditions editions;
   private final OwnEdits own;
@@ -41,12 +44,13 @@ final class ErasureStep {
   /** Names that were marked, each with the document that was shown for it. */
   private final Map<DocumentName, DocumentName> vacated = new LinkedHashMap<>();
 
-  ErasureStep(Committer committer, NextEditions editions, OwnEdits own) {
-    this.committer = committer;
-    this.erased = committer.erased();
+  ErasureStep(LocalStore local, Committer committer, NextEditions editions, OwnEdits own) {
+    this.local = local;
+
+    this.erased = local.erased();
     this.editions = editions;
     this.own = own;
-    this.removal = committer.newRemoval(true);
+    this.removal = committer.newRemoval(ChangeCause.ERASED);
     own.begin();
   }
 
@@ -143,8 +147,7 @@ final class ErasureStep {
   private boolean hasCome(NextEditions.Waiting waiting) {
     DocumentId next = waiting.next().documentId();
     return erased.mark(waiting.next()).isPresent()
-        || committer.rows().entry(next).isPresent()
-            && committer.blocks().contains(next, waiting.block());
+        || local.rows().entry(next).isPresent() && local.blocks().contains(next, waiting.block());
   }
 
   /** Takes back what an erasure has done that does not count: peers send what they have kept. */

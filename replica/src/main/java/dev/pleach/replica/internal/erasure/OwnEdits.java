@@ -23,11 +23,14 @@ import dev.pleach.replica.LostEdits;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.access.Access;
-import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
+import dev.pleach.replica.internal.commit.OwnAuthor;
 import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +68,11 @@ public final class OwnEdits {
   /** Lost edits that are remembered, by documents. */
   private static final int LOST_MAX = 100;
 
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HistoryReader histories;
+  private final OwnAuthor author;
+
   private final LocalCommits commits;
   private final WallClock clock;
   private final List<Consumer<LostEdits>> listeners = new CopyOnWriteArrayList<>();
@@ -75,8 +82,18 @@ public final class OwnEdits {
 
   private Set<AuthorId> authors = Set.of();
 
-  OwnEdits(Committer committer, LocalCommits commits, WallClock clock) {
-    this.committer = committer;
+  public OwnEdits(
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
+      OwnAuthor author,
+      LocalCommits commits,
+      WallClock clock) {
+    this.local = local;
+    this.scopes = scopes;
+    this.histories = histories;
+    this.author = author;
+
     this.commits = commits;
     this.clock = clock;
   }
@@ -84,8 +101,8 @@ public final class OwnEdits {
   /** A batch begins. */
   void begin() {
     upcoming.clear();
-    authors = new HashSet<>(committer.author().former());
-    authors.add(committer.author().id());
+    authors = new HashSet<>(author.former());
+    authors.add(author.id());
   }
 
   boolean isOwn(AuthorId author) {
@@ -95,9 +112,8 @@ public final class OwnEdits {
   /** Returns all blocks of a document if some of this device were not seen; else none. */
   private List<Block> historyIfUnseen(DocumentId document, SeenChains seen) {
     boolean isAny =
-        committer.rows().tips(document).stream()
-            .anyMatch(tip -> isOwn(tip.author()) && !seen.has(tip));
-    return isAny ? committer.history(document, List.of()) : List.of();
+        local.rows().tips(document).stream().anyMatch(tip -> isOwn(tip.author()) && !seen.has(tip));
+    return isAny ? histories.read(document) : List.of();
   }
 
   private Set<Cid> unseen(List<Block> history, SeenChains seen) {
@@ -135,10 +151,10 @@ public final class OwnEdits {
       return;
     }
     String record = CARRIED + id.hex();
-    Optional<byte[]> carried = committer.store().states().get(record);
+    Optional<byte[]> carried = local.store().states().get(record);
     carried.ifPresent(before -> unseen.retainAll(new SeenChains(before).unseen(history)));
     try {
-      List<Tip> own = committer.rows().tips(id).stream().filter(t -> isOwn(t.author())).toList();
+      List<Tip> own = local.rows().tips(id).stream().filter(t -> isOwn(t.author())).toList();
       StateRecord done = StateRecord.put(record, SeenChains.of(own, List.of()).bytes());
       commits.commitNow(List.of(again(name, history, unseen)), List.of(done));
       removal.put(StateRecord.delete(record));
@@ -149,8 +165,8 @@ public final class OwnEdits {
   }
 
   private LocalEdit<?> again(DocumentName name, List<Block> history, Set<Cid> unseen) {
-    Access access = committer.scopes().access(name.scope());
-    Set<Cid> hidden = access.hidden(committer.blocks().history(name.documentId()));
+    Access access = scopes.access(name.scope());
+    Set<Cid> hidden = access.hidden(local.blocks().history(name.documentId()));
     DocumentSnapshot with = merged(name, history, hidden::contains);
     DocumentSnapshot without =
         merged(name, history, cid -> hidden.contains(cid) || unseen.contains(cid));
@@ -204,7 +220,7 @@ public final class OwnEdits {
 
   /** Returns the latest losses, the oldest first. */
   public List<LostEdits> lost() {
-    ByteBuffer in = ByteBuffer.wrap(committer.store().states().get(LOST).orElse(new byte[0]));
+    ByteBuffer in = ByteBuffer.wrap(local.store().states().get(LOST).orElse(new byte[0]));
     List<LostEdits> all = new ArrayList<>();
     while (in.remaining() >= LOST_BYTES) {
       byte[] scope = new byte[ID];

@@ -21,7 +21,10 @@ import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,7 +46,11 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private static final Logger LOG = LoggerFactory.getLogger(DeliveryIntake.class);
   private static final String UNSUPPORTED = "unsupported version";
 
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final ReplicaEvents events;
   private final Committer committer;
+
   private final Function<ScopeId, Optional<Access>> accessOf;
   private final BlockJudge judge;
   private final AwaitingParents awaitingParents;
@@ -52,16 +59,22 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private final DeliveryFaults faults = new DeliveryFaults();
 
   public DeliveryIntake(
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
       Committer committer,
       AwaitingParents awaitingParents,
       AwaitingSignature awaitingSignature,
       KnownInvalid knownInvalid) {
     this(
+        local,
+        scopes,
+        events,
         committer,
         awaitingParents,
         awaitingSignature,
         knownInvalid,
-        scope -> committer.scopes().find(scope).map(joined -> committer.scopes().access(scope)));
+        scope -> scopes.find(scope).map(joined -> scopes.access(scope)));
   }
 
   /**
@@ -70,16 +83,23 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    * @param accessOf who may do what in a scope; empty if its blocks have no place here
    */
   public DeliveryIntake(
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
       Committer committer,
       AwaitingParents awaitingParents,
       AwaitingSignature awaitingSignature,
       KnownInvalid knownInvalid,
       Function<ScopeId, Optional<Access>> accessOf) {
     this.accessOf = accessOf;
+    this.local = local;
+    this.scopes = scopes;
+    this.events = events;
     this.committer = committer;
+
     this.awaitingParents = awaitingParents;
     this.awaitingSignature = awaitingSignature;
-    this.atHand = new AtHand(awaitingParents, awaitingSignature, committer.vouchers()::contains);
+    this.atHand = new AtHand(awaitingParents, awaitingSignature, local.vouchers()::contains);
     this.judge = new BlockJudge(awaitingParents, knownInvalid);
   }
 
@@ -90,7 +110,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    */
   public void resume(PeerId self) {
     Map<DocumentId, List<Cid>> vouchers = new LinkedHashMap<>();
-    committer
+    local
         .rows()
         .forEachVoucher(
             (id, cid) -> vouchers.computeIfAbsent(id, any -> new ArrayList<>()).add(cid));
@@ -100,15 +120,15 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private void resume(DocumentId document, List<Cid> cids, PeerId self) {
     List<SignedBlock> blocks = new ArrayList<>();
     cids.forEach(cid -> readable(document, cid).ifPresent(blocks::add));
-    Optional<DocumentName> name = committer.rows().entry(document).map(DocumentRows.Entry::name);
-    Optional<ScopeMembership> membership = name.flatMap(n -> committer.scopes().find(n.scope()));
+    Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
+    Optional<ScopeMembership> membership = name.flatMap(n -> scopes.find(n.scope()));
     if (membership.isPresent()) {
       blocks.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL));
       Set<Cid> authentic = new HashSet<>();
       blocks.forEach(signed -> authentic.add(signed.block().cid()));
       WriteUnit unit = committer.newUnit();
       unit.vouchersFrom(atHand.vouchers(self, document, blocks, authentic));
-      Access access = committer.scopes().access(membership.get().scopeId());
+      Access access = scopes.access(membership.get().scopeId());
       judge.take(unit, name.orElseThrow(), access, blocks, authentic, self);
       committer.commit(unit, Optional.of(self));
     }
@@ -131,7 +151,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
         ready.clear();
       }
       try {
-        if (committer.erased().isGone(delivery.scope(), delivery.document())) {
+        if (local.erased().isGone(delivery.scope(), delivery.document())) {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // nothing of it is lacking
           continue;
         }
@@ -153,7 +173,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     // A member log has taken its entries in when they were judged, and they may not be stored.
     accessOf.apply(delivery.scope()).ifPresent(Access::failed);
     if (cause instanceof CorruptDataException corrupt) {
-      committer.damage().suspect(delivery.document(), corrupt);
+      local.damage().suspect(delivery.document(), corrupt);
     } else {
       LOG.error("cannot take in blocks of {}", delivery.document(), cause);
     }
@@ -174,7 +194,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
 
   private DeliveryResult settle(Judged judged, PeerId from) {
     try {
-      committer.settle(judged.unit(), Optional.of(from));
+      committer.publish(judged.unit(), Optional.of(from));
       return resultOf(judged, from);
     } catch (RuntimeException e) {
       return refused(judged.delivery(), e);
@@ -226,12 +246,12 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
         delivery.origin() == Delivery.Origin.PUSH
             ? received
             : awaitingSignature.pass(from, document, received, authentic);
-    List<Cid> mended = committer.damage().mend(document, passed, authentic);
+    List<Cid> mended = local.damage().mend(document, passed, authentic);
     List<SignedBlock> news = new ArrayList<>(passed);
     mended.forEach(
         cid -> awaitingParents.takeWaitingFor(cid).forEach(one -> news.add(one.block())));
     news.subList(passed.size(), news.size()).forEach(one -> authentic.add(one.block().cid()));
-    if (committer.damage().lacksPack(document)) {
+    if (local.damage().lacksPack(document)) {
       news.clear(); // they come again once it is known what is here
     }
     judged.vouchersFrom(atHand.vouchers(from, document, news, authentic));
@@ -252,13 +272,11 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
         .filter(one -> !unit.keepsAsVoucher(one))
         .forEach(rejected::add);
     if (!rejected.isEmpty()) {
-      committer
-          .events()
-          .report(
-              Problem.of(Problem.Kind.BLOCKS_REJECTED, rejected.get(0).reason())
-                  .withPeer(from, Direction.PULL)
-                  .withDocument(judged.delivery().scope(), judged.delivery().document())
-                  .withCount(rejected.size()));
+      events.report(
+          Problem.of(Problem.Kind.BLOCKS_REJECTED, rejected.get(0).reason())
+              .withPeer(from, Direction.PULL)
+              .withDocument(judged.delivery().scope(), judged.delivery().document())
+              .withCount(rejected.size()));
     }
     int added = unit.blockCount() - unit.keptVouchers().size() + judged.mended();
     return new DeliveryResult(
@@ -274,14 +292,14 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     Optional<SignedBlock> waiting = awaitingParents.find(cid);
     return waiting.isPresent()
             || unit.entry(document).isEmpty()
-            || !committer.blocks().contains(document, cid)
+            || !local.blocks().contains(document, cid)
         ? waiting
         : readable(document, cid);
   }
 
   private Optional<SignedBlock> readable(DocumentId document, Cid cid) {
     try {
-      return committer.blocks().get(document, cid);
+      return local.blocks().get(document, cid);
     } catch (CorruptDataException e) {
       return Optional.empty();
     }

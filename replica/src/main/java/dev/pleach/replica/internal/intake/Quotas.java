@@ -1,6 +1,5 @@
 package dev.pleach.replica.internal.intake;
 
-import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.Block;
@@ -10,10 +9,13 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Quota;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.peers.PeerLink;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,12 +32,16 @@ import org.slf4j.LoggerFactory;
 public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
 
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+
   private final PeerLink.BlockSink intake;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
-  public Quotas(Committer committer, PeerLink.BlockSink intake) {
-    this.committer = committer;
+  public Quotas(LocalStore local, Scopes scopes, PeerLink.BlockSink intake) {
+    this.local = local;
+    this.scopes = scopes;
+
     this.intake = intake;
   }
 
@@ -44,7 +50,7 @@ public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener 
   }
 
   private Optional<Quota> of(ScopeId scope) {
-    return quotas.flatMap(all -> committer.scopes().find(scope).flatMap(all));
+    return quotas.flatMap(all -> scopes.find(scope).flatMap(all));
   }
 
   @Override
@@ -76,16 +82,19 @@ public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener 
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    of(scope).ifPresent(quota -> quota.added(added.stream().map(SignedBlock::block).toList()));
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.COMMITTED) {
+      of(change.scope())
+          .ifPresent(
+              quota -> quota.added(change.added().stream().map(SignedBlock::block).toList()));
+    }
   }
 
   @Override
   public void removing(DocumentName document) {
     try {
       of(document.scope())
-          .ifPresent(quota -> quota.removed(committer.blocks().history(document.documentId())));
+          .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));
     } catch (CorruptDataException e) {
       LOG.debug("the room of a damaged document is not given back", e);
     }

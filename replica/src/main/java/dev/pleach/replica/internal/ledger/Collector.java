@@ -4,10 +4,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
@@ -17,7 +14,10 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.RoomUsage;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.JobRunner;
@@ -79,7 +79,9 @@ public final class Collector implements ReplicaEvents.Listener {
   public Collector(
       ReplicaPorts ports,
       JobRunner jobRunner,
-      Committer committer,
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
       OptionalLong limit) {
@@ -87,7 +89,7 @@ public final class Collector implements ReplicaEvents.Listener {
     ticker = ports.ticker();
     ledger = new Ledger(ports.store(), ticker);
     members = new Members(ledger, new ChunkTable(ports.store()));
-    namers = new Namers(ledger, members, committer, states, finder);
+    namers = new Namers(ledger, members, local, scopes, histories, states, finder);
     sweeps = new Sweeps(ports.store(), ledger, members, holds, limit);
     hasLimit = limit.isPresent();
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
@@ -98,27 +100,20 @@ public final class Collector implements ReplicaEvents.Listener {
   // ---- what happens
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    namers.committed(scope, document, added);
+  public void changed(ChangeEvent change) {
+    switch (change.cause()) {
+      case COMMITTED -> namers.committed(change.scope(), change.document(), change.added());
+      case ERASED, DISCARDED -> change.documents().forEach(namers::moved);
+      case REPAIRED, REEVALUATED -> namers.again(change.document());
+      case RELEASED,
+          REPLACED -> {} // References are counted in the latest state, whether visible or not.
+    }
     lookSoon();
   }
 
   @Override
   public void removing(DocumentName document) {
     namers.removing(document);
-  }
-
-  @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    documents.forEach(name -> namers.moved(name.documentId()));
-    lookSoon();
-  }
-
-  @Override
-  public void mended(ScopeId scope, DocumentId document) {
-    namers.again(document);
-    lookSoon();
   }
 
   @Override

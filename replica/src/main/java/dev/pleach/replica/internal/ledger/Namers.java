@@ -14,8 +14,10 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -58,7 +60,10 @@ final class Namers {
 
   private final Ledger ledger;
   private final Members members;
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HistoryReader histories;
+
   private final Function<DocumentId, Optional<DocumentSnapshot>> states;
   private final ChunkSet.Finder finder;
   private final Map<DocumentId, Due> due = new LinkedHashMap<>();
@@ -73,15 +78,20 @@ final class Namers {
   Namers(
       Ledger ledger,
       Members members,
-      Committer committer,
+      LocalStore local,
+      Scopes scopes,
+      HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder) {
     this.ledger = ledger;
     this.members = members;
-    this.committer = committer;
+    this.local = local;
+    this.scopes = scopes;
+    this.histories = histories;
+
     this.states = states;
     this.finder = finder;
-    Optional<byte[]> record = committer.store().states().get(ChunkTable.LOOKED);
+    Optional<byte[]> record = local.store().states().get(ChunkTable.LOOKED);
     looked = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
     behind = looked == storeTime() ? Optional.empty() : Optional.of(Ledger.ANY);
     hasRows = ledger.hasAny(NAMED);
@@ -89,7 +99,7 @@ final class Namers {
   }
 
   private long storeTime() {
-    return StoreTime.read(committer.store().indexes()).now();
+    return StoreTime.read(local.store().indexes()).now();
   }
 
   /** A store without chunks has nothing to lose, and is spared the walk. */
@@ -110,7 +120,7 @@ final class Namers {
   }
 
   void committed(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    Access access = committer.scopes().access(scope);
+    Access access = scopes.access(scope);
     for (SignedBlock block : added) {
       for (ChunkSet set : finder.in(access.opened(block.block()).payload())) {
         dueOf(document).mentioned.put(set.id(), set);
@@ -168,7 +178,7 @@ final class Namers {
 
   private void walk(byte[] from) {
     List<DocumentId> page = new ArrayList<>();
-    committer
+    local
         .rows()
         .forEachEntry(
             from,
@@ -193,7 +203,7 @@ final class Namers {
     List<Ledger.Row> rows = ledger.page(table, Ledger.ANY, from, ENTRIES_PER_STEP);
     for (Ledger.Row row : rows) {
       DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
-      Optional<DocumentRows.Entry> entry = committer.rows().entry(document);
+      Optional<DocumentRows.Entry> entry = local.rows().entry(document);
       if (entry.isEmpty() || table.equals(UNREAD) && isJoined(entry.get().name())) {
         again(document);
       }
@@ -204,7 +214,7 @@ final class Namers {
   }
 
   private boolean isJoined(DocumentName name) {
-    return committer.scopes().find(name.scope()).isPresent();
+    return scopes.find(name.scope()).isPresent();
   }
 
   /** Returns what spares the next start the walk, if all is known and that is news. */
@@ -218,7 +228,7 @@ final class Namers {
   }
 
   private void look(DocumentId document, Due what, Ledger.Edit edit) {
-    Optional<DocumentName> name = committer.rows().entry(document).map(DocumentRows.Entry::name);
+    Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
     if (what.isWhole) {
       boolean isRead = name.map(one -> readHistory(one, what)).orElse(true);
       if (isRead == ledger.get(UNREAD, document.bytes()).isPresent()) {
@@ -273,7 +283,7 @@ final class Namers {
   private boolean readHistory(DocumentName name, Due what) {
     try {
       boolean isSealed = false;
-      for (Block block : committer.history(name.documentId(), List.of())) {
+      for (Block block : histories.read(name.documentId())) {
         isSealed |= block.payloadType() == Block.TYPE_SEALED;
         finder.in(block.payload()).forEach(set -> what.mentioned.put(set.id(), set));
       }
@@ -288,7 +298,7 @@ final class Namers {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()
         || !isJoined(name)
-        || committer.damage().isDamaged(document)) {
+        || local.damage().isDamaged(document)) {
       return Optional.empty();
     }
     try {

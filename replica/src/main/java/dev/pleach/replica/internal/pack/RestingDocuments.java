@@ -2,17 +2,17 @@ package dev.pleach.replica.internal.pack;
 
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
-import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.EngineExecutor;
@@ -52,7 +52,10 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private final JobRunner jobs;
   private final JobRunner.Handle packing;
   private final Ticker ticker;
-  private final Committer committer;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HotDocuments documents;
+
   private final Packer packer;
   private final ShownDocuments shown;
 
@@ -65,18 +68,27 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private boolean isPacking;
   private boolean isOver;
 
-  public RestingDocuments(EngineExecutor lane, JobRunner jobs, Ticker ticker, Committer committer) {
+  public RestingDocuments(
+      EngineExecutor lane,
+      JobRunner jobs,
+      Ticker ticker,
+      LocalStore local,
+      Scopes scopes,
+      HotDocuments documents) {
     this.jobs = jobs;
     this.packing = jobs.register(JobRunner.Policy.CONTINUOUS, this::packStep);
     this.ticker = ticker;
-    this.committer = committer;
-    this.packer = new Packer(committer.store(), committer.rows(), lane);
-    this.shown = new ShownDocuments(committer.store());
+    this.local = local;
+    this.scopes = scopes;
+    this.documents = documents;
+
+    this.packer = new Packer(local.store(), local.rows(), lane);
+    this.shown = new ShownDocuments(local.store());
   }
 
   /** Earlier builds packed nothing: once in the life of a store all of its documents are tried. */
   public void resume() {
-    if (committer.store().states().get(ALL_TRIED).isEmpty()) {
+    if (local.store().states().get(ALL_TRIED).isEmpty()) {
       jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::tryAll))
           .startAfter(REST);
     }
@@ -88,7 +100,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
       return Optional.of(from);
     }
     List<DocumentId> page = new ArrayList<>();
-    committer
+    local
         .rows()
         .forEachEntry(
             from,
@@ -104,17 +116,17 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
       return Optional.of(Arrays.copyOf(last, last.length + 1));
     }
     packing.startAfter(REST); // Packs the documents of the last page.
-    committer.store().commit(Batch.ofStates(List.of(StateRecord.put(ALL_TRIED, new byte[] {1}))));
+    local.store().commit(Batch.ofStates(List.of(StateRecord.put(ALL_TRIED, new byte[] {1}))));
     return Optional.empty();
   }
 
   @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    boolean mayBeLong = added.stream().anyMatch(signed -> Packer.mayBeEnough(signed.block()));
+  public void changed(ChangeEvent change) {
+    boolean mayBeLong =
+        change.added().stream().anyMatch(signed -> Packer.mayBeEnough(signed.block()));
     // Nearly all are short, and cost nothing here. An archive brings some that cannot be read yet.
-    if (mayBeLong && committer.scopes().find(scope).isPresent()) {
-      changes(document);
+    if (mayBeLong && scopes.find(change.scope()).isPresent()) {
+      changes(change.document());
     }
   }
 
@@ -145,9 +157,9 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   /** Returns false if there is nothing more to pack of a document, or nothing can be done. */
   private boolean pack(DocumentId document) {
     try {
-      return !committer.damage().isDamaged(document) && packer.packNext(document);
+      return !local.damage().isDamaged(document) && packer.packNext(document);
     } catch (CorruptDataException e) {
-      committer.damage().suspect(document, e);
+      local.damage().suspect(document, e);
     } catch (StoreException e) {
       LOG.debug("the blocks of {} stay as they are", document, e);
     } catch (RuntimeException e) { // a fault of ours must not end more than this
@@ -165,8 +177,8 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     }
     changed.remove(document);
     try {
-      if (!committer.damage().isDamaged(document) && isToBeShown(document)) {
-        committer.inMemory(document).ifPresent(state -> shown.keep(document, state));
+      if (!local.damage().isDamaged(document) && isToBeShown(document)) {
+        documents.cachedState(document).ifPresent(state -> shown.keep(document, state));
       }
     } catch (StoreException e) {
       LOG.debug("what {} shows is not written down", document, e);
@@ -175,16 +187,16 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
 
   /** A document of few blocks is merged whenever it is read, however long they are. */
   private boolean isToBeShown(DocumentId document) {
-    return committer.rows().entry(document).filter(RestingDocuments::isLong).isPresent()
+    return local.rows().entry(document).filter(RestingDocuments::isLong).isPresent()
         && !isRuled(document);
   }
 
   /** What a rule of the program makes of a document is not written down: it may change. */
   private boolean isRuled(DocumentId document) {
-    return committer
+    return local
         .rows()
         .entry(document)
-        .filter(entry -> committer.scopes().access(entry.name().scope()).isRuled())
+        .filter(entry -> scopes.access(entry.name().scope()).isRuled())
         .isPresent();
   }
 
@@ -195,19 +207,19 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
 
   /** Returns what a document shows, or empty if it has no block here. */
   public Optional<DocumentSnapshot> read(DocumentId document) {
-    Optional<DocumentRows.Entry> entry = committer.rows().entry(document);
+    Optional<DocumentRows.Entry> entry = local.rows().entry(document);
     if (entry.isEmpty() || !isLong(entry.get())) {
-      return entry.flatMap(any -> committer.read(document));
+      return entry.map(found -> documents.open(found.name()).snapshot());
     }
     Optional<DocumentSnapshot> known =
-        committer
-            .inMemory(document)
+        documents
+            .cachedState(document)
             .or(() -> isRuled(document) ? Optional.empty() : shown.find(document));
     if (known.isPresent()) {
       return known;
     }
     changes(document);
-    return committer.read(document);
+    return Optional.of(documents.open(entry.get().name()).snapshot());
   }
 
   /** Returns what takes back what was written down of a document: it shows something else. */

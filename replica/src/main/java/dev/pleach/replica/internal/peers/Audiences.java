@@ -51,7 +51,7 @@ final class Audiences {
 
   /** Takes a link in before it greets; an earlier one of its peer has been removed. */
   void add(PeerLink link) {
-    link.whenNaming(output -> heard(link, output));
+
     shownAll.add(link);
     if (link.shown().selection().isAll()) {
       askable.add(link);
@@ -117,7 +117,7 @@ final class Audiences {
     return named;
   }
 
-  private void heard(PeerLink link, SessionOutput output) {
+  void heard(PeerLink link, SessionOutput output) {
     NamedScopes named = asked.get(link);
     if (named == null) {
       return;

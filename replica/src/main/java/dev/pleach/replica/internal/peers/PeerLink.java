@@ -70,6 +70,24 @@ public final class PeerLink {
     }
   }
 
+  /** Receives the events of one link. */
+  interface Listener {
+    /** Called after everything that may have changed the state of the link. */
+    void stepped(PeerLink link);
+
+    /** Called between two steps, when the peer names the scopes that it wants to sync. */
+    void scopesRequested(PeerLink link, SessionOutput output);
+
+    /** Called with each frame of the request protocol. */
+    void requestReceived(PeerLink link, byte[] frame);
+
+    /** Called before the link is closed for a protocol violation. */
+    void expelled();
+
+    /** Called once, after the link has closed. */
+    void closed(PeerLink link);
+  }
+
   private final ReplicaPorts ports;
   private final Connection connection;
   private final StoredReplica replica;
@@ -108,10 +126,7 @@ public final class PeerLink {
 
   private final TurnResult turnResult = new TurnResult();
   private final AgreedStates agreed = new AgreedStates();
-  private Runnable afterStep = () -> {};
-  private Runnable afterEnd = () -> {};
-  private Runnable whenThrownOut = () -> {};
-  private Consumer<SessionOutput> whenNaming = output -> {};
+  private final Listener listener;
   private final Consumer<Runnable> runBehind;
   private final EngineExecutor lane;
   private long bytesIn;
@@ -138,12 +153,18 @@ public final class PeerLink {
       Replicators replicators,
       Offenders offenders,
       PeerMemories memories,
-      ChunkFetches fetches) {
+      ChunkFetches fetches,
+      Listener listener) {
+    this.listener = listener;
     this.ports = ports;
     this.lane = lane;
     this.runBehind = runBehind;
     this.fetches = fetches;
-    this.chunks = fetches.exchange(connection.frameBytesMax());
+    this.chunks =
+        fetches.exchange(
+            connection.frameBytesMax(),
+            () -> lane.run(() -> step(() -> {})),
+            frame -> listener.requestReceived(this, frame));
     this.memories = memories;
     this.connection = connection;
     this.replica = replica;
@@ -185,9 +206,7 @@ public final class PeerLink {
     return Optional.of(chunks).filter(any -> open && session.isPeerServingChunks());
   }
 
-  void start(Consumer<byte[]> requests) {
-    chunks.whenOther(requests);
-    chunks.whenAsking(() -> ports.scheduler().run(() -> step(() -> {})));
+  void start() {
     step(() -> session.start(now()));
   }
 
@@ -269,7 +288,7 @@ public final class PeerLink {
       if (isFetching || turnResult.isGain() || turnResult.isDelivery()) {
         progressNanos = now();
       }
-      afterStep.run();
+      listener.stepped(this);
     } catch (StoreException e) {
       LOG.error("peer {} cannot be served: {}", peer(), e.getMessage());
       isFailing = true;
@@ -358,7 +377,7 @@ public final class PeerLink {
     }
     if (wasOpen) {
       fetches.disconnected(chunks);
-      afterEnd.run();
+      listener.closed(this);
     }
   }
 
@@ -438,7 +457,7 @@ public final class PeerLink {
       throwOut(closing.reason());
     } else if (output instanceof SessionOutput.ScopesNamed
         || output instanceof SessionOutput.AllScopesWanted) {
-      runBehind.accept(() -> whenNaming.accept(output));
+      runBehind.accept(() -> listener.scopesRequested(this, output));
     }
   }
 
@@ -500,7 +519,7 @@ public final class PeerLink {
 
   /** Ends the connection for grave faults, and for nothing else. */
   private void throwOut(String reason) {
-    whenThrownOut.run();
+    listener.expelled();
     close(reason);
   }
 
@@ -519,26 +538,6 @@ public final class PeerLink {
   /** Returns what has come of this link's steps since it was last cleared. */
   TurnResult turnResult() {
     return turnResult;
-  }
-
-  /** Runs once the link is no longer open. */
-  void afterEnd(Runnable task) {
-    afterEnd = task;
-  }
-
-  /** Runs before the link is closed for what no honest peer does. */
-  void whenThrownOut(Runnable task) {
-    whenThrownOut = task;
-  }
-
-  /** Told, between two steps, which scopes the peer wants to be shown. */
-  void whenNaming(Consumer<SessionOutput> listener) {
-    whenNaming = listener;
-  }
-
-  /** Runs after everything that may have changed how this link stands. */
-  void afterStep(Runnable task) {
-    afterStep = task;
   }
 
   boolean isDialler() {

@@ -1,15 +1,15 @@
 package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.port.TransportListener;
-import dev.pleach.port.WallClock;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Offender;
 import dev.pleach.replica.PeerStatus;
 import dev.pleach.replica.PoolPeer;
@@ -21,6 +21,7 @@ import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Inbox;
@@ -35,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +77,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       PeerLink.BlockSink sink,
       Replicators replicators,
       Consumer<PeerId> forget,
-      ChunkFetches fetches) {
+      ChunkFetches fetches,
+      PeerClocks clocks) {
     this.ports = ports;
     this.lane = lane;
     this.replica = replica;
@@ -88,12 +89,11 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.audiences = new Audiences(ports, lane, replica);
     this.requests = new RequestExchange(ports, this::sendBeside);
     this.pools = new Pools(ports, links, this::end, replicators);
-    this.clocks = new PeerClocks(ports.wallClock(), ports.ticker());
+    this.clocks = clocks;
     this.memories = new PeerMemories(ports.store(), clocks, replica.events());
     this.receipts = new Receipts(lane, jobs, ports.store(), replica, audiences::of);
-    replicators.reportTo(replica.events()::report);
+
     this.turns = new Turns(ports.scheduler(), ports.ticker());
-    replicators.afterDial(this::dutyDialled);
   }
 
   /** Begins to listen on every transport. */
@@ -103,11 +103,6 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     for (Transport transport : ports.transports()) {
       transport.start(new Gate());
     }
-  }
-
-  /** Returns the time of day by this device and its peers, for the engine's lane alone. */
-  public WallClock clock() {
-    return clocks;
   }
 
   public Receipts receipts() {
@@ -247,7 +242,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
                     && link.isWorthAwaiting(sinceNanos));
   }
 
-  private void dutyDialled() {
+  @Override
+  public void replicatorDialEnded() {
     reselect();
     pools.dutyDialled();
     checkSync();
@@ -287,7 +283,15 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void committed(
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.COMMITTED) {
+      committed(change.scope(), change.document(), change.added(), change.from());
+    } else if (change.isRemoval() && !change.documents().isEmpty()) {
+      sharing(change.scope()).forEach(link -> link.removed(change.scope()));
+    }
+  }
+
+  private void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     if (from.isEmpty()) {
       turns.ownWork();
@@ -297,13 +301,6 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       if (from.filter(link.peer()::equals).isEmpty()) {
         offer(link, scope, document, added);
       }
-    }
-  }
-
-  @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    if (!documents.isEmpty()) {
-      sharing(scope).forEach(link -> link.removed(scope));
     }
   }
 
@@ -367,15 +364,52 @@ public final class PeerLinks implements ReplicaEvents.Listener {
             replicators,
             offenders,
             memories,
-            fetches);
-    link.afterEnd(
-        () -> {
-          audiences.remove(link);
-          inbox.discard();
-        });
-    link.whenThrownOut(() -> account.thrownOut(ports.ticker().nanos()));
+            fetches,
+            new LinkEvents(inbox, account));
     begin(link, connection);
     return new Ear(link);
+  }
+
+  /** Forwards the events of one link. */
+  private final class LinkEvents implements PeerLink.Listener {
+    private final Inbox inbox;
+    private final PeerAccount account;
+    private boolean isHandshakeDone;
+
+    LinkEvents(Inbox inbox, PeerAccount account) {
+      this.inbox = inbox;
+      this.account = account;
+    }
+
+    @Override
+    public void stepped(PeerLink link) {
+      if (!isHandshakeDone && link.beside().isPresent()) {
+        isHandshakeDone = true;
+        requests.greeted(link.peer());
+      }
+      moved(link.peer());
+    }
+
+    @Override
+    public void scopesRequested(PeerLink link, SessionOutput output) {
+      audiences.heard(link, output);
+    }
+
+    @Override
+    public void requestReceived(PeerLink link, byte[] frame) {
+      requests.take(link.peer(), frame);
+    }
+
+    @Override
+    public void expelled() {
+      account.thrownOut(ports.ticker().nanos());
+    }
+
+    @Override
+    public void closed(PeerLink link) {
+      audiences.remove(link);
+      inbox.discard();
+    }
   }
 
   private void begin(PeerLink link, Connection connection) {
@@ -392,18 +426,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       older.close("replaced by a newer connection");
     }
     tell("connected to {}", link.peer());
-    AtomicBoolean isGreeted = new AtomicBoolean();
-    link.afterStep(
-        () -> {
-          if (!isGreeted.get() && link.beside().isPresent()) {
-            isGreeted.set(true);
-            requests.greeted(link.peer());
-          }
-          moved(link.peer());
-        });
     audiences.add(link);
     pools.connected(link.peer());
-    link.start(frame -> requests.take(link.peer(), frame));
+    link.start();
     replicators.connected(link.peer());
   }
 

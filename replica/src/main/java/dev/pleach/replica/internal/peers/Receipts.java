@@ -2,13 +2,13 @@ package dev.pleach.replica.internal.peers;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
@@ -275,9 +275,12 @@ public final class Receipts implements ReplicaEvents.Listener {
 
   /** What has left the store is agreed on without being anywhere. */
   @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    for (DocumentName name : documents) {
-      for (Need need : List.copyOf(byDocument.getOrDefault(name.documentId(), Set.of()))) {
+  public void changed(ChangeEvent change) {
+    if (!change.isRemoval()) {
+      return;
+    }
+    for (DocumentId document : change.documents()) {
+      for (Need need : List.copyOf(byDocument.getOrDefault(document, Set.of()))) {
         forget(need.wait);
         need.wait.isLost = !need.wait.isMet();
         lane.run(() -> end(need.wait, !need.wait.isLost));

@@ -12,6 +12,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
@@ -45,8 +45,7 @@ public final class Replicators {
   /** Connected peers that have greeted us, and whether they share nothing with us. */
   private final Map<PeerId, Boolean> greeted = new HashMap<>();
 
-  private Runnable afterDial = () -> {};
-  private Consumer<Problem> problems = problem -> {};
+  private final ReplicaEvents events;
   private boolean running = true;
 
   /**
@@ -54,20 +53,12 @@ public final class Replicators {
    *
    * @param linked whether a connection to a peer is open now
    */
-  public Replicators(ReplicaPorts ports, ReplicaOptions options, Predicate<PeerId> linked) {
+  public Replicators(
+      ReplicaPorts ports, ReplicaOptions options, ReplicaEvents events, Predicate<PeerId> linked) {
+    this.events = events;
     this.ports = ports;
     this.options = options;
     this.linked = linked;
-  }
-
-  /** Calls this from now on whenever a dial has ended. */
-  void afterDial(Runnable task) {
-    afterDial = task;
-  }
-
-  /** Tells this from now on of each dial that fails. */
-  void reportTo(Consumer<Problem> listener) {
-    problems = listener;
   }
 
   /** Returns true if a peer is being dialled that no dial has failed for yet. */
@@ -346,7 +337,7 @@ public final class Replicators {
       if (!stopped && running) {
         ended(found, failure);
       }
-      afterDial.run();
+      events.tell(ReplicaEvents.Listener::replicatorDialEnded);
     }
 
     private void ended(@Nullable PeerId found, @Nullable Throwable failure) {
@@ -368,7 +359,7 @@ public final class Replicators {
     }
 
     private void report(String reason, @Nullable Throwable failure) {
-      problems.accept(
+      events.report(
           new Problem(
               Problem.Kind.DIAL_FAILED,
               terms.peer(),

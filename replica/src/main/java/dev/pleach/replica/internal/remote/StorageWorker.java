@@ -3,15 +3,14 @@ package dev.pleach.replica.internal.remote;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
-import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.ScopeSecret;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.Scheduler;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
@@ -20,6 +19,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
@@ -127,7 +127,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     this.isPublic = isPublic;
     this.ports = ports;
     this.engine = engine;
-    this.lane = new LaneCalls(lane, ports.store(), engine.committer().rows());
+    this.lane = new LaneCalls(lane, ports.store(), engine.localStore().rows());
     this.thread = Workers.newWorker(ports.scheduler());
     this.fetches = new Fetches(storage.contents(), ports.scheduler());
     this.chunks = new StoredChunks(ports.store(), storage.contents(), storage.address(), this.lane);
@@ -138,7 +138,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Begins; for the engine's lane. */
   public void start() {
-    engine.committer().events().listen(this);
+    engine.events().listen(this);
     thread.run(this::syncAll);
   }
 
@@ -222,7 +222,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     ownDue.ifPresent(Scheduler.Cancellation::cancel);
     allDue.ifPresent(Scheduler.Cancellation::cancel);
     try {
-      lane.run(() -> engine.committer().events().ignore(this));
+      lane.run(() -> engine.events().ignore(this));
     } catch (ReplicaClosedException e) {
       LOG.debug("nobody tells of anything any more");
     }
@@ -233,19 +233,20 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     thread.run(() -> allWithin(JOINED_AFTER));
   }
 
-  /** Erasures that come one after the other share a sweep. */
   @Override
-  public void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {
-    thread.run(() -> allWithin(OWN_AFTER));
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.COMMITTED) {
+      committed(change.scope(), change.document(), change.from());
+    } else if (change.isRemoval()) {
+      thread.run(() -> allWithin(OWN_AFTER));
+    }
   }
 
   /** Whether what is committed comes from this storage; for the engine's lane. */
   private boolean isTaking;
 
   /** On the engine's lane. */
-  @Override
-  public void committed(
-      ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
+  private void committed(ScopeId scope, DocumentId document, Optional<PeerId> from) {
     if (isClosed) {
       return;
     }
@@ -323,7 +324,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     Problem.Kind kind =
         cause instanceof StoreException ? Problem.Kind.STORE_FAILED : Problem.Kind.STORAGE_FAILED;
     Problem problem = Problem.of(kind, message).withCause(cause);
-    ports.scheduler().run(() -> engine.committer().events().report(problem));
+    ports.scheduler().run(() -> engine.events().report(problem));
     if (isEnding) {
       LOG.warn("{}; what was written last stays on this device until it starts again", message);
     } else if (!status.trouble().equals(Optional.of(message))) {
@@ -363,7 +364,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Whether others may write is said by the member log, so that comes first; then erasures. */
   private List<ScopeMembership> memberships() {
-    List<ScopeMembership> all = new ArrayList<>(engine.committer().scopes().all().values());
+    List<ScopeMembership> all = new ArrayList<>(engine.scopes().all().values());
     Set<ScopeMembership> withList =
         all.stream().filter(this::hasErasures).collect(Collectors.toSet());
     all.sort(
@@ -437,7 +438,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Deletes the logs of erased scopes, and what is known of those of discarded ones. */
   private void forgetLost() {
-    Erased erased = engine.committer().erased();
+    Erased erased = engine.localStore().erased();
     for (Map.Entry<ScopeId, ScopeSecret> scope : erased.wholeScopes().entrySet()) {
       if (!wiped.contains(scope.getKey())) {
         new Sweep(folder(scope.getKey(), scope.getValue()), erased, fetches).wipe();
@@ -462,8 +463,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   private Set<AuthorId> authors() {
-    Set<AuthorId> all = new HashSet<>(engine.committer().author().former());
-    all.add(engine.committer().author().id());
+    Set<AuthorId> all = new HashSet<>(engine.author().former());
+    all.add(engine.author().id());
     return all;
   }
 
@@ -479,7 +480,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   private Place place(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    Erased erased = engine.committer().erased();
+    Erased erased = engine.localStore().erased();
     ScopeFolder folder = folder(scope, membership.secret());
     ScopeLog log =
         new ScopeLog(
@@ -490,7 +491,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             blocks -> count(0, blocks));
     StorageIntake intake =
         new StorageIntake(
-            scope, engine.intake(), engine.committer().rows(), erased, on -> isTaking = on);
+            scope, engine.intake(), engine.localStore().rows(), erased, on -> isTaking = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new Place(
         log,

@@ -9,15 +9,17 @@ import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.store.BlockReader;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
@@ -29,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -44,24 +45,33 @@ public final class StoredReplica implements ReplicaView {
   private final KeptVouchers vouchers;
   private final Damage damage;
   private final Erased erased;
-  private final BlockReader blocks;
+
   private final SketchCache sketches = new SketchCache();
   private final KeptTallies tallies = new KeptTallies();
   private final SortedMap<ScopeId, JoinedScope> joined = new TreeMap<>();
   private final List<JoinedScope> sketchDue = new ArrayList<>();
-  private BiPredicate<ScopeId, PublicKey> offered = (scope, peer) -> true;
-  private final ReplicaEvents events = new ReplicaEvents();
+  private final Scopes memberships;
+  private final ReplicaEvents events;
   private final Set<ScopeId> memberLogs = new HashSet<>();
-  private BooleanSupplier isUnsure = () -> false;
+  private final BooleanSupplier isInDoubt;
 
-  public StoredReplica(Store store) {
-    this.store = store;
-    this.rows = new DocumentRows(store.indexes());
+  /**
+   * Creates the view of a replica that has joined no scope yet.
+   *
+   * @param memberships decides which peers may know of which scopes
+   * @param isInDoubt true while the store may contain a commit that the scope summaries lack
+   */
+  public StoredReplica(
+      LocalStore local, Scopes memberships, ReplicaEvents events, BooleanSupplier isInDoubt) {
+    this.store = local.store();
+    this.rows = local.rows();
     this.moved = new MovedDocuments(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
-    this.damage = new Damage(store, rows, events);
-    this.erased = new Erased(store);
-    this.blocks = new BlockReader(store, rows, vouchers, damage);
+    this.vouchers = local.vouchers();
+    this.damage = local.damage();
+    this.erased = local.erased();
+    this.memberships = memberships;
+    this.events = events;
+    this.isInDoubt = isInDoubt;
     events.listen(new HideDamaged());
   }
 
@@ -73,14 +83,13 @@ public final class StoredReplica implements ReplicaView {
     }
 
     @Override
-    public void mended(ScopeId id, DocumentId document) {
-      Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.show(document));
+    public void changed(ChangeEvent change) {
+      JoinedScope scope =
+          change.cause() == ChangeCause.REPAIRED ? joined.get(change.scope()) : null;
+      if (scope != null) {
+        scope.show(change.document());
+      }
     }
-  }
-
-  /** Says which peers may know of which scopes; without this all may. */
-  public void offerBy(BiPredicate<ScopeId, PublicKey> known) {
-    offered = known;
   }
 
   /** Returns what tells of everything that happens. */
@@ -98,7 +107,7 @@ public final class StoredReplica implements ReplicaView {
   }
 
   boolean isOffered(ScopeId scope, PublicKey peer) {
-    return offered.test(scope, peer);
+    return memberships.access(scope).isOffered(peer);
   }
 
   /** Takes up what the store remembers of peers. */
@@ -125,25 +134,12 @@ public final class StoredReplica implements ReplicaView {
     return rows;
   }
 
-  public KeptVouchers vouchers() {
-    return vouchers;
-  }
-
   public Damage damage() {
     return damage;
   }
 
   public Erased erased() {
     return erased;
-  }
-
-  public BlockReader blocks() {
-    return blocks;
-  }
-
-  /** Says when the store may hold more than peers are compared with; without this never. */
-  public void unsureWhile(BooleanSupplier condition) {
-    isUnsure = condition;
   }
 
   /** Returns the peers that had all that was here of a scope at a time of the store, or later. */
@@ -162,7 +158,7 @@ public final class StoredReplica implements ReplicaView {
    * @param isSent false if that is so because nothing of it is sent to the peer
    */
   public void agreed(PeerId peer, ScopeId scope, boolean isSent) {
-    if (isSent && !isUnsure.getAsBoolean()) {
+    if (isSent && !isInDoubt.getAsBoolean()) {
       agreements.agreed(peer.key(), scope, now());
       events.tell(any -> any.held(peer, scope));
     }

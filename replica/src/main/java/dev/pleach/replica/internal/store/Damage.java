@@ -11,6 +11,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DamagedDocument;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -367,6 +368,6 @@ public final class Damage {
     forget(document);
     LOG.warn(
         "document {} is whole again: its damaged blocks have come from a peer", document.hex());
-    events.tell(any -> any.mended(mark.scope(), document));
+    events.publish(ChangeEvent.of(ChangeCause.REPAIRED, mark.scope(), List.of(document)));
   }
 }

@@ -1,13 +1,12 @@
 package dev.pleach.replica.internal.store;
 
+import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Problem;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -18,32 +17,14 @@ import java.util.function.Consumer;
 public final class ReplicaEvents {
   /** Told of what happens; each method that is not wanted does nothing. */
   public interface Listener {
-    /**
-     * Blocks of a document have become durable.
-     *
-     * @param from who sent them; empty if this replica's author made them
-     */
-    default void committed(
-        ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {}
+    /** Called after documents have changed durably, for any cause. */
+    default void changed(ChangeEvent change) {}
 
     /** A document is about to leave the store, and can still be read. */
     default void removing(DocumentName document) {}
 
-    /**
-     * Documents have left the store, durably, or names of the scope were marked that had none.
-     *
-     * @param isErased false if the scope is being discarded: whole, and one page after the other
-     */
-    default void removed(ScopeId scope, List<DocumentName> documents, boolean isErased) {}
-
     /** A document cannot be read whole, and is left out. */
     default void damaged(ScopeId scope, DocumentId document) {}
-
-    /** A document is whole, and is taken in again. */
-    default void mended(ScopeId scope, DocumentId document) {}
-
-    /** A document that waited for the rest of a transaction shows all that it has. */
-    default void released(ScopeId scope, DocumentId document) {}
 
     /** Chunks have come that any document may name. */
     default void chunksRestored() {}
@@ -60,6 +41,12 @@ public final class ReplicaEvents {
     /** A peer has all that was here of a document when it had so many blocks, durably. */
     default void held(PeerId peer, DocumentId document, long blocks) {}
 
+    /** Called when a dial of a replicator has succeeded or failed. */
+    default void replicatorDialEnded() {}
+
+    /** Called when the member log of a database has been loaded into memory. */
+    default void memberLogLoaded(DatabaseId database) {}
+
     /** Something went wrong that the application is to be told of. */
     default void problem(Problem problem) {}
   }
@@ -72,6 +59,12 @@ public final class ReplicaEvents {
 
   public void ignore(Listener listener) {
     listeners.remove(listener);
+  }
+
+  public void publish(ChangeEvent change) {
+    for (Listener listener : listeners) {
+      listener.changed(change);
+    }
   }
 
   public void report(Problem problem) {

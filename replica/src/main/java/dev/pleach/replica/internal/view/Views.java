@@ -11,12 +11,18 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
-import dev.pleach.replica.internal.commit.Committer;
+import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.commit.IndexMaintainer;
+import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreTime;
@@ -45,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * batch of rows and position; from then on its rows are written with the documents they follow
  * from. For the engine's lane alone.
  */
-public final class Views implements Committer.Follower, ReplicaEvents.Listener {
+public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
 
   /** Documents that are read in one step. */
@@ -63,9 +69,12 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   private final Store store;
   private final Scheduler lane;
   private final JobRunner jobs;
-  private final Committer committer;
+  private final Scopes scopes;
+  private final HistoryReader histories;
+  private final HotDocuments cache;
+
   private final MovedDocuments moved;
-  private final Function<DocumentId, Optional<DocumentSnapshot>> documents;
+  private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> dropping = new HashMap<>();
 
@@ -77,19 +86,24 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   /**
    * Views of a store.
    *
-   * @param documents what a document shows, by the cheapest way there is
+   * @param reader what a document shows, by the cheapest way there is
    */
   public Views(
       Store store,
       Scheduler lane,
       JobRunner jobs,
-      Committer committer,
-      Function<DocumentId, Optional<DocumentSnapshot>> documents) {
+      Scopes scopes,
+      HistoryReader histories,
+      HotDocuments cache,
+      Function<DocumentId, Optional<DocumentSnapshot>> reader) {
     this.store = store;
     this.lane = lane;
     this.jobs = jobs;
-    this.committer = committer;
-    this.documents = documents;
+    this.scopes = scopes;
+    this.histories = histories;
+    this.cache = cache;
+
+    this.reader = reader;
     this.moved = new MovedDocuments(store.indexes());
   }
 
@@ -98,7 +112,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   /** Opens a view; completes once it has caught up. */
   public CompletableFuture<OpenView> open(
       ScopeId scope, String view, int version, ViewFunction function) {
-    committer.scopes().require(scope);
+    scopes.require(scope);
     String name = ViewRecord.name(scope, view);
     if (views.containsKey(name)) {
       throw new IllegalStateException("view '" + view + "' is open already");
@@ -329,7 +343,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     if (rows.isEmpty() || open.taken.size() >= DOCUMENTS_PER_WRITE) {
       flush(open);
     }
-    committer.trim();
+    cache.trim();
     return Optional.of(
         rows.isEmpty()
             ? () -> catchUp(open)
@@ -360,7 +374,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
     if (!hasMore) {
       open.caughtUp().complete(open);
     }
-    committer.trim();
+    cache.trim();
     return hasMore ? Optional.of(() -> catchUp(open)) : Optional.empty();
   }
 
@@ -387,7 +401,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   private Optional<DocumentSnapshot> read(OpenView open, DocumentId document) {
     try {
-      return documents.apply(document);
+      return reader.apply(document);
     } catch (CorruptDataException e) {
       LOG.error("{} leaves out document {}: {}", open.name, document, e.getMessage());
       return Optional.empty();
@@ -407,7 +421,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   private List<IndexRow> derive(
       OpenView open, DocumentId document, boolean isNew, DocumentSnapshot state) {
-    return open.derive(document, isNew, state, () -> committer.history(document, List.of()));
+    return open.derive(document, isNew, state, () -> histories.read(document));
   }
 
   private void flush(OpenView open) {
@@ -424,7 +438,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   // ---- what moves
 
   @Override
-  public boolean follows(ScopeId scope) {
+  public boolean isIndexed(ScopeId scope) {
     return of(scope).stream().anyMatch(OpenView::isCurrent);
   }
 
@@ -435,15 +449,14 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
   }
 
   @Override
-  public Batch follow(List<Committer.Upcoming> documents) {
+  public Batch update(List<PendingDocument> documents) {
     Position position = MovedDocuments.after(StoreTime.read(store.indexes()).next().now());
     List<IndexRow> rows = new ArrayList<>();
     List<StateRecord> records = new ArrayList<>();
-    Map<ScopeId, List<Committer.Upcoming>> byScope =
+    Map<ScopeId, List<PendingDocument>> byScope =
         documents.stream()
             .collect(
-                Collectors.groupingBy(
-                    Committer.Upcoming::scope, TreeMap::new, Collectors.toList()));
+                Collectors.groupingBy(PendingDocument::scope, TreeMap::new, Collectors.toList()));
     byScope.forEach(
         (scope, own) ->
             follow(scope, own)
@@ -459,18 +472,18 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
    * Returns the rows of each view that is not damaged, which must not keep a write from its place.
    * All views are given a document before the next, since they may share what they make of it.
    */
-  private Map<OpenView, List<IndexRow>> follow(ScopeId scope, List<Committer.Upcoming> own) {
+  private Map<OpenView, List<IndexRow>> follow(ScopeId scope, List<PendingDocument> own) {
     Map<OpenView, List<IndexRow>> rows = new LinkedHashMap<>();
     of(scope).stream()
         .filter(OpenView::isCurrent)
         .forEach(open -> rows.put(open, new ArrayList<>()));
-    for (Committer.Upcoming one : own) {
+    for (PendingDocument one : own) {
       rows.entrySet().removeIf(view -> !follow(view.getKey(), one, view.getValue()));
     }
     return rows;
   }
 
-  private boolean follow(OpenView open, Committer.Upcoming one, List<IndexRow> rows) {
+  private boolean follow(OpenView open, PendingDocument one, List<IndexRow> rows) {
     try {
       rows.addAll(open.derive(one.document(), one.isNew(), one.state(), one.history()));
       return true;
@@ -482,7 +495,7 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
 
   /** Views that are not open have rows of them too. */
   @Override
-  public List<IndexRow> forget(Collection<DocumentName> gone) {
+  public List<IndexRow> delete(Collection<DocumentName> gone) {
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
     gone.forEach(
         name ->
@@ -530,17 +543,20 @@ public final class Views implements Committer.Follower, ReplicaEvents.Listener {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** A document that is whole again has moved by itself. */
+  /** Updates the views after a change whose batch did not contain the rows of views. */
   @Override
-  public void mended(ScopeId scope, DocumentId document) {
-    for (OpenView open : of(scope)) {
+  public void changed(ChangeEvent change) {
+    if (change.cause() != ChangeCause.REPAIRED && change.cause() != ChangeCause.REEVALUATED) {
+      return;
+    }
+    for (OpenView open : of(change.scope())) {
       if (open.isCurrent()) {
         try {
           while (step(open)) {}
         } catch (CorruptDataException e) {
           renew(open);
         } catch (StoreException e) {
-          LOG.error("{} will have document {} after a restart", open.name, document, e);
+          LOG.error("{} will have document {} after a restart", open.name, change.document(), e);
         }
       }
     }

@@ -36,8 +36,8 @@ class ChunkFetchesProperties {
     private final ChunkExchange answering;
 
     Link(ChunkFetches fetches, ChunkTable there, int frameBytes) {
-      asking = fetches.exchange(frameBytes);
-      answering = new ChunkFetches(lane, there).exchange(frameBytes);
+      asking = fetches.exchange(frameBytes, () -> {}, frame -> {});
+      answering = new ChunkFetches(lane, there).exchange(frameBytes, () -> {}, frame -> {});
     }
 
     /** Moves one frame each way, if it is not lost. */

@@ -21,7 +21,7 @@ class ChunksInACrowdTest {
   private final ChunkFetches fetches = new ChunkFetches(lane, new ChunkTable(InMemStore.create()));
   private final List<ChunkExchange> peers =
       IntStream.range(0, 2 * ChunkFetches.FEW_MAX)
-          .mapToObj(i -> fetches.exchange(FRAME_BYTES))
+          .mapToObj(i -> fetches.exchange(FRAME_BYTES, () -> {}, frame -> {}))
           .toList();
   private final ChunkExchange holder = peers.get(peers.size() - 1);
   private final Map<Digest, byte[]> chunks = new HashMap<>();

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.LittleMemory;
-import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HotDocumentsTest {
@@ -22,7 +25,10 @@ class HotDocumentsTest {
           bytes -> {},
           () -> now += slowness,
           LittleMemory.options(),
-          new StoredReplica(InMemStore.create()).blocks());
+          new LocalStore(InMemStore.create(), new ReplicaEvents()).blocks(),
+          scope -> Access.OPEN,
+          () -> 0,
+          Set.of());
 
   private HotDocument use(String name) {
     HotDocument used = documents.open(Histories.name(name));

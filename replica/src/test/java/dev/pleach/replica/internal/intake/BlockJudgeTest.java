@@ -15,19 +15,15 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.Conviction;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.Forks;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,25 +38,21 @@ class BlockJudgeTest {
   private final Scopes scopes = new Scopes();
   private final ReplicaOptions options = ReplicaOptions.defaults();
   private final AwaitingParents awaitingParents = new AwaitingParents(options);
-  private final StoredReplica stored = new StoredReplica(store);
-  private final Committer committer =
-      new Committer(
-          store,
-          scopes,
-          new HotDocuments(
-              () -> Histories.author(0),
-              bytes -> {},
-              Ticker.system(),
-              ReplicaOptions.defaults(),
-              stored.blocks()),
-          new Subscriptions(),
-          stored,
-          new OwnAuthor(InMemKeyStore.of(Histories.key(900), Histories.key(0)), store));
+  private final StandaloneCommitter parts =
+      StandaloneCommitter.of(
+          store, InMemKeyStore.of(Histories.key(900), Histories.key(0)), scopes, options);
+  private final LocalStore local = parts.local();
   private final AwaitingSignature awaitingSignature =
-      new AwaitingSignature(options, stored.blocks()::contains);
+      new AwaitingSignature(options, local.blocks()::contains);
   private final DeliveryIntake intake =
       new DeliveryIntake(
-          committer, awaitingParents, awaitingSignature, new KnownInvalid(options.rejectedMax()));
+          local,
+          scopes,
+          parts.replica().events(),
+          parts.committer(),
+          awaitingParents,
+          awaitingSignature,
+          new KnownInvalid(options.rejectedMax()));
   private final Histories history = new Histories(Histories.NAME);
 
   BlockJudgeTest() {
@@ -112,9 +104,9 @@ class BlockJudgeTest {
     assertThat(result.added()).isEqualTo(3);
     assertThat(result.rejections()).isEmpty();
     assertThat(heads()).isEqualTo(Frontier.of(List.of(second.block().cid(), other.block().cid())));
-    assertThat(committer.rows().tips(Histories.NAME.documentId()))
+    assertThat(local.rows().tips(Histories.NAME.documentId()))
         .containsExactlyInAnyOrder(second.block().tip(), other.block().tip());
-    assertThat(committer.rows().entry(Histories.NAME.documentId()).orElseThrow().blockCount())
+    assertThat(local.rows().entry(Histories.NAME.documentId()).orElseThrow().blockCount())
         .isEqualTo(3);
   }
 
@@ -339,14 +331,14 @@ class BlockJudgeTest {
     SignedBlock merge = history.next(2, one);
     SignedBlock other = new Histories(Histories.NAME).next(1, merge);
     assertThat(deliver(HONEST, List.of(one, merge)).added()).isEqualTo(2);
-    assertThat(committer.forks().all()).isEmpty();
+    assertThat(parts.forks().all()).isEmpty();
     assertThat(deliver(HONEST, List.of(other)).added()).isEqualTo(1);
     assertThat(heads()).isEqualTo(Frontier.of(List.of(other.block().cid())));
-    assertThat(committer.rows().at(Histories.NAME.documentId(), Histories.author(1), 1))
+    assertThat(local.rows().at(Histories.NAME.documentId(), Histories.author(1), 1))
         .containsExactlyInAnyOrder(one.block().cid(), other.block().cid());
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
     Conviction noted = new Conviction(Histories.NAME.documentId(), Histories.author(1));
-    assertThat(committer.forks().all()).containsExactly(noted);
-    assertThat(new Forks(committer.rows()).all()).as("after a restart").containsExactly(noted);
+    assertThat(parts.forks().all()).containsExactly(noted);
+    assertThat(new Forks(local.rows()).all()).as("after a restart").containsExactly(noted);
   }
 }

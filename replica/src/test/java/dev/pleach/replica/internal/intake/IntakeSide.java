@@ -13,19 +13,17 @@ import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.Forks;
+import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.DocumentRows;
+import dev.pleach.replica.internal.store.LocalStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +38,8 @@ public final class IntakeSide {
   public final Store store;
   final ReplicaOptions options;
   final StoredReplica stored;
-  public final Committer committer;
+  public final LocalStore local;
+  public final Forks forks;
   final AwaitingParents awaitingParents;
   final DeliveryIntake intake;
 
@@ -54,23 +53,22 @@ public final class IntakeSide {
     scopes.add(ScopeMembership.open(Histories.SECRET));
     this.store = store;
     this.options = options;
-    this.stored = new StoredReplica(store);
+    StandaloneCommitter parts =
+        StandaloneCommitter.of(
+            store, InMemKeyStore.of(Histories.key(900), Histories.key(0)), scopes, options);
+    this.stored = parts.replica();
+    this.local = parts.local();
+    this.forks = parts.forks();
     stored.resume();
-    OwnAuthor self = new OwnAuthor(InMemKeyStore.of(Histories.key(900), Histories.key(0)), store);
-    this.committer =
-        new Committer(
-            store,
-            scopes,
-            new HotDocuments(self::id, bytes -> {}, Ticker.system(), options, stored.blocks()),
-            new Subscriptions(),
-            stored,
-            self);
     this.awaitingParents = new AwaitingParents(options);
     this.intake =
         new DeliveryIntake(
-            committer,
+            local,
+            scopes,
+            parts.replica().events(),
+            parts.committer(),
             awaitingParents,
-            new AwaitingSignature(options, stored.blocks()::contains),
+            new AwaitingSignature(options, local.blocks()::contains),
             new KnownInvalid(options.rejectedMax()));
     intake.resume(PEER);
   }
@@ -100,15 +98,15 @@ public final class IntakeSide {
   }
 
   public boolean isForked(int author) {
-    return committer.rows().isForked(DOC, Histories.author(author));
+    return local.rows().isForked(DOC, Histories.author(author));
   }
 
   /** All that a peer is sent who has nothing. */
   List<SignedBlock> sent() {
     List<SignedBlock> sent = new ArrayList<>();
-    DocumentRows.Entry entry = committer.rows().entry(DOC).orElseThrow();
+    DocumentRows.Entry entry = local.rows().entry(DOC).orElseThrow();
     DocumentBlocks.forEach(
-        new StoredDocument(store, committer.rows(), committer.vouchers(), DOC, entry), sent::add);
+        new StoredDocument(store, local.rows(), local.vouchers(), DOC, entry), sent::add);
     return sent;
   }
 

@@ -86,7 +86,7 @@ class OrderOfArrivalTest {
         assertThat(side.findings()).as("seed %d", seed).isEmpty();
       }
       assertThat(one.heads()).as("seed %d", seed).isEqualTo(other.heads());
-      assertThat(one.committer.forks().all()).isEqualTo(other.committer.forks().all());
+      assertThat(one.forks.all()).isEqualTo(other.forks.all());
     }
   }
 }

@@ -345,16 +345,16 @@ class DamageTest {
     side.deliver(below, block);
     store.damage(below.block().cid());
     store.damage(block.block().cid());
-    side.committer.damage().start(Runnable::run);
-    side.committer.damage().suspect(IntakeSide.DOC, new CorruptDataException("as planted"));
-    assertThat(side.committer.damage().isDamaged(IntakeSide.DOC)).isTrue();
+    side.local.damage().start(Runnable::run);
+    side.local.damage().suspect(IntakeSide.DOC, new CorruptDataException("as planted"));
+    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isTrue();
 
     side.deliver(
         new SignedBlock(below.block(), Optional.empty()),
         new SignedBlock(block.block(), Optional.empty()));
-    assertThat(side.committer.damage().isDamaged(IntakeSide.DOC)).isTrue();
+    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isTrue();
     side.deliver(block);
-    assertThat(side.committer.damage().isDamaged(IntakeSide.DOC)).isFalse();
+    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isFalse();
     assertThat(side.findings()).isEmpty();
   }
 

@@ -19,16 +19,11 @@ import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Policy;
 import dev.pleach.port.Store;
-import dev.pleach.port.Ticker;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreLoader;
-import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.verification.fuzz.ByteSource;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -98,22 +93,17 @@ public final class FuzzedPeer {
     ScopeMembership membership = ScopeMembership.open(SECRET);
     scopes.add(membership);
     Store store = aStore();
-    StoredReplica stored = new StoredReplica(store);
-    stored.join(membership);
-    OwnAuthor self = new OwnAuthor(InMemKeyStore.of(SELF, SELF), store);
-    Committer committer =
-        new Committer(
-            store,
-            scopes,
-            new HotDocuments(self::id, bytes -> {}, Ticker.system(), options, stored.blocks()),
-            new Subscriptions(),
-            stored,
-            self);
+    StandaloneCommitter parts =
+        StandaloneCommitter.of(store, InMemKeyStore.of(SELF, SELF), scopes, options);
+    parts.replica().join(membership);
     intake =
         new DeliveryIntake(
-            committer,
+            parts.local(),
+            scopes,
+            parts.replica().events(),
+            parts.committer(),
             new AwaitingParents(options),
-            new AwaitingSignature(options, stored.blocks()::contains),
+            new AwaitingSignature(options, parts.local().blocks()::contains),
             new KnownInvalid(options.rejectedMax()));
     session =
         new PeerSession(
@@ -121,7 +111,7 @@ public final class FuzzedPeer {
             SELF.publicKey(),
             STRANGER.publicKey(),
             in.flag(),
-            stored,
+            parts.replica(),
             () -> 0x0123_4567_89ab_cdefL ^ now);
   }
 

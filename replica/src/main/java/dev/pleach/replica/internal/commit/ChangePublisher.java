@@ -1,0 +1,223 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Updates the document cache after a durable change, and notifies subscribers with the states
+ * before and after the change. Subscribers are notified before the engine's own listeners. Only
+ * tasks of the engine may call.
+ */
+public final class ChangePublisher implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final HotDocuments documents;
+  private final Pins pins;
+  private final Holds gate;
+  private final Subscriptions subscriptions;
+  private final ReplicaEvents events;
+
+  public ChangePublisher(
+      LocalStore local,
+      Scopes scopes,
+      HotDocuments documents,
+      Pins pins,
+      Holds gate,
+      Subscriptions subscriptions,
+      ReplicaEvents events) {
+    this.local = local;
+    this.scopes = scopes;
+    this.documents = documents;
+    this.pins = pins;
+    this.gate = gate;
+    this.subscriptions = subscriptions;
+    this.events = events;
+  }
+
+  /** Notifies the components of the engine. */
+  void notifyListeners(ChangeEvent change) {
+    events.publish(change);
+  }
+
+  // ---- new blocks
+
+  /** Records the state of a watched document before the store changes. */
+  void beforeNewBlocks(DocumentId id, WriteUnit.Draft draft) {
+    DocumentName name = draft.name();
+    if (isWatchedAndReadable(name.scope(), id)) {
+      draft.shown(draft.isNew() ? documents.blank(name) : documents.open(name).told());
+      documents.trimBytes();
+    }
+  }
+
+  void afterNewBlocks(DocumentId id, WriteUnit.Draft draft, boolean isLocal) {
+    DocumentName name = draft.name();
+    Optional<DocumentSnapshot> before = draft.shown();
+    if (before.isEmpty() && pins.contains(id) && !local.damage().isDamaged(id)) {
+      documents.open(name).settle(draft.blocks());
+    } else {
+      documents.ifHot(id).ifPresent(document -> document.settle(draft.blocks()));
+    }
+    if (before.isPresent()) {
+      DocumentSnapshot after = draft.state().orElseGet(() -> documents.open(name).told());
+      subscriptions.tell(
+          new DocumentChange(
+              name.scope(),
+              id,
+              isLocal,
+              before.get(),
+              after,
+              draft.heads(),
+              decrypt(name, draft.blocks()),
+              ChangeCause.COMMITTED));
+    }
+  }
+
+  // ---- releases
+
+  /** Publishes the blocks after {@code formerHeads}, which had waited for their transaction. */
+  void afterRelease(DocumentName name, Frontier formerHeads) {
+    DocumentId id = name.documentId();
+    if (subscriptions.isWatched(name.scope(), id)) {
+      try {
+        List<Block> added = gate.blocksAfter(id, formerHeads);
+        HotDocument document = documents.open(name);
+        document.settle(added);
+        notifySubscribers(
+            ChangeCause.RELEASED,
+            name,
+            false,
+            gate.mergeUpTo(name, formerHeads).snapshot(),
+            document.snapshot(),
+            added);
+        documents.trimBytes();
+      } catch (CorruptDataException e) {
+        logUnreadable(id, e);
+      }
+    }
+    notifyListeners(ChangeEvent.of(ChangeCause.RELEASED, name.scope(), List.of(id)));
+  }
+
+  // ---- removals
+
+  /** Notifies listeners that a document is about to leave the store. */
+  void beforeRemoval(DocumentName name) {
+    events.tell(any -> any.removing(name));
+  }
+
+  /** Returns the state of a document that is watched and readable, without caching the document. */
+  Optional<DocumentSnapshot> stateIfWatched(DocumentName name) {
+    try {
+      return subscriptions.isWatched(name.scope(), name.documentId())
+          ? Optional.of(documents.glance(name))
+          : Optional.empty();
+    } catch (CorruptDataException e) {
+      LOG.debug(
+          "subscribers get no change of the corrupt document {}: {}",
+          name.documentId(),
+          e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  void afterErasure(DocumentName name, DocumentSnapshot before, boolean isLocal) {
+    notifySubscribers(
+        ChangeCause.ERASED, name, isLocal, before, documents.empty(name).snapshot(), List.of());
+  }
+
+  /** Publishes a document that takes the place of an erased one with the state {@code before}. */
+  void afterReplacement(DocumentName name, Optional<DocumentSnapshot> before, boolean isLocal) {
+    stateIfWatched(name)
+        .ifPresent(
+            after ->
+                notifySubscribers(
+                    ChangeCause.REPLACED,
+                    name,
+                    isLocal,
+                    before.orElseGet(() -> documents.empty(name).snapshot()),
+                    after,
+                    local.blocks().history(name.documentId())));
+  }
+
+  // ---- reevaluations and repairs
+
+  /** Evicts a document. A watched or pinned document is merged again from the store. */
+  void reload(DocumentId document) {
+    Optional<DocumentSnapshot> before = documents.cachedState(document);
+    documents.evict(document);
+    republish(ChangeCause.REEVALUATED, document, before);
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.cause() == ChangeCause.REPAIRED) {
+      republish(ChangeCause.REPAIRED, change.document(), documents.cachedState(change.document()));
+    }
+  }
+
+  private void republish(ChangeCause cause, DocumentId id, Optional<DocumentSnapshot> cached) {
+    Optional<DocumentName> name =
+        local
+            .name(id)
+            .filter(found -> isWatchedAndReadable(found.scope(), id) || pins.contains(id));
+    if (name.isEmpty()) {
+      return;
+    }
+    try {
+      DocumentSnapshot before = cached.orElseGet(() -> documents.empty(name.get()).snapshot());
+      DocumentSnapshot latest = documents.open(name.get()).snapshot();
+      DocumentSnapshot after = gate.shown(id).map(HotDocument::snapshot).orElse(latest);
+      notifySubscribers(cause, name.get(), false, before, after, List.of());
+    } catch (StoreException e) {
+      logUnreadable(id, e);
+    }
+  }
+
+  /** A corrupt document that is not cached is published after its repair. */
+  private boolean isWatchedAndReadable(ScopeId scope, DocumentId id) {
+    return subscriptions.isWatched(scope, id)
+        && (!local.damage().isDamaged(id) || documents.ifHot(id).isPresent());
+  }
+
+  private void notifySubscribers(
+      ChangeCause cause,
+      DocumentName name,
+      boolean isLocal,
+      DocumentSnapshot before,
+      DocumentSnapshot after,
+      List<Block> added) {
+    DocumentId id = name.documentId();
+    Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : local.heads(id);
+    subscriptions.tell(
+        new DocumentChange(
+            name.scope(), id, isLocal, before, after, heads, decrypt(name, added), cause));
+  }
+
+  private List<Block> decrypt(DocumentName name, List<Block> blocks) {
+    Access access = scopes.access(name.scope());
+    return access == Access.OPEN ? blocks : blocks.stream().map(access::opened).toList();
+  }
+
+  private static void logUnreadable(DocumentId document, StoreException cause) {
+    LOG.error("document {} cannot be read for its subscribers: {}", document, cause.getMessage());
+  }
+}

@@ -1,0 +1,137 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.port.Batch;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.IndexRow;
+import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds the updates of views and of cached snapshots to a batch, so that derived data never
+ * disagrees with the documents. Only tasks of the engine may call.
+ */
+public final class DerivedRows {
+  private static final Logger LOG = LoggerFactory.getLogger(DerivedRows.class);
+
+  /** The number of documents whose states are in memory at once while their rows are computed. */
+  private static final int DOCUMENTS_AT_A_TIME = 256;
+
+  private final HotDocuments documents;
+  private final HistoryReader histories;
+  private final IndexMaintainer indexes;
+  private final Function<DocumentId, List<IndexRow>> snapshotDeletions;
+
+  /**
+   * Creates an instance.
+   *
+   * @param snapshotDeletions returns the deletions of a document's cached snapshot
+   */
+  public DerivedRows(
+      HotDocuments documents,
+      HistoryReader histories,
+      IndexMaintainer indexes,
+      Function<DocumentId, List<IndexRow>> snapshotDeletions) {
+    this.documents = documents;
+    this.histories = histories;
+    this.indexes = indexes;
+    this.snapshotDeletions = snapshotDeletions;
+  }
+
+  /** Returns the updates for the new blocks of the documents that {@code isVisible} accepts. */
+  List<Batch> forNewBlocks(
+      List<WriteUnit> units, Predicate<DocumentId> isVisible, boolean isRemote) {
+    List<Batch> batches = new ArrayList<>();
+    List<PendingDocument> pending = new ArrayList<>();
+    Map<ScopeId, Boolean> indexed = new HashMap<>();
+    for (WriteUnit unit : units) {
+      unit.drafts()
+          .forEach(
+              (id, draft) -> {
+                if (indexed.computeIfAbsent(draft.name().scope(), indexes::isIndexed)
+                    && isVisible.test(id)) {
+                  pending(draft, isRemote).ifPresent(pending::add);
+                }
+                if (pending.size() == DOCUMENTS_AT_A_TIME) {
+                  batches.add(indexes.update(pending));
+                  pending.clear();
+                }
+                documents.trimBytes();
+              });
+    }
+    if (!pending.isEmpty()) {
+      batches.add(indexes.update(pending));
+    }
+    return batches;
+  }
+
+  /**
+   * Returns the updates for documents that leave the store, and for stored ones that become
+   * visible.
+   */
+  Batch forVisibilityChange(Collection<DocumentName> removed, Collection<DocumentName> visible) {
+    List<IndexRow> deletions = new ArrayList<>();
+    removed.forEach(name -> deletions.addAll(snapshotDeletions(name.documentId())));
+    deletions.addAll(indexes.delete(removed));
+    List<PendingDocument> pending = new ArrayList<>();
+    visible.stream()
+        .filter(name -> indexes.isIndexed(name.scope()))
+        .forEach(name -> pending(name, List.of()).ifPresent(pending::add));
+    Batch batch = new Batch(List.of(), List.of(), deletions, List.of());
+    return pending.isEmpty() ? batch : Batch.of(List.of(batch, indexes.update(pending)));
+  }
+
+  List<IndexRow> snapshotDeletions(DocumentId document) {
+    return snapshotDeletions.apply(document);
+  }
+
+  private Optional<PendingDocument> pending(WriteUnit.Draft draft, boolean isRemote) {
+    DocumentName name = draft.name();
+    if (!draft.isNew()) {
+      return pending(name, draft.blocks());
+    }
+    DocumentSnapshot state = draft.state().orElseGet(() -> mergeNew(draft, isRemote));
+    DocumentId id = name.documentId();
+    return Optional.of(
+        new PendingDocument(
+            name.scope(), id, true, state, () -> histories.read(id, draft.blocks())));
+  }
+
+  /** Returns empty for an unreadable document. The document is indexed again after its repair. */
+  private Optional<PendingDocument> pending(DocumentName name, List<Block> blocks) {
+    DocumentId id = name.documentId();
+    try {
+      HotDocument document = documents.open(name);
+      document.merge(blocks);
+      return Optional.of(
+          new PendingDocument(
+              name.scope(), id, false, document.snapshot(), () -> histories.read(id, blocks)));
+    } catch (CorruptDataException e) {
+      LOG.error("document {} is left out of views: {}", id, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private DocumentSnapshot mergeNew(WriteUnit.Draft draft, boolean isRemote) {
+    HotDocument document = documents.openNew(draft.name());
+    document.merge(draft.blocks());
+    if (isRemote) {
+      documents.pass(document).ifPresent(draft::state);
+    }
+    return draft.state().orElseGet(document::snapshot);
+  }
+}

@@ -1,0 +1,82 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.replica.ChangeCause;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.MovedDocuments;
+import dev.pleach.replica.internal.store.StoreTime;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Merges documents again after the set of their authorized or decryptable blocks has changed. Only
+ * tasks of the engine may call.
+ */
+public final class Reevaluator {
+  private final LocalStore local;
+  private final HotDocuments documents;
+  private final CommitPipeline pipeline;
+  private final DerivedRows derived;
+  private final ChangePublisher publisher;
+
+  public Reevaluator(
+      LocalStore local,
+      HotDocuments documents,
+      CommitPipeline pipeline,
+      DerivedRows derived,
+      ChangePublisher publisher) {
+    this.local = local;
+    this.documents = documents;
+    this.pipeline = pipeline;
+    this.derived = derived;
+    this.publisher = publisher;
+  }
+
+  /** Enters the documents in the change log, deletes their cached snapshots, and publishes them. */
+  public void reevaluate(List<DocumentId> changed) {
+    pipeline.commit(new Reevaluation(changed));
+    documents.trim();
+  }
+
+  private final class Reevaluation implements PendingCommit {
+    private final List<DocumentId> changed;
+    private long commitNumber;
+
+    Reevaluation(List<DocumentId> changed) {
+      this.changed = changed;
+    }
+
+    @Override
+    public Batch toBatch() {
+      commitNumber = StoreTime.read(local.store().indexes()).next().now();
+      List<IndexRow> rows =
+          new ArrayList<>(new MovedDocuments(local.store().indexes()).again(changed));
+      changed.forEach(document -> rows.addAll(derived.snapshotDeletions(document)));
+      return new Batch(List.of(), List.of(), rows, List.of());
+    }
+
+    /** The first event makes a view read all changed documents, so all are reloaded first. */
+    @Override
+    public void publish() {
+      changed.forEach(publisher::reload);
+      for (DocumentId document : changed) {
+        local
+            .name(document)
+            .ifPresent(
+                name ->
+                    publisher.notifyListeners(
+                        ChangeEvent.of(ChangeCause.REEVALUATED, name.scope(), List.of(document))));
+      }
+    }
+
+    @Override
+    public void recover() {
+      if (StoreTime.read(local.store().indexes()).now() >= commitNumber) {
+        publish();
+      }
+    }
+  }
+}

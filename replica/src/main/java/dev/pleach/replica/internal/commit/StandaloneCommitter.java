@@ -1,0 +1,105 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Store;
+import dev.pleach.port.Ticker;
+import dev.pleach.replica.ReplicaOptions;
+import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
+import dev.pleach.replica.internal.scope.HistoryReader;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.JobRunner;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * A {@link Committer} without an engine: it has no views, subscribers, peers or background jobs.
+ * Benchmarks, fuzzers and tests use it to store received blocks in isolation. Not thread-safe.
+ */
+public record StandaloneCommitter(
+    LocalStore local, StoredReplica replica, Forks forks, Committer committer) {
+  /** Creates the committer of a store. */
+  public static StandaloneCommitter of(
+      Store store, KeyStore keys, Scopes scopes, ReplicaOptions options) {
+    Ticker ticker = Ticker.system();
+    JobRunner jobs = new JobRunner(new EngineExecutor(new NoScheduler(), ticker), ticker);
+    ReplicaEvents events = new ReplicaEvents();
+    LocalStore local = new LocalStore(store, events);
+    OwnAuthor author = new OwnAuthor(keys, store);
+    Pins pins = new Pins(store);
+    Forks forks = new Forks(local.rows());
+    var documents =
+        new HotDocuments(
+            author::id,
+            bytes -> {},
+            ticker,
+            options,
+            local.blocks(),
+            scopes::access,
+            () -> 0,
+            pins.ids());
+    var gate = new Holds(local, scopes, documents, () -> 0, (peer, scope) -> true);
+    var pipeline = new CommitPipeline(store, jobs);
+    var replica = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
+    var derived =
+        new DerivedRows(
+            documents, new HistoryReader(local, scopes), new NoIndexes(), id -> List.of());
+    var publisher =
+        new ChangePublisher(local, scopes, documents, pins, gate, new Subscriptions(), events);
+    var releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
+    var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
+    return new StandaloneCommitter(
+        local,
+        replica,
+        forks,
+        new Committer(
+            local,
+            scopes,
+            replica,
+            documents,
+            author,
+            forks,
+            gate,
+            pipeline,
+            derived,
+            publisher,
+            releaser,
+            reevaluator));
+  }
+
+  private static final class NoScheduler implements Scheduler {
+    @Override
+    public void run(Runnable task) {}
+
+    @Override
+    public Cancellation runAfter(Duration delay, Runnable task) {
+      return () -> {};
+    }
+  }
+
+  private static final class NoIndexes implements IndexMaintainer {
+    @Override
+    public boolean isIndexed(ScopeId scope) {
+      return false;
+    }
+
+    @Override
+    public Batch update(List<PendingDocument> documents) {
+      return Batch.ofStates(List.of());
+    }
+
+    @Override
+    public List<IndexRow> delete(Collection<DocumentName> documents) {
+      return List.of();
+    }
+  }
+}

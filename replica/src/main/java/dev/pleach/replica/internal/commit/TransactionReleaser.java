@@ -1,0 +1,148 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.port.Batch;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.MovedDocuments;
+import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.turns.JobRunner;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes documents visible that no longer wait for the rest of a transaction. The {@link Holds}
+ * decides which documents wait. Only tasks of the engine may call.
+ */
+public final class TransactionReleaser implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionReleaser.class);
+  private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofHours(1);
+
+  private final LocalStore local;
+  private final Holds gate;
+  private final CommitPipeline pipeline;
+  private final DerivedRows derived;
+  private final ChangePublisher publisher;
+  private final JobRunner.Handle expiryCheck;
+
+  public TransactionReleaser(
+      LocalStore local,
+      Holds gate,
+      CommitPipeline pipeline,
+      DerivedRows derived,
+      ChangePublisher publisher,
+      JobRunner jobs) {
+    this.local = local;
+    this.gate = gate;
+    this.pipeline = pipeline;
+    this.derived = derived;
+    this.publisher = publisher;
+    this.expiryCheck =
+        jobs.register(
+            JobRunner.Policy.CONTINUOUS,
+            () -> {
+              releaseExpired();
+              return false;
+            });
+  }
+
+  /** Releases a document that is about to be edited, because an edit must see what it changes. */
+  void releaseForEdit(DocumentId document) {
+    if (gate.contains(document)) {
+      commit(() -> gate.planRelease(document));
+    }
+  }
+
+  /**
+   * Releases documents that have waited too long, or that wait for an erased document or a left
+   * scope.
+   */
+  public void releaseExpired() {
+    if (!gate.isEmpty()) {
+      try {
+        commit(gate::planExpiry);
+      } catch (StoreException e) {
+        LOG.warn("documents continue to wait for their transactions: {}", e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public void changed(ChangeEvent change) {
+    if (change.isRemoval()) {
+      releaseExpired();
+    }
+  }
+
+  /**
+   * Returns the writes for a change of the gate. The units write the rows of their own documents.
+   */
+  Batch toBatch(Holds.Change change, List<WriteUnit> units) {
+    if (change.released().isEmpty()) {
+      return Batch.ofStates(change.records());
+    }
+    Set<DocumentId> others = new LinkedHashSet<>(change.released().keySet());
+    units.forEach(unit -> unit.drafts().keySet().forEach(others::remove));
+    List<DocumentName> names = others.stream().flatMap(id -> local.name(id).stream()).toList();
+    List<IndexRow> rows = new MovedDocuments(local.store().indexes()).again(others);
+    Batch own = new Batch(List.of(), List.of(), rows, change.records());
+    return Batch.of(List.of(own, derived.forVisibilityChange(List.of(), names)));
+  }
+
+  /** Publishes the released documents after the batch has become durable. */
+  void publish(Holds.Change change) {
+    gate.written();
+    change
+        .released()
+        .forEach(
+            (id, heads) -> local.name(id).ifPresent(name -> publisher.afterRelease(name, heads)));
+    if (!gate.isEmpty()) {
+      expiryCheck.startAfter(EXPIRY_CHECK_INTERVAL);
+    }
+  }
+
+  private void commit(Supplier<Holds.Change> plan) {
+    try {
+      pipeline.commit(new Release(plan));
+    } catch (RuntimeException e) {
+      gate.failed();
+      throw e;
+    }
+  }
+
+  private final class Release implements PendingCommit {
+    private final Supplier<Holds.Change> plan;
+    private Holds.Change change = Holds.Change.NONE;
+
+    Release(Supplier<Holds.Change> plan) {
+      this.plan = plan;
+    }
+
+    @Override
+    public Batch toBatch() {
+      change = plan.get();
+      return TransactionReleaser.this.toBatch(change, List.of());
+    }
+
+    @Override
+    public void publish() {
+      TransactionReleaser.this.publish(change);
+    }
+
+    @Override
+    public void recover() {
+      gate.failed();
+      if (change.released().keySet().stream().noneMatch(gate::contains)) {
+        publish();
+      }
+    }
+  }
+}

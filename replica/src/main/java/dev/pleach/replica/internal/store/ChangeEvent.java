@@ -1,0 +1,40 @@
+package dev.pleach.replica.internal.store;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.SignedBlock;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.ChangeCause;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A durable change to documents of one scope, as the components of the engine receive it.
+ *
+ * @param documents the changed documents. A removal lists any number of documents, and none if the
+ *     removal only wrote tombstones. Every other cause lists exactly one document.
+ * @param added the new blocks in causal order; empty unless the cause is {@link
+ *     ChangeCause#COMMITTED}
+ * @param from the sender of the new blocks; empty if this replica wrote them
+ */
+public record ChangeEvent(
+    ChangeCause cause,
+    ScopeId scope,
+    List<DocumentId> documents,
+    List<SignedBlock> added,
+    Optional<PeerId> from) {
+  /** Returns an event without new blocks. */
+  public static ChangeEvent of(ChangeCause cause, ScopeId scope, List<DocumentId> documents) {
+    return new ChangeEvent(cause, scope, documents, List.of(), Optional.empty());
+  }
+
+  /** Returns the document of an event that is not a removal. */
+  public DocumentId document() {
+    return documents.get(0);
+  }
+
+  /** Returns true if the documents were erased or discarded. */
+  public boolean isRemoval() {
+    return cause == ChangeCause.ERASED || cause == ChangeCause.DISCARDED;
+  }
+}

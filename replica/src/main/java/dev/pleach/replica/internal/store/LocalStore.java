@@ -1,0 +1,73 @@
+package dev.pleach.replica.internal.store;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.Store;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The documents in this replica's store: their rows, blocks, tombstones and corruption marks. Only
+ * tasks of the engine may call.
+ */
+public final class LocalStore {
+  private final Store store;
+  private final DocumentRows rows;
+  private final KeptVouchers vouchers;
+  private final Damage damage;
+  private final Erased erased;
+  private final BlockReader blocks;
+
+  /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
+  public LocalStore(Store store, ReplicaEvents events) {
+    this.store = store;
+    this.rows = new DocumentRows(store.indexes());
+    this.vouchers = new KeptVouchers(rows);
+    this.damage = new Damage(store, rows, events);
+    this.erased = new Erased(store);
+    this.blocks = new BlockReader(store, rows, vouchers, damage);
+  }
+
+  public Store store() {
+    return store;
+  }
+
+  public DocumentRows rows() {
+    return rows;
+  }
+
+  public KeptVouchers vouchers() {
+    return vouchers;
+  }
+
+  public Damage damage() {
+    return damage;
+  }
+
+  public Erased erased() {
+    return erased;
+  }
+
+  public BlockReader blocks() {
+    return blocks;
+  }
+
+  /** Returns the name of a document, or empty if no block of the document is stored. */
+  public Optional<DocumentName> name(DocumentId document) {
+    return rows.entry(document).map(DocumentRows.Entry::name);
+  }
+
+  public Frontier heads(DocumentId document) {
+    return store.heads().heads(document);
+  }
+
+  /** Returns all documents of a scope in the order of their ids. */
+  public List<DocumentId> documentsOf(ScopeId scope) {
+    List<DocumentId> found = new ArrayList<>();
+    rows.forEachOfScope(scope, new byte[0], (document, value) -> found.add(document));
+    return found;
+  }
+}
