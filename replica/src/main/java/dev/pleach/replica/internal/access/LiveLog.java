@@ -25,6 +25,7 @@ import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.BlockReader;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,8 +50,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class LiveLog {
   private static final Logger LOG = LoggerFactory.getLogger(LiveLog.class);
-  private static final String INVITE = "invite/";
-  private static final String TAKEN = "taken/";
+  private static final String INVITE = StoreSchema.Records.INVITES;
+  private static final String TAKEN = StoreSchema.Records.CONFIRMED_JOINS;
   private static final int SECRET_BYTES = 32;
 
   /** Documents are noted that this device could not read when they were merged; of more, some. */

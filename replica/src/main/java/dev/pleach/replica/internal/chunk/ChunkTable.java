@@ -6,6 +6,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,15 +28,15 @@ import java.util.function.BiPredicate;
  * </ul>
  */
 public final class ChunkTable {
-  public static final String CHUNK = "chunk";
+  public static final String CHUNK = StoreSchema.Tables.CHUNKS;
 
-  private static final String ORDER = "chunk-order";
+  private static final String ORDER = StoreSchema.Tables.CHUNK_ORDER;
 
   /**
    * A state record that says up to when it is known which documents name chunks. Whoever brings
    * chunks of documents that may be here already deletes it.
    */
-  public static final String LOOKED = "chunk-sets/looked";
+  public static final String LOOKED = StoreSchema.Records.REFERENCE_SCAN;
 
   /** Longest chunk. */
   public static final int BYTES_MAX = IndexRow.VALUE_BYTES_MAX;

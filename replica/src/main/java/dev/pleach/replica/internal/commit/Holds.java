@@ -14,6 +14,7 @@ import dev.pleach.port.WallClock;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Holds {
   private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
-  private static final String RECORD = "held/";
+  private static final String RECORD = StoreSchema.Records.WAITING_DOCUMENTS;
   private static final int DIGEST_BYTES = 32;
 
   /** The rest may lie on a device that is lost, and later edits of others are behind the hold. */

@@ -7,6 +7,7 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnAuthor {
   private static final Logger LOG = LoggerFactory.getLogger(OwnAuthor.class);
-  private static final String RECORD = "author/";
+  private static final String RECORD = StoreSchema.Records.AUTHORS;
 
   private final KeyStore keys;
   private final Store store;

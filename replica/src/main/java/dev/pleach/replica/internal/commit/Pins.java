@@ -8,6 +8,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
  * its first block is here. For the engine's lane alone.
  */
 public final class Pins {
-  static final String RECORD = "pinned/";
+  static final String RECORD = StoreSchema.Records.PINS;
 
   /** Pinned documents; they are not counted among those that memory is bounded for. */
   public static final int PINNED_MAX = 1_024;

@@ -4,6 +4,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
  * @param record what is to be stored once these are merged anew; empty if nothing changes
  */
 record MissedKeys(Set<ScopeId> mended, Optional<StateRecord> record) {
-  private static final String MISSED = "missed/";
+  private static final String MISSED = StoreSchema.Records.MISSING_KEYS;
   private static final int SCOPE_BYTES = 32;
   private static final int KEY_BYTES = SCOPE_BYTES + Integer.BYTES;
 

@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.access.LiveLog;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Recount {
   private static final Logger LOG = LoggerFactory.getLogger(Recount.class);
-  private static final String COUNTED = "counted/";
+  private static final String COUNTED = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
   private static final int ID = 32;
 
   /** Documents that are looked at, and merged anew if need be, in one task. */

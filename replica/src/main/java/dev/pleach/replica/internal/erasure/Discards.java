@@ -9,6 +9,7 @@ import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -22,7 +23,7 @@ import java.util.Objects;
  * nobody else may have it yet. For the engine's lane alone.
  */
 final class Discards {
-  private static final String RECORD = "discard/";
+  private static final String RECORD = StoreSchema.Records.PENDING_DISCARDS;
   private static final int PAGE = 64;
 
   private final LocalStore local;

@@ -19,6 +19,7 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ErasureLists implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureLists.class);
-  private static final String OBEYED = "obeyed/";
+  private static final String OBEYED = StoreSchema.Records.APPLIED_ERASURES;
 
   /** Blocks that are read for one step, and documents after which it ends. */
   private static final int BLOCKS_PER_STEP = 64;

@@ -9,6 +9,7 @@ import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,7 +26,7 @@ import java.util.Set;
  * scope(32), the {@link Erasure.Entry}. For the engine's lane alone.
  */
 final class NextEditions {
-  private static final String TABLE = "edition";
+  private static final String TABLE = StoreSchema.Tables.PENDING_PURGES;
   private static final int ID = 32;
 
   /** An entry that waits, and the document that it replaces. */

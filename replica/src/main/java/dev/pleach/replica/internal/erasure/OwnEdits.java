@@ -31,6 +31,7 @@ import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,8 +61,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnEdits {
   private static final Logger LOG = LoggerFactory.getLogger(OwnEdits.class);
-  private static final String CARRIED = "carried/";
-  private static final String LOST = "lost";
+  private static final String CARRIED = StoreSchema.Records.REBASED_EDITS;
+  private static final String LOST = StoreSchema.Records.LOST_EDITS;
   private static final int ID = 32;
   private static final int LOST_BYTES = 2 * ID + Integer.BYTES + Long.BYTES;
 

@@ -7,6 +7,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.Ticker;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,10 +26,10 @@ import java.util.Optional;
  * </ul>
  */
 final class Ledger {
-  static final String SETS = "chunk-set";
+  static final String SETS = StoreSchema.Tables.ATTACHMENTS;
   static final byte[] ANY = {};
 
-  private static final String TOTALS = "chunk-sets";
+  private static final String TOTALS = StoreSchema.Records.ATTACHMENT_TOTALS;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**

@@ -6,6 +6,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,7 +26,7 @@ import java.util.Set;
  * </ul>
  */
 final class Members {
-  private static final String MEMBERS = "chunk-of";
+  private static final String MEMBERS = StoreSchema.Tables.ATTACHMENT_CHUNKS;
 
   /** Chunks that are deleted in one batch: 64 MB. */
   private static final int DELETED_PER_STEP = 1_024;

@@ -18,6 +18,7 @@ import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,8 +45,8 @@ import java.util.stream.Collectors;
  * </ul>
  */
 final class Namers {
-  static final String NAMED = "chunk-named";
-  static final String UNREAD = "chunk-unread";
+  static final String NAMED = StoreSchema.Tables.ATTACHMENT_REFERENCES;
+  static final String UNREAD = StoreSchema.Tables.UNKNOWN_REFERENCES;
 
   private static final int ID_BYTES = 32;
   private static final int DOCUMENTS_PER_STEP = 256;

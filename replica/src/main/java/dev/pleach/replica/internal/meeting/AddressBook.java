@@ -12,6 +12,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.WallClock;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class AddressBook {
   private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
 
-  static final String RECORD = "known/";
+  static final String RECORD = StoreSchema.Records.PEER_ADDRESSES;
   static final int PEERS_MAX = 128;
   static final int ADDRESSES_MAX = 4;
 

@@ -3,6 +3,7 @@ package dev.pleach.replica.internal.migration;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Optional;
  */
 public final class FormerStates {
 
-  static final String TABLE = "past";
+  static final String TABLE = StoreSchema.Tables.OLD_STATES;
   private static final int ROWS_EACH = 1_024;
   private static final byte[] ALL = {};
 

@@ -16,6 +16,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -37,13 +38,13 @@ public final class LeftOutBlocks {
   private static final Logger LOG = LoggerFactory.getLogger(LeftOutBlocks.class);
 
   /** d(32) author(32) s(4) digest(32) of each block left out. */
-  static final String TABLE = "outseq";
+  static final String TABLE = StoreSchema.Tables.OLD_EXCLUDED_BLOCKS;
 
   /** d(32) digest(32) digest(32): what such blocks lacked. */
-  static final String LACKED = "lacked";
+  static final String LACKED = StoreSchema.Tables.OLD_MISSING_BLOCKS;
 
   /** The names of state records with proofs of forks begin so. */
-  public static final String PROOFS = "proof/";
+  public static final String PROOFS = StoreSchema.Records.OLD_FORK_PROOFS;
 
   private static final int ID = 32;
   private static final int ROWS_PER_BATCH = 4_096;

@@ -14,6 +14,7 @@ import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
@@ -44,7 +45,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private static final Duration CLOSING = Duration.ofMillis(500);
 
   /** A state record that is there once all documents were tried. */
-  static final String ALL_TRIED = "packed";
+  static final String ALL_TRIED = StoreSchema.Records.ALL_PACKED;
 
   /** Documents that are looked at in one turn. */
   private static final int PAGE = 1_000;

@@ -7,6 +7,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.view.ViewRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ import java.util.zip.Inflater;
  * engine's lane alone.
  */
 public final class ShownDocuments {
-  private static final String SHOWN = "shown";
+  private static final String SHOWN = StoreSchema.Tables.SNAPSHOTS;
   private static final int HEAD = Integer.BYTES + 32 + Integer.BYTES;
 
   /** Longest state that is written down, bytes. */

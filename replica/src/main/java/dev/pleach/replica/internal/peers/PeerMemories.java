@@ -15,6 +15,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,7 +31,7 @@ import java.util.Set;
  * round trip. For the engine's lane alone.
  */
 public final class PeerMemories {
-  public static final String RECORD = "met/";
+  public static final String RECORD = StoreSchema.Records.SYNC_STATES;
 
   /** Records kept, about 7 KB each. */
   public static final int RECORDS_MAX = 1_024;

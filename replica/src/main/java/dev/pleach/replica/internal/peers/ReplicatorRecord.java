@@ -11,6 +11,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.internal.scope.Selection;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +26,7 @@ import java.util.Set;
  * @param peer remembered so that the selection holds from the first word, whoever dials
  */
 record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> peer) {
-  static final String PREFIX = "replicator/";
+  static final String PREFIX = StoreSchema.Records.REPLICATORS;
   private static final int ID_BYTES = 32;
 
   /** Everything, with whoever answers. */

@@ -10,6 +10,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ import java.util.TreeMap;
  * </ul>
  */
 final class StorageMemory {
-  private static final String TABLE = "storage";
+  private static final String TABLE = StoreSchema.Tables.REMOTE_STORAGES;
   private static final int PREFIX_BYTES = 16;
   private static final byte OWN = 0;
   private static final byte READ = 1;

@@ -7,6 +7,7 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -43,7 +44,7 @@ final class StoredChunks {
     this.contents = contents;
     this.lane = lane;
     String place = Digest.sha256(address.getBytes(StandardCharsets.UTF_8)).hex();
-    this.record = "chunks/" + place.substring(0, NAME_CHARS);
+    this.record = StoreSchema.Records.UPLOADED_CHUNKS + place.substring(0, NAME_CHARS);
   }
 
   /** A chunk was looked for there, from any thread. */

@@ -7,6 +7,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * as they are read.
  */
 final class KeptTallies {
-  private static final String RECORD = "tally/";
+  private static final String RECORD = StoreSchema.Records.SCOPE_SUMMARIES;
 
   private final Map<ScopeId, Tally> kept = new HashMap<>();
 

@@ -5,6 +5,7 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.StoreSchema;
 import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.Set;
  * whatever is lost costs a longer message. For the engine's lane alone.
  */
 public final class LastAgreements {
-  static final String RECORD = "agreed/";
+  static final String RECORD = StoreSchema.Records.AGREEMENTS;
 
   /** Pairs of peer and scope that are remembered; about 400 bytes each. */
   public static final int REMEMBERED_MAX = 65_536;

@@ -14,6 +14,7 @@ import dev.pleach.replica.UnknownScopeException;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.store.StoreFormat;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * alone.
  */
 public final class Scopes {
-  static final String RECORD = "scope/";
+  static final String RECORD = StoreSchema.Records.SCOPES;
   private static final Logger LOG = LoggerFactory.getLogger(Scopes.class);
   private static final int POLICY_BYTES_MAX = 65_536;
 

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * in.
  */
 public final class Damage {
-  static final String RECORD = "damaged/";
+  static final String RECORD = StoreSchema.Records.CORRUPT_DOCUMENTS;
 
   /** Marked documents that are listed; the rest is counted. */
   static final int LISTED_MAX = 1_000;

@@ -40,13 +40,13 @@ import java.util.function.Consumer;
  * document: the blocks with at most some ord are what was here at some time. It is never sent.
  */
 public final class DocumentRows {
-  static final String DOC = "doc";
-  static final String SCOPE = "scope";
-  static final String SEQ = "seq";
-  static final String TIP = "tip";
-  public static final String OUT = "out";
-  static final String OUT_BACK = "outback";
-  static final String CONVICTED = "convicted";
+  static final String DOC = StoreSchema.Tables.DOCUMENTS;
+  static final String SCOPE = StoreSchema.Tables.SCOPE_DOCUMENTS;
+  static final String SEQ = StoreSchema.Tables.BLOCK_ORDER;
+  static final String TIP = StoreSchema.Tables.TIPS;
+  public static final String OUT = StoreSchema.Tables.SIGNATURE_BLOCKS;
+  static final String OUT_BACK = StoreSchema.Tables.SIGNATURE_BLOCKS_BY_BACK;
+  static final String CONVICTED = StoreSchema.Tables.FORKS;
 
   private static final byte[] NOTHING = {};
   private static final int ID = 32;

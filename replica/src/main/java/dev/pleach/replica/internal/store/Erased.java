@@ -34,8 +34,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * without such a record.
  */
 public final class Erased {
-  private static final String TABLE = "erased";
-  private static final String RECORD = "erased/";
+  private static final String TABLE = StoreSchema.Tables.TOMBSTONES;
+  private static final String RECORD = StoreSchema.Records.SCOPE_REMOVALS;
   private static final int COUNTS = 2 * Long.BYTES;
 
   /** Why a name holds nothing. */

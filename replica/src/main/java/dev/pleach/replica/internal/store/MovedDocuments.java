@@ -26,7 +26,7 @@ import java.util.List;
  * what has moved since.
  */
 public final class MovedDocuments {
-  static final String MOVED = "moved";
+  static final String MOVED = StoreSchema.Tables.CHANGE_LOG;
 
   private static final int ID = 32;
   private static final byte ALL = 0;

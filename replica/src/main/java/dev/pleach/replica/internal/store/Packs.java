@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * pack follow each other in the order of their ords, without a gap. For the engine's lane alone.
  */
 public final class Packs {
-  static final String PACK = "pack";
+  static final String PACK = StoreSchema.Tables.PACKS;
 
   /** Memory for packs that were read lately, bytes: less where there is little. */
   private static final long PACKS_BYTES_MAX =

@@ -9,7 +9,7 @@ import dev.pleach.port.StoreException;
  * it for a damaged scope, and refuse the store with its name as the reason.
  */
 public final class StoreFormat {
-  private static final String PREFIX = "scope/format ";
+  private static final String PREFIX = StoreSchema.Records.FORMAT;
   private static final String OWN = PREFIX + "4 (this store needs a later release)";
 
   private StoreFormat() {}

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * @param since from when on {@link MovedDocuments} knows all moves
  */
 public record StoreTime(long now, long since) {
-  private static final String TABLE = "time";
+  private static final String TABLE = StoreSchema.Tables.COMMIT_SEQUENCE;
   private static final byte[] ONLY_KEY = {0};
 
   /** Reads the time. Whoever wrote 8 bytes, an earlier release, has recorded no moves. */

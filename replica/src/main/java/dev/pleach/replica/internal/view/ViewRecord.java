@@ -7,6 +7,7 @@ import dev.pleach.port.StateStore;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.View;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import java.util.Optional;
  * @param position up to where its rows are there
  */
 public record ViewRecord(Stage stage, int renewals, int reading, int version, Position position) {
-  static final String RECORD = "view/";
+  static final String RECORD = StoreSchema.Records.VIEWS;
 
   /** To be raised whenever a release shows stored documents in another way: views follow then. */
   public static final int READING = 4;

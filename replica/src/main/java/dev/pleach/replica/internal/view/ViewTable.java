@@ -6,6 +6,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
+import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,8 +30,8 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class ViewTable {
-  static final String VIEW = "view";
-  static final String VIEWED = "viewed";
+  static final String VIEW = StoreSchema.Tables.VIEW_ROWS;
+  static final String VIEWED = StoreSchema.Tables.VIEW_ROWS_BY_DOCUMENT;
 
   private static final int NAME = 16;
   private static final int ID = 32;

@@ -1,0 +1,175 @@
+package dev.pleach.replica.internal.store;
+
+/**
+ * The names of all tables and state records that the engine stores. A name must never change.
+ *
+ * <p>{@code docs/spec/store-format.md} specifies the layouts, and {@code StoreSchemaTest} checks
+ * that the specification lists the same names. An entry that is marked as a cache can be lost
+ * without any loss of data.
+ */
+public final class StoreSchema {
+  private StoreSchema() {}
+
+  /** The names of the index tables. */
+  public static final class Tables {
+    /** The name, block count and last change of each document. */
+    public static final String DOCUMENTS = "doc";
+
+    /** The documents of each scope. */
+    public static final String SCOPE_DOCUMENTS = "scope";
+
+    /** The position of each unpacked block in its author chain and in this store. */
+    public static final String BLOCK_ORDER = "seq";
+
+    /** The compressed histories of long documents. */
+    public static final String PACKS = "pack";
+
+    /** Cache: the merged states of long documents. */
+    public static final String SNAPSHOTS = "shown";
+
+    /** The tips of each document. */
+    public static final String TIPS = "tip";
+
+    /** Blocks that are stored only because their signature authenticates earlier blocks. */
+    public static final String SIGNATURE_BLOCKS = "out";
+
+    /** The same blocks, by the block that each points back to. */
+    public static final String SIGNATURE_BLOCKS_BY_BACK = "outback";
+
+    /** The authors who forked their chain in a document. */
+    public static final String FORKS = "convicted";
+
+    /** The number of commits that changed documents. */
+    public static final String COMMIT_SEQUENCE = "time";
+
+    /** The documents of each scope in the order of their last change. */
+    public static final String CHANGE_LOG = "moved";
+
+    /** The names of erased and replaced documents. */
+    public static final String TOMBSTONES = "erased";
+
+    /** History purges that wait for the replacement document. */
+    public static final String PENDING_PURGES = "edition";
+
+    /** The encrypted chunks of attachments. */
+    public static final String CHUNKS = "chunk";
+
+    /** The chunks in the order of their arrival. */
+    public static final String CHUNK_ORDER = "chunk-order";
+
+    /** The reference counts and size of each attachment. */
+    public static final String ATTACHMENTS = "chunk-set";
+
+    /** The chunks of each attachment. */
+    public static final String ATTACHMENT_CHUNKS = "chunk-of";
+
+    /** The attachments that each document refers to. */
+    public static final String ATTACHMENT_REFERENCES = "chunk-named";
+
+    /** Documents whose references to attachments could not be read. */
+    public static final String UNKNOWN_REFERENCES = "chunk-unread";
+
+    /** Cache: the progress in the logs of remote storages. */
+    public static final String REMOTE_STORAGES = "storage";
+
+    /** The rows of views. */
+    public static final String VIEW_ROWS = "view";
+
+    /** The keys that each document has in each view. */
+    public static final String VIEW_ROWS_BY_DOCUMENT = "viewed";
+
+    /** Obsolete: past states of documents in early builds of format 2. */
+    public static final String OLD_STATES = "past";
+
+    /** Obsolete: the blocks of forks that format 1 excluded. */
+    public static final String OLD_EXCLUDED_BLOCKS = "outseq";
+
+    /** Obsolete: a table of format 1 that the migration empties. */
+    public static final String OLD_MISSING_BLOCKS = "lacked";
+
+    private Tables() {}
+  }
+
+  /** The names of state records, or the prefixes of their names. */
+  public static final class Records {
+    /** The secret and policy of each joined scope. */
+    public static final String SCOPES = "scope/";
+
+    /** The store format. Earlier builds refuse a store with this record. */
+    public static final String FORMAT = "scope/format ";
+
+    /** The settings of each replicator. */
+    public static final String REPLICATORS = "replicator/";
+
+    /** Present after all documents were checked once for packing. */
+    public static final String ALL_PACKED = "packed";
+
+    /** The author keys that this device has signed with. */
+    public static final String AUTHORS = "author/";
+
+    /** Documents with unreadable blocks. */
+    public static final String CORRUPT_DOCUMENTS = "damaged/";
+
+    /** Documents that always stay in memory. */
+    public static final String PINS = "pinned/";
+
+    /** The version and progress of each view. */
+    public static final String VIEWS = "view/";
+
+    /** The invites that this device has accepted. */
+    public static final String INVITES = "invite/";
+
+    /** Member logs in which another member has received this device's join. */
+    public static final String CONFIRMED_JOINS = "taken/";
+
+    /** The heads of each member log for which the documents were last reevaluated. */
+    public static final String EVALUATED_MEMBER_LOGS = "counted/";
+
+    /** The content keys that this device lacked as a limited reader. */
+    public static final String MISSING_KEYS = "missed/";
+
+    /** The position up to which each erasure list is applied. */
+    public static final String APPLIED_ERASURES = "obeyed/";
+
+    /** The numbers of erasures and discards in each scope. */
+    public static final String SCOPE_REMOVALS = "erased/";
+
+    /** Scopes whose documents are being deleted from this device. */
+    public static final String PENDING_DISCARDS = "discard/";
+
+    /** Local blocks that were already rebased after a history purge. */
+    public static final String REBASED_EDITS = "carried/";
+
+    /** The latest erased documents with local edits that no peer had received. */
+    public static final String LOST_EDITS = "lost";
+
+    /** The addresses at which each peer has answered. */
+    public static final String PEER_ADDRESSES = "known/";
+
+    /** Cache: the digest and sketch of each scope at the last clean shutdown. */
+    public static final String SCOPE_SUMMARIES = "tally/";
+
+    /** The commit up to which the references to attachments are counted. */
+    public static final String REFERENCE_SCAN = "chunk-sets/looked";
+
+    /** The total sizes of attachments. */
+    public static final String ATTACHMENT_TOTALS = "chunk-sets";
+
+    /** Cache: the commit at which a peer last had the same documents in a scope. */
+    public static final String AGREEMENTS = "agreed/";
+
+    /** Cache: the state of the last sync of a scope with a peer. */
+    public static final String SYNC_STATES = "met/";
+
+    /** Documents that wait for the rest of a transaction. */
+    public static final String WAITING_DOCUMENTS = "held/";
+
+    /** Obsolete: the proofs of forks in format 1. */
+    public static final String OLD_FORK_PROOFS = "proof/";
+
+    /** The chunks that were uploaded to each remote storage. */
+    public static final String UPLOADED_CHUNKS = "chunks/";
+
+    private Records() {}
+  }
+}
