@@ -35,19 +35,20 @@ import org.teavm.backend.wasm.model.instruction.WasmStructSet;
 import org.teavm.backend.wasm.model.instruction.WasmTeeLocal;
 
 /**
- * Makes objects in fewer instructions. TeaVM makes an empty one, and sets its fields one by one.
- * Lambdas get theirs at once here, and of other classes a function makes the empty object.
+ * Shortens the instruction sequences that allocate objects. TeaVM allocates an empty object and
+ * sets its fields one by one. This class allocates lambdas together with their field values. For
+ * other classes it generates a shared factory function that allocates the empty object.
  */
 final class Allocations {
   private static final int OWN_FUNCTION_MIN = 4;
 
-  /** So many instructions make an empty object. */
+  /** The number of instructions that allocate an empty object. */
   private static final int MADE = 4;
 
-  /** The fields that all objects have: the table of methods, and a monitor. */
+  /** The number of fields that every object has: the virtual method table and a monitor. */
   private static final int OF_ALL = 2;
 
-  /** An object that is made, from its first instruction to the last that can go. */
+  /** An allocation site, from its first instruction to the last instruction that can be removed. */
   private record Made(
       WasmStructure type,
       WasmGlobal table,
@@ -55,7 +56,10 @@ final class Allocations {
       SortedMap<Integer, WasmInstruction> fields,
       List<WasmInstruction> all) {
 
-    /** Each field that is not set takes an instruction now. */
+    /**
+     * Returns true if allocating with all field values is shorter. In that form, each unset field
+     * costs one instruction.
+     */
     boolean isShorter() {
       return type.getFields().size() - OF_ALL - fields.size() <= 2 * fields.size() + 1;
     }
@@ -109,7 +113,8 @@ final class Allocations {
   }
 
   /**
-   * Takes the setting of a field that begins here, and returns what follows; null if there is none.
+   * Records the field assignment that starts at {@code first}. Returns the instruction after the
+   * assignment, or null if no assignment starts there.
    */
   private static @Nullable WasmInstruction field(Made made, WasmInstruction first) {
     if (!(first instanceof WasmGetLocal object && made.names().contains(object.getLocal()))) {
@@ -173,7 +178,10 @@ final class Allocations {
     made.all().forEach(WasmInstruction::delete);
   }
 
-  /** The object goes into all its variables; those that nobody reads are dropped later. */
+  /**
+   * Returns instructions that store the object in all its variables. Variables that are never read
+   * are removed later.
+   */
   private static List<WasmInstruction> stores(Made made) {
     List<WasmInstruction> stores = new ArrayList<>();
     for (WasmLocal name : made.names()) {
@@ -185,7 +193,10 @@ final class Allocations {
     return stores;
   }
 
-  /** Returns what is called next, if that is a constructor without parameters. */
+  /**
+   * Returns the function that is called right after the allocation, if it is a constructor without
+   * parameters.
+   */
   private static Optional<WasmFunction> constructor(Made made) {
     WasmTeeLocal name = (WasmTeeLocal) made.all().get(1);
     return made.all().get(MADE - 1).getNext() instanceof WasmGetLocal object

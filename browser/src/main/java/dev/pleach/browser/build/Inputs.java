@@ -14,14 +14,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Tells whether anything has changed since the last build: compiling takes more than a minute, and
- * most builds change nothing here.
+ * Detects whether the build inputs have changed since the last build. Compiling takes more than a
+ * minute, and most builds change none of the inputs.
  */
 final class Inputs {
   private final Path noted;
   private final String now;
 
-  /** Reads the class path of this process, and the file that notes the last one. */
+  /**
+   * Hashes the class path of this process and the options.
+   *
+   * @param noted the file that stores the hash of the last build
+   */
   Inputs(Path noted, String options) {
     this.noted = noted;
     this.now = hash(options);

@@ -22,9 +22,9 @@ import org.teavm.backend.wasm.model.instruction.WasmTeeLocal;
 import org.teavm.model.MethodReference;
 
 /**
- * Local variables of functions: those that hold a value only until the next instruction are left
- * out, and the others are sorted by their types, since neighbours of one type are declared
- * together.
+ * Optimizes the local variables of functions for size. Removes variables whose value is needed only
+ * by the next instruction. Sorts the remaining variables by type, because adjacent variables of one
+ * type share a declaration.
  */
 final class Locals extends WasmDefaultInstructionVisitor {
   private static final String CLASS_OBJECT = "teavm@classObject";
@@ -81,7 +81,10 @@ final class Locals extends WasmDefaultInstructionVisitor {
     }
   }
 
-  /** The compiler checks each object whose method is passed on, though no null gets that far. */
+  /**
+   * Removes the null checks that the Java compiler emits for the receiver of each method reference.
+   * No null value reaches these checks.
+   */
   private void dropChecks() {
     for (WasmCall check : checks) {
       WasmInstruction value = check.getPrevious();
@@ -120,7 +123,10 @@ final class Locals extends WasmDefaultInstructionVisitor {
     }
   }
 
-  /** Locals cannot be taken from a function, so they change their roles. */
+  /**
+   * Sorts the locals by type. Locals cannot be removed from a function, so the existing slots are
+   * reassigned.
+   */
   private void sort(WasmFunction function) {
     List<WasmLocal> all = function.getLocalVariables();
     int parameters = Math.min(function.getType().getParameterTypes().size(), all.size());
@@ -143,7 +149,7 @@ final class Locals extends WasmDefaultInstructionVisitor {
       roles.put(used.get(i), places.get(i));
     }
     for (int i = 0; i < places.size(); i++) {
-      // One that nobody uses costs nothing beside others of its type.
+      // An unused local costs nothing if it is next to other locals of its type.
       places
           .get(i)
           .setType(sorted.isEmpty() ? WasmType.INT32 : sorted.get(Math.min(i, sorted.size() - 1)));

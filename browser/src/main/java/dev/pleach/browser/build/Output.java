@@ -22,12 +22,12 @@ import org.teavm.backend.wasm.render.WasmBinaryStatsCollector;
 import org.teavm.backend.wasm.render.WasmBinaryVersion;
 import org.teavm.backend.wasm.render.WasmBinaryWriter;
 
-/** Writes a module once more, where TeaVM has written it already. */
+/** Writes the optimized module over the file that TeaVM has written. */
 final class Output {
   private static final int HEAD_BYTES = 8;
   private static final int CODE = 10;
 
-  /** So many numbers are written in one byte. */
+  /** The number of indexes that LEB128 encodes in one byte. */
   private static final int ONE_BYTE = 128;
 
   private static final String OF_RUNTIME = "teavm.";
@@ -66,8 +66,8 @@ final class Output {
   }
 
   /**
-   * What is used most gets the numbers of one byte. The others follow as they were reached, or by
-   * name: neighbours that are alike compress well.
+   * Sorts the entities so that the most used ones get one-byte indexes. The others follow by name,
+   * or in the order in which they were reached, because similar adjacent entities compress well.
    */
   private static <T extends WasmEntity> void sort(
       WasmCollection<T> all, ToIntFunction<T> uses, Function<T, String> name) {
@@ -83,7 +83,9 @@ final class Output {
     all.sort(Comparator.comparing(places::get));
   }
 
-  /** TeaVM writes the length of each function in four bytes. */
+  /**
+   * Encodes the function lengths in their shortest form. TeaVM writes each length in four bytes.
+   */
   private static byte[] withShortLengths(byte[] module) {
     ByteBuffer in = ByteBuffer.wrap(module);
     WasmBinaryWriter out = new WasmBinaryWriter();
@@ -120,7 +122,7 @@ final class Output {
     return bodies;
   }
 
-  /** Returns what was written of each function. */
+  /** Returns the encoded body of each function. */
   private static List<byte[]> functions(byte[] module) {
     ByteBuffer in = ByteBuffer.wrap(module);
     in.position(HEAD_BYTES);
@@ -137,7 +139,7 @@ final class Output {
     return bytes;
   }
 
-  /** Returns what TeaVM tells its runtime in sections of their own. */
+  /** Returns the custom sections in which TeaVM passes data to its runtime. */
   private static List<WasmCustomSection> sectionsOfRuntime(ByteBuffer bytes) {
     List<WasmCustomSection> sections = new ArrayList<>();
     bytes.position(HEAD_BYTES);
@@ -155,7 +157,7 @@ final class Output {
     return sections;
   }
 
-  /** Reads a LEB128, which ends with the first byte below 128. */
+  /** Reads a LEB128 number, which ends with the first byte below 128. */
   private static int number(ByteBuffer bytes) {
     int number = 0;
     int shift = 0;

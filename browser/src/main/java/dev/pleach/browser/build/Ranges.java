@@ -13,8 +13,8 @@ import org.teavm.model.instructions.InvokeInstruction;
 import org.teavm.model.instructions.StringConstantInstruction;
 
 /**
- * Writes RE2's tables of Unicode as texts, which {@link JdkMethods#ranges} reads: as code they take
- * five times as much.
+ * Encodes RE2's Unicode tables as strings, which {@link JdkMethods#ranges} decodes. As code, the
+ * tables are five times as large.
  */
 final class Ranges {
   private static final String TABLES = "dev.pleach.re2j.UnicodeTables";
@@ -38,11 +38,14 @@ final class Ranges {
       method.setAccessible(true);
       return (int[][]) method.invoke(null);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("RE2 has other tables: " + name, e);
+      throw new IllegalStateException("cannot read RE2's Unicode table " + name, e);
     }
   }
 
-  /** Each range is begin, end and step; begins count from the end before. */
+  /**
+   * Encodes a table. Each range has a start, an end and a step. The start is relative to the end of
+   * the previous range.
+   */
   private static String text(int[][] ranges) {
     StringBuilder text = new StringBuilder();
     append(text, ranges.length);
@@ -56,13 +59,16 @@ final class Ranges {
       }
       end = range[1];
       if ((end - range[0]) % step != 0) {
-        throw new IllegalStateException("a range that does not end with a step");
+        throw new IllegalStateException("the length of a range is not a multiple of its step");
       }
     }
     return text.toString();
   }
 
-  /** Six bits a letter, so that each takes one byte; the seventh says that more follow. */
+  /**
+   * Appends a number with six bits per character, so that each character takes one byte. The
+   * seventh bit means that more characters follow.
+   */
   private static void append(StringBuilder text, int number) {
     int rest = number;
     while (rest >= 0x40) {
@@ -74,7 +80,7 @@ final class Ranges {
 
   private static Program reading(String text) {
     Program program = new Program();
-    program.createVariable(); // of an object, which a static method has not
+    program.createVariable(); // the slot for "this", which a static method does not use
     StringConstantInstruction constant = new StringConstantInstruction();
     constant.setConstant(text);
     constant.setReceiver(program.createVariable());

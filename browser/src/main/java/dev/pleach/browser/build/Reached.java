@@ -34,8 +34,8 @@ import org.teavm.backend.wasm.model.instruction.WasmTest;
 import org.teavm.backend.wasm.model.instruction.WasmTry;
 
 /**
- * Finds the functions, globals and types that a module reaches, takes out the others, and has them
- * in that order.
+ * Removes the unreachable functions, globals and types from a module. The remaining functions and
+ * globals are listed in the order in which they were reached.
  */
 final class Reached extends WasmDefaultInstructionVisitor {
   private final Set<WasmFunction> functions = new LinkedHashSet<>();
@@ -43,7 +43,7 @@ final class Reached extends WasmDefaultInstructionVisitor {
   private final Set<WasmGlobal> globals = new LinkedHashSet<>();
   private final TypesInUse types = new TypesInUse();
 
-  /** Functions whose references only the code names: they must be declared. */
+  /** The functions that are referenced from code, and therefore must be declared. */
   private final Set<WasmFunction> declared = new HashSet<>();
 
   private boolean isInCode;

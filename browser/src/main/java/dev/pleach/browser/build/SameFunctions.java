@@ -11,17 +11,17 @@ import org.teavm.backend.wasm.model.instruction.WasmCall;
 import org.teavm.backend.wasm.model.instruction.WasmDefaultInstructionVisitor;
 import org.teavm.backend.wasm.model.instruction.WasmFunctionReference;
 
-/** Functions that come out as the same bytes: one of them does for all. */
+/** Merges functions that compile to identical bytes. */
 final class SameFunctions extends WasmDefaultInstructionVisitor {
   private final Map<WasmFunction, WasmFunction> same = new HashMap<>();
 
   private SameFunctions() {}
 
   /**
-   * Merges them.
+   * Replaces all identical functions by one of them.
    *
-   * @param bodies what was written of each function that is not imported, in the module's order
-   * @return false if there are none
+   * @param bodies the encoded body of each function that is not imported, in the module's order
+   * @return false if there are no identical functions
    */
   static boolean merge(WasmModule module, List<byte[]> bodies) {
     SameFunctions functions = new SameFunctions();

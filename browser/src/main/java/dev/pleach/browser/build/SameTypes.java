@@ -21,8 +21,8 @@ import org.teavm.backend.wasm.model.instruction.WasmDefaultInstructionVisitor;
 import org.teavm.backend.wasm.model.instruction.WasmTest;
 
 /**
- * Finds types that have the same parts, and takes one for all of them: each lambda has its own, and
- * so have the functions that take it. Those stay apart that an instruction tells from others.
+ * Merges structurally equal types. Each lambda has its own type, and so do the functions that take
+ * the lambda. A type is not merged if an instruction distinguishes it from other types.
  */
 final class SameTypes {
   private final WasmModule module;
@@ -91,7 +91,7 @@ final class SameTypes {
         : type;
   }
 
-  /** Returns the parts of a type; two with equal ones are the same. */
+  /** Returns the structure of a type. Two types with equal structures can be merged. */
   private List<Object> parts(WasmCompositeType type) {
     List<Object> parts = new ArrayList<>();
     if (type instanceof WasmStructure structure) {
@@ -131,7 +131,7 @@ final class SameTypes {
     return same.size() > before;
   }
 
-  /** The parts of a function's type cannot be changed, so there are new ones. */
+  /** Creates new function types that use the merged types, because function types are immutable. */
   private void rewriteFunctionTypes() {
     List<WasmFunctionType> changed = new ArrayList<>();
     for (WasmCompositeType type : module.types) {

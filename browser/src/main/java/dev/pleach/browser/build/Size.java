@@ -6,16 +6,19 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.Deflater;
 
-/** Watches over what a page has to load. */
+/** Checks that the download size of the WebAssembly module does not grow unnoticed. */
 final class Size {
-  /** The module's size when this was last written, compressed by {@link Deflater} at its best. */
+  /**
+   * The module's size when this constant was last updated, at the best compression of {@link
+   * Deflater}.
+   */
   private static final int NOTED_BYTES = 741_000;
 
   private static final int GROWTH_PERCENT_MAX = 10;
 
   private Size() {}
 
-  /** Returns what to say if the module has become much larger than was noted. */
+  /** Returns an error message if the module has become much larger than the baseline. */
   static Optional<String> growth(Path module) throws IOException {
     int bytes = compressed(Files.readAllBytes(module));
     return bytes <= NOTED_BYTES + NOTED_BYTES / 100 * GROWTH_PERCENT_MAX
@@ -24,16 +27,16 @@ final class Size {
             module.getFileName()
                 + " has "
                 + bytes
-                + " bytes when it is compressed, more than "
+                + " bytes when compressed, more than "
                 + GROWTH_PERCENT_MAX
-                + "% above the "
+                + "% above the baseline of "
                 + NOTED_BYTES
-                + " that "
+                + " in "
                 + Size.class.getName()
-                + ".NOTED_BYTES has noted. To see what takes the room, run Build with"
-                + " -Dpleach.browser.names=true, which keeps the names of functions, and look at the"
-                + " module with a tool for WebAssembly, such as twiggy or wasm-objdump; if it is worth"
-                + " it, note the new size there.");
+                + ".BASELINE_BYTES. To see what takes the space, run Build with"
+                + " -Dpleach.browser.names=true, which preserves function names, and inspect the"
+                + " module with a WebAssembly tool such as twiggy or wasm-objdump. If the growth"
+                + " is justified, update the baseline.");
   }
 
   private static int compressed(byte[] bytes) {

@@ -34,12 +34,12 @@ import org.teavm.model.ValueType;
 import org.teavm.model.analysis.ClassMetadataRequirements;
 
 /**
- * Makes a module smaller. TeaVM's start function fills the table of methods of every class, entry
- * by entry, and gives every class a function that tests for subclasses. Here tables are constants,
- * and the tests remain that something may ask for.
+ * Reduces the size of a WebAssembly module. TeaVM's start function fills the virtual method table
+ * of every class entry by entry, and gives every class a subtype test function. This class turns
+ * the tables into constants, and retains only the subtype tests that can be called.
  */
 final class Trimmer {
-  // How TeaVM names what it makes.
+  // The names that TeaVM gives to generated code.
   private static final String FILLS_OBJECT_TABLE = "teavm@objectVirtualTable";
   private static final String FILLS_CLASS = "teavm@fillRegularClass";
   private static final String GETS_ARRAY_CLASS = "teavm@getArrayClass";
@@ -54,19 +54,22 @@ final class Trimmer {
   private final int table;
   private final WasmInstructionList start;
 
-  /** The values of tables of methods, by the number of the field. */
+  /** The entries of each virtual method table, by field index. */
   private final Map<WasmGlobal, SortedMap<Integer, Supplier<WasmInstruction>>> tables =
       new LinkedHashMap<>();
 
   private final Set<WasmGlobal> askedClasses = new HashSet<>();
 
-  /** Classes of lambdas that nobody tells from one another: they are of Object's class. */
+  /**
+   * The lambda classes that no code distinguishes. Their instances get {@code Object} as their
+   * class.
+   */
   private final Set<WasmGlobal> plain = new HashSet<>();
 
-  /** Classes that the code names, other than that of an object. */
+  /** The classes that the code refers to directly, and not only as the class of an object. */
   private final Set<WasmGlobal> namedClasses = new HashSet<>();
 
-  /** Classes that need neither a number for tests nor their modifiers. */
+  /** The classes that need neither a tag for subtype tests nor their modifiers. */
   private final Set<WasmGlobal> unfilled = new HashSet<>();
 
   private final WasmGlobal objectClass;
@@ -95,7 +98,9 @@ final class Trimmer {
     Reached.keepIn(context.module());
   }
 
-  /** Finds the classes that may be asked for their subclasses, and the interfaces tested for. */
+  /**
+   * Finds the classes whose subtype test can be called, and the interfaces that the code tests for.
+   */
   private void findAskedClasses(WasmGCCodeGenContext context, DependencyInfo compiled) {
     ClassMetadataRequirements required = new ClassMetadataRequirements(compiled);
     Set<String> tested = new HashSet<>();
@@ -161,7 +166,7 @@ final class Trimmer {
         || type.getParent() != null && isTested(classes, type.getParent(), tested);
   }
 
-  /** Takes what it can do without out of the start function, three instructions at a time. */
+  /** Removes unnecessary instructions from the start function, three instructions at a time. */
   private void readStart() {
     WasmInstruction at = start.getFirst();
     while (at != null) {
@@ -181,7 +186,10 @@ final class Trimmer {
     }
   }
 
-  /** Returns the instruction after the four that fill a class, if nobody asks for that one. */
+  /**
+   * Removes the four instructions that initialize a class, as long as the class needs no
+   * initialization. Returns the first remaining instruction.
+   */
   private WasmInstruction withoutPlainClass(WasmInstruction first) {
     WasmInstruction at = first;
     while (at instanceof WasmGetGlobal target
@@ -222,7 +230,7 @@ final class Trimmer {
     return false;
   }
 
-  /** Arrays alone are made from their class. */
+  /** Returns true for an array class. Only arrays are instantiated from their class object. */
   private static boolean isOfArray(WasmGlobal classInfo) {
     return classInfo.getName().startsWith(ARRAY);
   }
@@ -245,7 +253,10 @@ final class Trimmer {
     return true;
   }
 
-  /** The function sets the methods of Object one by one. */
+  /**
+   * Copies the methods of {@code Object} into a table. The given function sets these methods one by
+   * one.
+   */
   private void fillAsObject(WasmGlobal table, WasmFunction function) {
     for (WasmInstruction one : function.getBody()) {
       if (one instanceof WasmStructSet set

@@ -15,7 +15,7 @@ import org.teavm.backend.wasm.model.instruction.WasmStructSet;
 import org.teavm.backend.wasm.model.instruction.WasmTest;
 import org.teavm.backend.wasm.model.instruction.WasmTry;
 
-/** Puts one type for others of the same parts into instructions. */
+/** Replaces the types in instructions with the merged types that {@link SameTypes} has chosen. */
 final class TypeReplacement extends WasmDefaultInstructionVisitor {
   private final SameTypes types;
 

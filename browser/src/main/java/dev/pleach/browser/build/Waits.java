@@ -11,8 +11,8 @@ import org.teavm.dependency.DependencyInfo;
 import org.teavm.model.MethodReference;
 
 /**
- * Finds methods that wait. A page has one thread, so TeaVM makes everything that could call such a
- * method a coroutine: twice the size, and slower.
+ * Finds reachable methods that block. A web page has only one thread, so TeaVM turns every method
+ * that could call a blocking method into a coroutine. Coroutines are twice as large, and slower.
  */
 final class Waits {
   private static final int CALLERS_MAX = 8;
@@ -30,7 +30,9 @@ final class Waits {
         || type.contains("BlockingDeque");
   }
 
-  /** Returns a line for each that is compiled, with a way by which it is reached. */
+  /**
+   * Returns one line for each compiled blocking method, with a call chain that reaches the method.
+   */
   static List<String> in(DependencyInfo compiled) {
     List<String> found = new ArrayList<>();
     for (MethodReference method : compiled.getReachableMethods()) {
@@ -54,6 +56,6 @@ final class Waits {
               .findFirst();
       at.ifPresent(caller -> way.add(caller.getMethod().toString()));
     }
-    return String.join(", by ", way);
+    return String.join(", called by ", way);
   }
 }

@@ -7,8 +7,8 @@ import java.util.Enumeration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides the classes of the running JDK. What TeaVM's class library lacks it would silently take
- * from them: another licence, and threads in them.
+ * Hides the classes of the running JDK from TeaVM. Otherwise TeaVM would silently use JDK classes
+ * where its own class library has none. JDK classes have a different licence, and they use threads.
  */
 final class WithoutJdk extends ClassLoader {
   WithoutJdk(ClassLoader parent) {

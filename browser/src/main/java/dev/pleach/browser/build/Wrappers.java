@@ -21,8 +21,9 @@ import org.teavm.backend.wasm.model.instruction.WasmSetLocal;
 import org.teavm.backend.wasm.model.instruction.WasmTeeLocal;
 
 /**
- * Functions that cast their first parameter and call another. TeaVM makes one for each method that
- * overrides another; where nobody else calls the method, it can cast the object itself.
+ * Removes wrapper functions, which cast their first parameter and call another function. TeaVM
+ * generates a wrapper for each overriding method. If only the wrapper calls the method, the method
+ * can cast the receiver itself.
  */
 final class Wrappers {
   private static final int CASTS_MAX = 2;

@@ -1,4 +1,4 @@
-/** Compiles the peer to WebAssembly, when the package is made. */
+/** Compiles the peer to WebAssembly when the npm package is built. */
 @NullMarked
 package dev.pleach.browser.build;
 
