@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One author of one document, with everything it has seen; on the core alone. */
+/**
+ * A simulated author of one document, with all blocks that the author has received. Uses only the
+ * core modules.
+ */
 final class Peer {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
@@ -46,14 +49,17 @@ final class Peer {
     last = Optional.of(block);
   }
 
-  /** Takes what another has, each block from its bytes and with its signature checked. */
+  /**
+   * Copies the missing blocks from another author. Each block is decoded from its bytes, and its
+   * signature is verified.
+   */
   void pull(Peer other) {
     for (SignedBlock one : List.copyOf(other.blocks.values())) {
       if (!blocks.containsKey(one.block().cid())) {
         Block block = Block.decode(one.block().bytes()).orThrow();
         SignedBlock read = new SignedBlock(block, one.signature());
         if (!read.isVerified()) {
-          throw new IllegalStateException("a true signature counts as false");
+          throw new IllegalStateException("a valid signature failed verification");
         }
         take(read);
       }

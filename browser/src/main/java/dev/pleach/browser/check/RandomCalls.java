@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls that a page makes by chance, with their answers. They go through filters, updates, sorting,
- * indexes and the text of values, where a class library can be wrong without a word; so every
- * runtime must answer alike.
+ * Makes seeded random engine calls and records their results, so that runtimes can be compared. The
+ * calls exercise filters, updates, sorting, indexes and value formatting, where a class library can
+ * silently be wrong. Every runtime must produce the same results.
  */
 public final class RandomCalls {
   private static final String COLLECTION = "random";
@@ -49,7 +49,7 @@ public final class RandomCalls {
     answer("createCollection", place);
   }
 
-  /** Makes the calls of a seed, and returns each with its answer on a line. */
+  /** Makes the calls for a seed, and returns one line for each call with its result. */
   public static String make(Engine engine, int seed, int calls) {
     RandomCalls made = new RandomCalls(engine, seed);
     for (int i = 0; i < calls; i++) {
@@ -116,8 +116,8 @@ public final class RandomCalls {
   }
 
   /**
-   * What deflates better than a peer accepts must inflate all the same. Deflaters may differ, so
-   * their bytes are not compared.
+   * Checks that data which compresses better than a peer accepts can still be inflated. Deflate
+   * implementations may differ, so the compressed bytes are not compared.
    */
   private void deflateRepetitions() {
     for (int length : new int[] {0, 1, 4_000, 100_000, 3_000_000}) {

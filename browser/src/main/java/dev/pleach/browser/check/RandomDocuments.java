@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Documents that three authors write by chance and merge. Every runtime must make the same blocks
- * and the same documents of one seed, or two devices would part without a word.
+ * Generates seeded random documents that three authors edit and merge, so that runtimes can be
+ * compared. Every runtime must produce the same blocks and documents for a seed. Otherwise two
+ * devices would silently diverge.
  */
 public final class RandomDocuments {
   private static final int AUTHORS = 3;
@@ -26,9 +27,9 @@ public final class RandomDocuments {
   }
 
   /**
-   * Returns a line for each seed: the heads, and the document in JSON.
+   * Returns one line for each seed, with the heads and the document as JSON.
    *
-   * @throws IllegalStateException if two authors who have seen the same see different documents
+   * @throws IllegalStateException if two authors with the same blocks have different documents
    */
   public static String make(int firstSeed, int seeds, int edits) {
     StringBuilder all = new StringBuilder();
@@ -54,7 +55,7 @@ public final class RandomDocuments {
       try {
         one.edit(this::edit);
       } catch (EditException refused) {
-        below(2); // refused everywhere, or what follows differs
+        below(2); // advances the generator, so every runtime must reject the edit
       }
     }
     for (int i = 0; i < 2 * AUTHORS; i++) {
@@ -70,7 +71,10 @@ public final class RandomDocuments {
     return peers[0].heads().stream().map(Block::cid).sorted().toList() + " " + peers[0].json();
   }
 
-  /** Xorshift, since runtimes may have generators of their own. */
+  /**
+   * Returns a random number below the limit. Uses xorshift, because runtimes may have different
+   * generators.
+   */
   private int below(int limit) {
     random ^= random << 13;
     random ^= random >>> 7;
@@ -98,7 +102,7 @@ public final class RandomDocuments {
     };
   }
 
-  /** Numbers are written and read as text, too. */
+  /** Converts a value to JSON and back, to exercise the formatting and parsing of numbers. */
   private static Value throughJson(Value value) {
     return Json.parse(Json.write(value));
   }

@@ -1,4 +1,4 @@
-/** Tells whether a runtime computes what all others do. */
+/** Generates random workloads that check whether all runtimes compute the same results. */
 @NullMarked
 package dev.pleach.browser.check;
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the npm package has the licence text of each library in its compiled files. */
+/** Tests that the npm package contains the licence text of each library in its compiled files. */
 class NpmLicensesTest {
   private static final Path TARGET = Path.of(System.getProperty("pleach.root"), "browser/target");
   private static final Path LICENSES = TARGET.resolve("npm/licenses");

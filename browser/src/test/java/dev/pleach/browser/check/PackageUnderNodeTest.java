@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the package's scripts accept and refuse, with the compiled peer behind them. */
+/**
+ * Tests which inputs the npm package accepts and rejects, by running JavaScript tests under Node
+ * against the compiled peer.
+ */
 @Tag("interop")
 class PackageUnderNodeTest {
   private static final Path ROOT = Path.of(System.getProperty("pleach.root", ".."));
@@ -32,7 +35,8 @@ class PackageUnderNodeTest {
 
   private static void assertScriptPasses(String script, String... arguments) throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node").toAbsolutePath();
-    assumeTrue(Files.exists(node), "skipped: .ci/interop-setup installs the Node that it needs");
+    assumeTrue(
+        Files.exists(node), "skipped: needs the Node version that .ci/interop-setup installs");
     List<String> command =
         new ArrayList<>(List.of(node.toString(), "browser/src/test/js/" + script));
     command.addAll(List.of(arguments));

@@ -10,6 +10,7 @@ import dev.pleach.port.Scheduler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link RandomCalls} is deterministic, and that most of its calls succeed. */
 @Tag("long")
 class RandomCallsTest {
   private static String make(int seed) {

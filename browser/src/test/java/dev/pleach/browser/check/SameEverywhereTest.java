@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The compiled peer writes the same blocks, and gives the same answers, as one on a JVM. */
+/**
+ * Tests that the WebAssembly peer writes the same blocks and returns the same results as a peer on
+ * a JVM.
+ */
 @Tag("interop")
 class SameEverywhereTest {
   private static final int SEEDS = 40;
@@ -30,7 +33,8 @@ class SameEverywhereTest {
   @Timeout(300)
   void randomDocumentsAndCalls_areThoseOfAJvm() throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node");
-    assumeTrue(Files.exists(node), "skipped: .ci/interop-setup installs the Node that it needs");
+    assumeTrue(
+        Files.exists(node), "skipped: needs the Node version that .ci/interop-setup installs");
     List<String> there = run(node, "browser/target/npm", SEEDS, EDITS, CALLS).lines().toList();
     List<String> here = (RandomDocuments.make(1, SEEDS, EDITS) + calls()).lines().toList();
     for (int i = 0; i < Math.min(here.size(), there.size()); i++) {
