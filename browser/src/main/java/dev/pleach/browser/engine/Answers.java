@@ -5,7 +5,7 @@ import dev.pleach.docdb.Document;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What answers are made of. */
+/** Converts Java values to the results of engine calls. */
 final class Answers {
   private Answers() {}
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a page says with a call: an object whose fields have the names that the package's functions
- * give them.
+ * The arguments of a call from a web page. The field names are those that the functions of the npm
+ * package use.
  */
 record Arguments(Document fields) {
   private static IllegalArgumentException missing(String name, String what, Optional<Value> got) {
@@ -31,7 +31,7 @@ record Arguments(Document fields) {
   }
 
   String text(String name) {
-    return optionalText(name).orElseThrow(() -> missing(name, "a text", get(name)));
+    return optionalText(name).orElseThrow(() -> missing(name, "a string", get(name)));
   }
 
   Optional<String> optionalText(String name) {
@@ -57,7 +57,10 @@ record Arguments(Document fields) {
         .toList();
   }
 
-  /** Returns a filter; none means all. */
+  /**
+   * Returns the {@code filter} argument, or a filter that matches all documents if the argument is
+   * absent.
+   */
   Filter filter() {
     return has("filter") ? Filter.parse(document("filter")) : Filter.all();
   }
@@ -85,7 +88,7 @@ record Arguments(Document fields) {
                   if (one instanceof Value.Text text) {
                     return text.value();
                   }
-                  throw missing(name, "an array of texts", Optional.of(one));
+                  throw missing(name, "an array of strings", Optional.of(one));
                 })
             .toList()
         : List.of();
@@ -99,6 +102,6 @@ record Arguments(Document fields) {
     if (given.get() instanceof Value.Int whole && whole.isInt64()) {
       return Optional.of(whole.int64());
     }
-    throw missing(name, "a whole number", given);
+    throw missing(name, "an integer", given);
   }
 }

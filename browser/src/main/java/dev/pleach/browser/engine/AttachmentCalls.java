@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How a page hands in and gets what is too long for documents: in parts, so that nobody holds all
- * of it, and other calls have their turn.
+ * Handles the calls that write and read attachments. The bytes are transferred in parts, so that an
+ * attachment is never completely in memory and other calls can run in between.
  */
 final class AttachmentCalls {
   private static final int PART_BYTES = 1 << 20;
@@ -51,7 +51,7 @@ final class AttachmentCalls {
   private AttachmentOutput output(String name) {
     AttachmentOutput output = begun.get(name);
     if (output == null) {
-      throw new IllegalStateException("this attachment was not begun, or has ended");
+      throw new IllegalStateException("this attachment was not started, or is already finished");
     }
     return output;
   }
@@ -77,7 +77,7 @@ final class AttachmentCalls {
     }
   }
 
-  /** Tells the bytes as events, and an empty one after the last. */
+  /** Sends the bytes as events, followed by an empty event. */
   private CompletionStage<Value> read(Arguments in) {
     Attachment attachment = in.attachment("attachment");
     String name = Observations.name(in);

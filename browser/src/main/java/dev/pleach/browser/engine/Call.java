@@ -3,23 +3,27 @@ package dev.pleach.browser.engine;
 import dev.pleach.dag.Value;
 import java.util.concurrent.CompletionStage;
 
-/** One thing that a page can ask for. */
+/** Handles one kind of call from a web page. */
 @FunctionalInterface
 interface Call {
-  /** Does it, and returns the answer; a failure is told to the page in its own words. */
+  /**
+   * Runs the call and returns its result. If this method throws, the page receives the message of
+   * the exception.
+   */
   Value answer(Arguments in);
 
-  /** What is there to say when there is nothing to say. */
+  /** Returns the result of a call that has no return value. */
   static Value nothing() {
     return Value.NULL;
   }
 
   /**
-   * One that takes long, or depends on other peers. A page has one thread, which waits for nobody.
+   * Handles a call that takes long or depends on other peers. A web page has only one thread, which
+   * must not block.
    */
   @FunctionalInterface
   interface Late {
-    /** Begins it; the answer is given once it is there. */
+    /** Starts the call, and returns a stage that completes with the result. */
     CompletionStage<Value> answer(Arguments in);
   }
 }

@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** What a page does with databases and peers. */
+/** Handles the calls that manage databases, collections and peers. */
 final class DatabaseCalls {
   private static final long USUAL_TIMEOUT_MILLIS = 30_000;
 
-  /** Calls that name a collection and do not use it. */
+  /** The calls that name a collection but do not open it. */
   static final Set<String> USING_NONE = Set.of("awaitCollection", "dropCollection");
 
   private final Pleach pleach;
@@ -63,7 +63,7 @@ final class DatabaseCalls {
     return pleach.database(DatabaseId.parse(in.text("database")));
   }
 
-  /** Returns a collection, as MongoDB does: whoever names one that is not there creates it. */
+  /** Returns the named collection. Like MongoDB, creates the collection if it does not exist. */
   Collection collection(Arguments in) {
     Database database = database(in);
     String name = in.text("collection");
@@ -74,7 +74,7 @@ final class DatabaseCalls {
     }
   }
 
-  /** As {@link #collection}, while nobody waits. */
+  /** Opens or creates the named collection without blocking. */
   CompletionStage<Collection> open(Arguments in) {
     Database database = database(in);
     String name = in.text("collection");
@@ -83,7 +83,7 @@ final class DatabaseCalls {
         : database.createCollectionAsync(name);
   }
 
-  /** Listens to the commits in a scope. */
+  /** Subscribes to the commits in a scope. */
   Subscription listen(ScopeId scope, DocumentListener listener) {
     return pleach.replica().subscribe(scope, listener).toCompletableFuture().join();
   }
@@ -151,12 +151,12 @@ final class DatabaseCalls {
         .orTimeout(timeout(in).toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The page keeps this peer up to date, now and whenever it is open. */
+  /** Adds a replicator, which keeps the peer up to date now and whenever the page is open. */
   private Value addPeer(Arguments in) {
     PeerAddress address = new PeerAddress(in.text("address"));
     if (!pleach.replica().canDial(address)) {
       throw new IllegalArgumentException(
-          "a page connects to peers that listen for WebSockets, such as"
+          "a web page can connect only to peers that listen for WebSockets, such as"
               + " /dns4/example.org/tcp/443/wss; got "
               + address);
     }

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** What a page writes into a collection, and its indexes and schema. */
+/**
+ * Handles the calls that write documents, and that manage the indexes and the schema of a
+ * collection.
+ */
 final class DocumentCalls {
   private final Function<Arguments, Collection> collections;
 
@@ -151,7 +154,8 @@ final class DocumentCalls {
   private static WriteModel operation(Document operation) {
     if (operation.fields().size() != 1) {
       throw new IllegalArgumentException(
-          "an operation has one name, such as insertOne; got " + operation.fields().keySet());
+          "an operation must have exactly one name, such as insertOne; got "
+              + operation.fields().keySet());
     }
     String name = operation.fields().firstKey();
     Arguments in = new Arguments(new Arguments(operation).document(name));
@@ -169,7 +173,7 @@ final class DocumentCalls {
           throw new IllegalArgumentException(
               "there is no operation '"
                   + name
-                  + "': take insertOne, updateOne, updateMany, replaceOne, deleteOne or deleteMany");
+                  + "': use insertOne, updateOne, updateMany, replaceOne, deleteOne or deleteMany");
     };
   }
 
@@ -177,7 +181,10 @@ final class DocumentCalls {
     return Index.of(in.texts("paths"));
   }
 
-  /** Reads all documents, so others have their turn meanwhile. */
+  /**
+   * Creates an index. This reads all documents, so it runs asynchronously and lets other calls run
+   * in between.
+   */
   private CompletionStage<Value> createIndex(Arguments in) {
     return collection(in).createIndexAsync(index(in)).thenApply(done -> Call.nothing());
   }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The peer behind a page: answers calls, and tells what was asked to be told. One thread calls it;
- * it runs on a JVM too.
+ * Dispatches the calls of web pages to a Pleach peer, and sends the events that the pages have
+ * subscribed to. Must be called from one thread. This class also runs on a JVM.
  */
 public final class Engine implements AutoCloseable {
   private final Pleach pleach;
@@ -21,15 +21,15 @@ public final class Engine implements AutoCloseable {
   private final Openings openings;
   private final ErasingCalls erasing;
 
-  /** Told the answer to a call. */
+  /** Receives the result of a call. */
   @FunctionalInterface
   public interface Answer {
     /**
-     * Called once for each call.
+     * Receives the result or the failure. Called once for each call.
      *
-     * @param answer in JSON; empty if it failed
-     * @param failure what kind of failure; empty if there is none
-     * @param message what went wrong, for people
+     * @param answer the result as JSON, or an empty string if the call failed
+     * @param failure the kind of failure, or an empty string if the call succeeded
+     * @param message a human-readable description of the failure
      */
     void give(String answer, String failure, String message);
   }
@@ -37,8 +37,8 @@ public final class Engine implements AutoCloseable {
   /**
    * Opens a peer.
    *
-   * @param lane runs what is told later, one after the other
-   * @param events told the name of an observation, and what there is to say in JSON
+   * @param lane runs deferred tasks, such as sending events, one at a time
+   * @param events receives the name of an observation and its event as JSON
    */
   public Engine(PleachOptions options, Scheduler lane, BiConsumer<String, String> events) {
     this.pleach = Pleach.open(options);
@@ -67,7 +67,7 @@ public final class Engine implements AutoCloseable {
   }
 
   /**
-   * Answers a call: at once, unless the answer depends on other peers.
+   * Runs a call. The result is delivered immediately, unless it depends on other peers.
    *
    * @param arguments a JSON object
    */

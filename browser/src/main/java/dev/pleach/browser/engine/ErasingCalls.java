@@ -13,12 +13,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** What a page takes away for good, and how its files are rid of it. */
+/**
+ * Handles the calls that permanently erase documents or their history, and that compact the store's
+ * files.
+ */
 final class ErasingCalls implements AutoCloseable {
   private final Pleach pleach;
   private final Function<Arguments, Collection> collections;
 
-  /** None for a store in memory. */
+  /** The compactor, or empty for an in-memory store. */
   private final Optional<Compactor> compactor;
 
   ErasingCalls(

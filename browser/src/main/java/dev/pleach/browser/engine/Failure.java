@@ -9,10 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Why something failed, as a page is told.
+ * A failure in the form that is reported to a web page.
  *
- * @param kind what programs tell failures apart by; index.d.ts lists them
- * @param message for people
+ * @param kind the machine-readable category; {@code index.d.ts} lists the categories
+ * @param message the human-readable description
  */
 record Failure(String kind, String message) {
   static Failure of(Throwable thrown) {
@@ -22,7 +22,7 @@ record Failure(String kind, String message) {
       why = why.getCause();
     }
     return why instanceof TimeoutException
-        ? new Failure("Timeout", "nothing came in time; status() tells who is connected")
+        ? new Failure("Timeout", "timed out; status() returns the connected peers")
         : new Failure(kind(why), String.valueOf(why.getMessage()));
   }
 

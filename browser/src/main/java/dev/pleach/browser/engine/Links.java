@@ -11,13 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The links of a page, which nobody can dial. An invite names the peers that are known to have its
- * database; until there are any, the link names those that the page keeps up to date.
+ * Creates the invite links of a web page, which other peers cannot dial. An invite lists the peers
+ * that are known to have its database. While there are no such peers, the link lists the peers of
+ * the page's replicators instead.
  */
 final class Links {
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
-  /** As many as other invites name. */
+  /** The maximum number of addresses, as in other invites. */
   private static final int ADDRESSES_MAX = 6;
 
   private final Pleach pleach;
@@ -35,8 +36,9 @@ final class Links {
     List<Replicator> known = pleach.replica().status().toCompletableFuture().join().replicators();
     if (!meetings.hasPlace() && known.stream().allMatch(Replicator::isConnected)) {
       LOG.warn(
-          "no peer of this page has the database yet: whoever joins by this link gets nothing until"
-              + " a node has joined it too; see \"Sharing\" in the package's README");
+          "no peer of this page has the database yet: a device that joins by this link"
+              + " receives nothing until a node has joined the database too; see \"Sharing\" in"
+              + " the package's README");
     }
     List<PeerAddress> peers =
         known.stream()
@@ -49,7 +51,10 @@ final class Links {
             .link());
   }
 
-  /** A node that joins by the link knows its own address by the id. */
+  /**
+   * Returns the replicator's address with its peer id. A node that joins by the link uses the id to
+   * recognize its own address.
+   */
   private static PeerAddress named(Replicator duty) {
     String text = duty.address().text();
     String id = duty.peer().map(peer -> "/p2p/" + peer).orElse("");

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Meets the other peers of each database where a transport has a place for that: pages and nodes
- * that use one signalling server find each other there, with no node in the middle.
+ * Discovers the other peers of each database, if a transport supports discovery. Pages and nodes
+ * that use the same signalling server find each other there, without a node in between.
  */
 final class Meetings {
   private final Pleach pleach;
@@ -30,12 +30,12 @@ final class Meetings {
     pleach.databases().forEach(database -> join(database.id()));
   }
 
-  /** Returns true if pages find each other without any address. */
+  /** Returns true if pages can discover each other without knowing any address. */
   boolean hasPlace() {
     return hasPlace;
   }
 
-  /** Repeating does nothing. */
+  /** Starts discovering the peers of a database. Does nothing if discovery has already started. */
   void join(DatabaseId database) {
     if (hasPlace) {
       pools.computeIfAbsent(
@@ -47,7 +47,10 @@ final class Meetings {
     Optional.ofNullable(pools.remove(database)).ifPresent(ReplicationPool::close);
   }
 
-  /** Whoever has the database's address knows it, and nobody else does; nodes have the same. */
+  /**
+   * Returns the discovery topic of a database. Only peers that have the database's address can
+   * derive the topic. Nodes derive the same topic.
+   */
   private static Topic topic(DatabaseId database) {
     return new Topic(Digest.sha256(database.address().getBytes(StandardCharsets.UTF_8)).hex());
   }

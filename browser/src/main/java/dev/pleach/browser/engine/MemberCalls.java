@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a page does with the members of a closed database. */
+/** Handles the calls that list, invite and remove the members of a private database. */
 final class MemberCalls {
   private final Function<Arguments, Database> databases;
   private final Observations observations;
@@ -100,7 +100,7 @@ final class MemberCalls {
                 new IllegalArgumentException(
                     "there is no role '"
                         + word
-                        + "': take one of "
+                        + "': use one of "
                         + Arrays.stream(Role.values())
                             .map(Role::word)
                             .collect(Collectors.joining(", "))));

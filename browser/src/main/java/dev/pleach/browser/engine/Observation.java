@@ -7,9 +7,9 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Tells a page how something is, and again whenever it is different.
+ * Sends the current state of something to a web page, and sends it again whenever it changes.
  *
- * @param <T> what is looked at
+ * @param <T> the type of the observed state
  */
 final class Observation<T> {
   private final Observations observations;
@@ -20,9 +20,9 @@ final class Observation<T> {
   private Optional<T> last = Optional.empty();
 
   /**
-   * Prepares one.
+   * Creates an observation.
    *
-   * @param event what the page is told, given what was there last and what is there now
+   * @param event creates the event for the page from the previous and the current state
    */
   Observation(
       Observations observations,
@@ -35,14 +35,14 @@ final class Observation<T> {
     this.event = event;
   }
 
-  /** Has the page told soon; several changes of one moment give one event. */
+  /** Schedules an event. Several changes before the event is sent result in one event. */
   void changed() {
     if (!isComing.getAndSet(true)) {
       observations.tellLater(name, this::next);
     }
   }
 
-  /** Tells the page now. */
+  /** Sends the current state immediately. */
   void tell() {
     observations.tellNow(name, this::next);
   }

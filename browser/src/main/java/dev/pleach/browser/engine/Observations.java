@@ -11,10 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * All that goes on for pages until they end it, by names that the pages choose: what they are told
- * again and again, and what they hand in bit by bit. A page that has gone ends all of its own.
+ * Tracks the long-running operations of web pages, under names that the pages choose. These
+ * operations are subscriptions to events and uploads in several parts. An operation runs until its
+ * page stops it or is closed.
  *
- * <p>An event is an array; a failure is an object and the last event.
+ * <p>An event is an array. A failure is an object, and is the last event.
  */
 final class Observations {
   private final Scheduler lane;
@@ -30,13 +31,16 @@ final class Observations {
     return in.text("observation");
   }
 
-  /** Returns whose observation it is: the first word of its name is the page's. */
+  /**
+   * Returns the id of the page that owns an observation. The id is the first word of the
+   * observation's name.
+   */
   static String page(String observation) {
     int end = observation.indexOf(' ');
     return end < 0 ? observation : observation.substring(0, end);
   }
 
-  /** Begins one, in place of another of this name. */
+  /** Registers an observation, and closes any previous observation of the same name. */
   void begin(String name, Watch watch) {
     Optional.ofNullable(open.put(name, watch)).ifPresent(Watch::close);
   }
@@ -50,8 +54,8 @@ final class Observations {
   }
 
   /**
-   * Tells what a task returns, if it returns anything: later, after what waits already. If it fails
-   * the page is told why, and the observation is over.
+   * Queues a task behind the pending tasks, and sends its result, if any, as an event. If the task
+   * fails, the page receives the failure and the observation ends.
    */
   void tellLater(String name, Supplier<Optional<Value>> event) {
     later(
@@ -62,12 +66,15 @@ final class Observations {
         });
   }
 
-  /** Runs a task after what waits already, where calls may be made that block. */
+  /** Queues a task behind the pending tasks, on an executor where blocking calls are allowed. */
   void later(Runnable task) {
     lane.run(task);
   }
 
-  /** As {@link #tellLater}, at once. */
+  /**
+   * Runs a task immediately, and sends its result, if any, as an event. If the task fails, the page
+   * receives the failure and the observation ends.
+   */
   void tellNow(String name, Supplier<Optional<Value>> event) {
     try {
       event.get().ifPresent(value -> tell(name, value));

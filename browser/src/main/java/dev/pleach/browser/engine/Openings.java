@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Has collections opened before calls need them. The first time all documents are read, which may
- * take long; what a page asks of other collections is answered meanwhile.
+ * Opens a collection before the calls that need it, and queues these calls until it is open.
+ * Opening a collection for the first time reads all its documents, which may take long. Calls for
+ * other collections run in the meantime.
  */
 final class Openings {
   private static final Runnable NONE = () -> {};
@@ -25,16 +26,18 @@ final class Openings {
   private final Map<String, Queue<Runnable>> waiting = new HashMap<>();
 
   /**
-   * Prepares them.
+   * Creates an opener.
    *
-   * @param later runs a task where calls may be made that block
+   * @param later runs a task on an executor where blocking calls are allowed
    */
   Openings(Function<Arguments, CompletionStage<Collection>> opener, Consumer<Runnable> later) {
     this.opener = opener;
     this.later = later;
   }
 
-  /** Runs a call: at once, or after those before it that wait for the same collection. */
+  /**
+   * Runs a call immediately, or after the earlier calls that are waiting for the same collection.
+   */
   void run(Arguments in, Runnable call) {
     if (!isWaiting(in, call)) {
       call.run();
@@ -59,7 +62,7 @@ final class Openings {
       opening = opener.apply(in);
     } catch (RuntimeException e) {
       open.remove(place);
-      return false; // the call meets the same failure, and tells it
+      return false; // the call fails in the same way, and reports the failure
     }
     if (opening.toCompletableFuture().isDone()) {
       return false;
@@ -75,7 +78,10 @@ final class Openings {
     }
   }
 
-  /** Calls that come meanwhile stand behind those that wait. */
+  /**
+   * Returns the next queued call. Calls that arrive while the queue is being drained are appended
+   * to the queue.
+   */
   private synchronized Runnable next(String place) {
     Queue<Runnable> calls = waiting.getOrDefault(place, new ArrayDeque<>());
     if (calls.isEmpty()) {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What documents were, and what was written to them concurrently. */
+/**
+ * Handles the calls that read the history and the conflicts of documents, and that restore earlier
+ * versions.
+ */
 final class PastCalls {
   private final Function<Arguments, Collection> collections;
 
@@ -51,7 +54,10 @@ final class PastCalls {
     return Answers.orNull(collections.apply(in).at(in.value("id"), commits(in)));
   }
 
-  /** Makes a document what it was, as a change like any other; without commits, before its end. */
+  /**
+   * Restores an earlier version of a document, as an ordinary change. Without the {@code commits}
+   * argument, restores the version before the deletion.
+   */
   private Value restore(Arguments in) {
     Collection collection = collections.apply(in);
     Value id = in.value("id");
@@ -61,12 +67,12 @@ final class PastCalls {
         before.orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there was no document with this _id then: history tells its commits"));
+                    "there was no document with this _id then: history() lists its commits"));
     collection.replaceOne(Document.of(Document.ID, id), document, UpdateOptions.upsert());
     return document.toValue();
   }
 
-  /** Returns a document as it is, or as it was last there. */
+  /** Returns the current document, or its last version before it was deleted. */
   private static Optional<Document> beforeDelete(Collection collection, Value id) {
     Map<Cid, List<Cid>> parents = new HashMap<>();
     collection.history(id).forEach(one -> parents.put(one.commit(), one.parents()));

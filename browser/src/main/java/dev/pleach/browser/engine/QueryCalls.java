@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What a page reads in a collection, once or again after each change. */
+/** Handles the calls that query a collection, either once or again after each change. */
 final class QueryCalls {
   private final Function<Arguments, Collection> collections;
   private final Observations observations;
@@ -39,7 +39,7 @@ final class QueryCalls {
         in -> Value.of(collections.apply(in).distinct(in.text("path"), in.filter())));
   }
 
-  /** Returns the query that a page describes. */
+  /** Returns the query that the arguments describe. */
   private Find query(Arguments in) {
     Find find = collections.apply(in).find(in.filter());
     find = in.has("sort") ? find.sort(sort(in)) : find;
@@ -50,7 +50,10 @@ final class QueryCalls {
     return in.wholeNumber("limit").map(find::limit).orElse(find);
   }
 
-  /** Returns an order whose paths count as they stand; so it is a text of JSON. */
+  /**
+   * Returns the sort order. The order is passed as a JSON string, because the sequence of its paths
+   * matters.
+   */
   static Sort sort(Arguments in) {
     return in.optionalText("sort").map(Sort::parse).orElse(Sort.ascending(Document.ID));
   }
@@ -73,8 +76,8 @@ final class QueryCalls {
   }
 
   /**
-   * What a page has already is not sent twice: a result is an array of documents and of runs {@code
-   * [from, count]} of the last result.
+   * Encodes a query result as a difference, so that the page does not receive a document twice. The
+   * result is an array of new documents and of ranges {@code [from, count]} of the previous result.
    */
   private static Value parts(Optional<List<Document>> before, List<Document> now) {
     List<Document> last = before.orElse(List.of());

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The ephemeral values of all pages under one topic; each page is told those of all others. */
+/**
+ * Combines the ephemeral values of all pages under one topic. Each page receives the values of all
+ * other pages and peers.
+ */
 final class SharedValues {
   private final EphemeralValues values;
   private final Observations observations;
@@ -24,9 +27,11 @@ final class SharedValues {
   }
 
   /**
-   * Sets what a page shares; of several pages that share a name others see the latest value.
+   * Sets the values that a page shares. If several pages share the same name, other peers see the
+   * latest value.
    *
-   * @throws IllegalArgumentException if that is too much; then it shares what it shared before
+   * @throws IllegalArgumentException if the values are too large; the page then continues to share
+   *     its previous values
    */
   synchronized void set(String page, Document own) {
     Document before = pages.getOrDefault(page, Document.EMPTY);
@@ -42,7 +47,7 @@ final class SharedValues {
     tell();
   }
 
-  /** Takes away what a page shares; returns true if it was the last. */
+  /** Removes the values of a page. Returns true if no page remains. */
   synchronized boolean leave(String page) {
     pages.remove(page);
     if (pages.isEmpty()) {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What a page does with a text that several people edit. */
+/** Handles the calls that read, edit and observe a collaborative text. */
 final class TextCalls {
   private final DatabaseCalls databases;
   private final Observations observations;
@@ -57,7 +57,10 @@ final class TextCalls {
     return spans.stream().flatMap(span -> span.text("insert").stream()).collect(joining());
   }
 
-  /** Applies what somebody typed over what they saw; returns the text, and how to get there. */
+  /**
+   * Merges the edits that a user made to the text that the user last saw. Returns the merged text,
+   * and the changes that turn the user's text into the merged text.
+   */
   private Value merge(Arguments in) {
     Collection collection = databases.collection(in);
     String typed = in.text("text");
@@ -77,8 +80,8 @@ final class TextCalls {
   }
 
   /**
-   * Makes edits whose places count in the text that somebody saw; returns null, and does nothing,
-   * if the text is another one by now.
+   * Applies edits whose positions refer to the text that the user last saw. Returns null and
+   * changes nothing if the text has changed since then.
    */
   private Value edit(Arguments in) {
     String path = in.text("path");
@@ -97,12 +100,15 @@ final class TextCalls {
       if (seen.isPresent() && !seen.get().equals(text(spans(collection, in)))) {
         return Value.NULL;
       }
-      change(collection, byId(in), update, UpdateOptions.upsert()); // no text is there yet
+      change(collection, byId(in), update, UpdateOptions.upsert()); // no text exists yet
     }
     return Answers.ofDocuments(spans(collection, in).stream());
   }
 
-  /** Marks are no change of the document's fields, so this listens to the commits below. */
+  /**
+   * Observes a text. Marks do not change the document's fields, so this method subscribes to the
+   * underlying commits.
+   */
   private Value observe(Arguments in) {
     String name = Observations.name(in);
     Collection collection = databases.collection(in);
@@ -119,7 +125,7 @@ final class TextCalls {
         databases.listen(
             scope,
             change -> {
-              // An erasure, or a history that is forgotten, gives the document another id.
+              // Erasing a document or purging its history gives the document a new id.
               DocumentId now = collection.documentId(id);
               if (!document.getAndSet(now).equals(now) || change.document().equals(now)) {
                 one.changed();

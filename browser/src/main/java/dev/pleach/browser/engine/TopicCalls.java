@@ -14,17 +14,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Messages and values that are not stored. Other peers see all pages of a browser as one; the pages
- * themselves see each other.
+ * Handles the calls for topic messages and ephemeral values, which are not stored. Other peers see
+ * all pages of a browser as one peer. The pages see each other individually.
  */
 final class TopicCalls {
-  /** How long others see the values of a browser that was cut off. */
+  /** The time for which other peers still see the values of a disconnected browser. */
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
 
   private final Function<Arguments, Database> databases;
   private final Observations observations;
 
-  /** The topics that pages listen to, by their observations. */
+  /** The topic of each subscription, by the name of its observation. */
   private final Map<String, String> listening = new ConcurrentHashMap<>();
 
   private final Map<String, SharedValues> shared = new ConcurrentHashMap<>();
@@ -78,7 +78,10 @@ final class TopicCalls {
     return Call.nothing();
   }
 
-  /** Programs in other languages may send texts that are no JSON. */
+  /**
+   * Parses a message as JSON, or returns it as a string. Programs in other languages may send
+   * messages that are not JSON.
+   */
   private static Value read(byte[] message) {
     String text = new String(message, StandardCharsets.UTF_8);
     try {
@@ -88,7 +91,7 @@ final class TopicCalls {
     }
   }
 
-  /** Shares values of a page from now on, or other ones than before. */
+  /** Starts sharing the values of a page, or replaces the values that the page shares. */
   private Value share(Arguments in) {
     String name = Observations.name(in);
     String place = place(in);

@@ -1,4 +1,4 @@
-/** The calls that a page makes to its peer, and what it is told. */
+/** Handles the calls that a web page makes to its peer, and sends events to the page. */
 @NullMarked
 package dev.pleach.browser.engine;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a page can ask of the documents of its peer. */
+/** Tests the document, query and history calls that a web page sends to its {@link Engine}. */
 class EngineTest {
   private final Page page = new Page(InMemNetwork.create());
 
@@ -49,7 +49,7 @@ class EngineTest {
     assertThat(answers).allMatch(CompletableFuture::isDone);
     assertThat(call("dropCollection", "")).isEqualTo("true");
     assertThat(call("dropCollection", "")).isEqualTo("false");
-    assertThat(call("find", "")).as("no peer has them").isEqualTo("[]");
+    assertThat(call("find", "")).as("no peer has the documents").isEqualTo("[]");
   }
 
   @Test
@@ -73,7 +73,7 @@ class EngineTest {
                     + " 'upsert': true}}, {'deleteOne': {'filter': {'_id': 1}}}]"))
         .contains("\"insertedIds\":{\"0\":1}", "\"upsertedIds\":{\"1\":2}", "\"deletedCount\":1");
     assertThat(call("bulkWrite", "'operations': [{'insertOnce': {}}]"))
-        .startsWith("InvalidArgument: there is no operation 'insertOnce': take insertOne");
+        .startsWith("InvalidArgument: there is no operation 'insertOnce': use insertOne");
   }
 
   @Test

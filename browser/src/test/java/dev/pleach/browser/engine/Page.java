@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A page with its peer, by the calls that the npm package sends. */
+/** Simulates a web page with its own peer, by making the same calls as the npm package. */
 final class Page implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 60;
 
@@ -33,7 +33,7 @@ final class Page implements AutoCloseable {
             (name, event) -> events.add(name + ": " + event));
   }
 
-  /** What each further call is about: a database, and perhaps one of its collections. */
+  /** Sets the database, and optionally the collection, that all further calls refer to. */
   void at(String database, String collection) {
     place =
         "\"database\": \""
@@ -42,7 +42,7 @@ final class Page implements AutoCloseable {
             + (collection.isEmpty() ? "" : ", \"collection\": \"" + collection + "\"");
   }
 
-  /** Creates a database for further calls, and returns its address. */
+  /** Creates a database for all further calls, and returns its address. */
   String create(String arguments) {
     String made = call("createDatabase", arguments);
     String database = Document.parse(made).text("address").orElseThrow();
@@ -50,7 +50,10 @@ final class Page implements AutoCloseable {
     return database;
   }
 
-  /** Makes a call; its answer, or the kind of failure and its message, may come later. */
+  /**
+   * Starts a call. The future completes with the result, or with the kind of failure and its
+   * message.
+   */
   CompletableFuture<String> begin(String name, String arguments) {
     String both = place + (place.isEmpty() || arguments.isEmpty() ? "" : ", ") + arguments;
     CompletableFuture<String> answer = new CompletableFuture<>();
@@ -62,26 +65,26 @@ final class Page implements AutoCloseable {
     return answer;
   }
 
-  /** As {@link #begin}, once the answer is there. */
+  /** Makes a call, and waits for its result or failure. */
   String call(String name, String arguments) {
     CompletableFuture<String> answer = begin(name, arguments);
     assertThat(answer).succeedsWithin(PATIENCE_SECONDS, TimeUnit.SECONDS);
     return answer.join();
   }
 
-  /** As {@link #call}, of an answer that is a text. */
+  /** Makes a call whose result is a string, and returns the string. */
   String text(String name, String arguments) {
     return Document.parse("{\"it\":" + call(name, arguments) + "}").text("it").orElseThrow();
   }
 
-  /** Returns what the page was told next. */
+  /** Waits for the next event that the page receives, and returns it. */
   String event() throws InterruptedException {
     String event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(event).as("an event").isNotNull();
     return event;
   }
 
-  /** Waits until the page was told this. */
+  /** Waits until the page receives the expected event. */
   void awaitEvent(String expected) throws InterruptedException {
     String event = event();
     while (!event.equals(expected)) {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What pages share with each other. */
+/** Tests how web pages share documents, members, attachments, messages and ephemeral values. */
 class SharingTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final Page alice = new Page(network);
@@ -93,7 +93,7 @@ class SharingTest {
     assertThat(alice.call("revoke", "'member': 'Bob'")).isEqualTo("null");
     assertThat(alice.call("ownUncounted", "")).isEqualTo("{}");
     assertThat(alice.call("invite", "'role': 'boss'"))
-        .startsWith("InvalidArgument: there is no role 'boss': take one of relay, read, write");
+        .startsWith("InvalidArgument: there is no role 'boss': use one of relay, read, write");
     assertThat(alice.text("inviteOwnDevice", "'validForEver': true")).startsWith("pleach:");
   }
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the calls with which a web page edits and observes a collaborative text. */
 class TextCallsTest {
   private static final String TEXT = "'id': 'list', 'path': 'text'";
   private final Page page = new Page(InMemNetwork.create());
@@ -29,7 +30,7 @@ class TextCallsTest {
   void whatSeveralTyped_isMerged() {
     assertThat(call("mergeText", "'seen': '', 'text': ''"))
         .isEqualTo("{\"text\":\"\",\"changes\":[]}");
-    assertThat(page.call("find", "")).as("who only looks writes nothing").isEqualTo("[]");
+    assertThat(page.call("find", "")).as("a merge without changes writes nothing").isEqualTo("[]");
     call("mergeText", "'seen': '', 'text': 'milk'");
     call("mergeText", "'seen': 'milk', 'text': 'milk, eggs'");
     assertThat(call("mergeText", "'seen': 'milk', 'text': 'oat milk'"))
