@@ -15,17 +15,21 @@ import org.teavm.jso.JSFunctor;
 import org.teavm.jso.JSObject;
 
 /**
- * The one thread of a worker. Everything that Java does on threads elsewhere stands in one queue,
- * which is emptied for a few milliseconds at a time, so that messages and sockets get their turn.
+ * Runs all tasks of a web worker on its only thread. All work that runs on separate threads on a
+ * JVM shares one queue here. The queue is processed for a few milliseconds at a time, so that
+ * message and socket events are handled in between.
  *
- * <p>A call that waits for a result runs the tasks before it ({@link #runNext}). What needs no
- * answer from outside is done by then, so most blocking calls work here as on a JVM.
+ * <p>A call that blocks for a result runs the queued tasks in the meantime ({@link #runNext}). That
+ * completes any work which needs no external response, so most blocking calls work as on a JVM.
  */
 public final class EventLoop implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
   private static final long TURN_NANOS_MAX = 8_000_000;
 
-  /** Long work pauses after each step for as long as that took. */
+  /**
+   * The longest timer delay that a blocked caller waits for. Long-running work pauses after each
+   * step for as long as the step took.
+   */
   private static final long PAUSE_NANOS_MAX = 2_000_000_000;
 
   private static final Deque<Runnable> TASKS = new ArrayDeque<>();
@@ -33,13 +37,16 @@ public final class EventLoop implements Scheduler {
   private static boolean isTurnComing;
   private static boolean hasTimers = true;
 
-  /** What JavaScript calls. */
+  /** A callback that JavaScript invokes. */
   @JSFunctor
   interface Callback extends JSObject {
     void call();
   }
 
-  /** Calls back after the events that wait already; timers would be held back. */
+  /**
+   * Invokes the callback after the pending events. A timer is not used, because browsers throttle
+   * timers.
+   */
   @JSBody(
       params = "callback",
       script =
@@ -63,7 +70,7 @@ public final class EventLoop implements Scheduler {
   @JSBody(params = "timer", script = "clearTimeout(timer);")
   private static native void clearTimeout(JSObject timer);
 
-  /** Runs a task after those handed in before, never inside this call. */
+  /** Queues a task behind the earlier tasks. The task never runs inside this call. */
   public static void execute(Runnable task) {
     TASKS.add(task);
     if (!isTurnComing) {
@@ -96,20 +103,24 @@ public final class EventLoop implements Scheduler {
     }
   }
 
-  /** Runs a task once some time has passed. */
+  /** Runs a task after a delay. */
   public static Cancellation schedule(long millis, Runnable task) {
     return hasTimers ? new Timer(Math.max(0, millis), task) : () -> {};
   }
 
-  /** Cancels all timers, and those to come: each would keep a process of Node from ending. */
+  /**
+   * Cancels all current and future timers. A pending timer would prevent a Node process from
+   * exiting.
+   */
   static void endTimers() {
     hasTimers = false;
     List.copyOf(TIMERS).forEach(Timer::cancel);
   }
 
   /**
-   * Waits for the next timer if it is due soon, and runs it, for somebody who waits: long work goes
-   * on after pauses. False if there is none: what is due later would need the network.
+   * Waits for the next timer and runs it on behalf of a blocked caller, so that long-running work
+   * continues after its pauses. Returns false if no timer is due soon. Work that is due later would
+   * need the network.
    */
   public static boolean runTimer() {
     Optional<Timer> next = TIMERS.stream().min(Comparator.comparingLong(timer -> timer.due));
@@ -117,14 +128,16 @@ public final class EventLoop implements Scheduler {
       return false;
     }
     while (System.nanoTime() < next.get().due) {
-      // a worker cannot sleep
+      // Busy-waits, because a worker cannot sleep.
     }
     next.get().cancel();
     run(next.get().task, "a timer failed");
     return true;
   }
 
-  /** Runs the task whose turn it is, for somebody who waits; false if there is none. */
+  /**
+   * Runs the next queued task on behalf of a blocked caller. Returns false if the queue is empty.
+   */
   public static boolean runNext() {
     Runnable task = TASKS.poll();
     if (task == null) {

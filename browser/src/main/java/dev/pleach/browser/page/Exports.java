@@ -21,34 +21,35 @@ import org.teavm.jso.JSFunctor;
 import org.teavm.jso.JSObject;
 import org.teavm.jso.core.JSArray;
 
-/** What JavaScript calls. All texts but names are JSON. */
+/** Exports the functions that JavaScript calls. All strings except names are JSON. */
 public final class Exports {
   private static Optional<Engine> engine = Optional.empty();
 
   private Exports() {}
 
-  /** Told of an event. */
+  /** Receives the events of observations. */
   @JSFunctor
   public interface Events extends JSObject {
     void tell(String name, String event);
   }
 
-  /** Given the answer to a call, or the kind of failure and its message. */
+  /** Receives the result of a call, or the kind of failure and its message. */
   @JSFunctor
   public interface Answer extends JSObject {
     void give(String answer, String failure, String message);
   }
 
-  /** Does nothing: a worker waits for calls. */
+  /** Does nothing, because a worker only responds to calls. */
   public static void main(String[] arguments) {}
 
   /**
    * Opens the peer of this worker.
    *
-   * @param signals signalling servers at which pages meet: a JSON array of their addresses
-   * @param keys the open file of the keys
+   * @param signals the addresses of the signalling servers at which pages discover each other, as a
+   *     JSON array
+   * @param keys the open key file
    * @param data the open files of {@link PageStore#FILES}
-   * @param window makes WebRTC connections
+   * @param window creates WebRTC connections
    */
   @JSExport
   public static void open(
@@ -73,25 +74,28 @@ public final class Exports {
         });
   }
 
-  /** Answers a call: now, or once others have answered. */
+  /** Runs a call. The result is delivered immediately, or after other peers have responded. */
   @JSExport
   public static void call(String name, String arguments, Answer answer) {
     engine.orElseThrow().call(name, arguments, answer::give);
   }
 
-  /** The device is online again, or awake: connections of before may be dead. */
+  /** Reports that the device is online again or has woken up. Existing connections may be dead. */
   @JSExport
   public static void online() {
     PageNetwork.changed();
   }
 
-  /** Somebody looks at a page again: peers that did not answer are dialled now. */
+  /**
+   * Reports that a page has become visible again. Peers that did not respond are dialled
+   * immediately.
+   */
   @JSExport
   public static void seen() {
     PageNetwork.dialSoon();
   }
 
-  /** Ends the peer; a worker that is ended needs no such call. */
+  /** Closes the peer. A worker that is terminated does not need this call. */
   @JSExport
   public static void close() {
     engine.ifPresent(Engine::close);
@@ -99,13 +103,19 @@ public final class Exports {
     EventLoop.endTimers();
   }
 
-  /** Returns what {@link RandomDocuments#make} does; a test compares it with that of a JVM. */
+  /**
+   * Returns the result of {@link RandomDocuments#make}. A test compares the result with that of a
+   * JVM.
+   */
   @JSExport
   public static void randomDocuments(int firstSeed, int seeds, int edits, Answer answer) {
     guarded(answer, () -> RandomDocuments.make(firstSeed, seeds, edits));
   }
 
-  /** Returns what {@link RandomCalls#make} does, of a peer in memory; for the same test. */
+  /**
+   * Returns the result of {@link RandomCalls#make} for an in-memory peer. A test compares the
+   * result with that of a JVM.
+   */
   @JSExport
   public static void randomCalls(int seed, int calls, Answer answer) {
     guarded(

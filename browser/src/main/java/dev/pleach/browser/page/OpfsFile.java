@@ -6,11 +6,17 @@ import org.teavm.jso.JSBody;
 import org.teavm.jso.JSObject;
 import org.teavm.jso.typedarrays.Int8Array;
 
-/** A private file of the page's origin ({@code FileSystemSyncAccessHandle}). */
+/**
+ * A file in the origin private file system (OPFS), accessed through a {@code
+ * FileSystemSyncAccessHandle}.
+ */
 public final class OpfsFile implements DiskFile {
-  private static final String FULL = "the browser gives this site no more room";
+  private static final String FULL = "this site has used up its browser storage quota";
 
-  /** Each browser has other words for a full disk. */
+  /**
+   * A JavaScript catch clause that returns the error message. Each browser reports a full disk
+   * differently, so that message is replaced.
+   */
   private static final String CATCH =
       "catch (e) { return e.name === 'QuotaExceededError' ? '"
           + FULL
@@ -26,7 +32,7 @@ public final class OpfsFile implements DiskFile {
       script = "return handle.read(into, { at: at });")
   private static native int read(JSObject handle, Int8Array into, double at);
 
-  /** Returns what went wrong, or an empty text. */
+  /** Writes bytes. Returns an error message, or an empty string on success. */
   @JSBody(
       params = {"handle", "bytes", "at"},
       script =

@@ -5,11 +5,12 @@ import org.teavm.jso.JSBody;
 import org.teavm.jso.typedarrays.Int8Array;
 
 /**
- * Copies bytes to JavaScript and back. It cannot see arrays of Java, and TeaVM's own copies call it
- * for each byte; these go through the module's linear memory, which both sides see.
+ * Copies bytes between Java and JavaScript. JavaScript cannot access Java arrays, and TeaVM's copy
+ * functions call JavaScript once per byte. This class copies through a shared buffer in the
+ * module's linear memory, which both sides can access.
  */
 final class PageBytes {
-  /** A segment of the store fits. */
+  /** The size of the shared buffer, which is large enough for one segment of the store. */
   static final int SHARED_BYTES = 512 << 10;
 
   private static final ByteBuffer SHARED = ByteBuffer.allocateDirect(SHARED_BYTES);
@@ -21,18 +22,21 @@ final class PageBytes {
       script = "return bytes.subarray(from, from + count);")
   private static native Int8Array part(Int8Array bytes, int from, int count);
 
-  /** Returns the first bytes of the shared ones, good until the next call of this class. */
+  /**
+   * Returns a view of the first bytes of the shared buffer. The view is valid until the next call
+   * to this class.
+   */
   static Int8Array shared(int count) {
     return part(Int8Array.fromJavaBuffer(SHARED.clear()), 0, count);
   }
 
-  /** Fills the shared bytes, and returns them. */
+  /** Copies bytes into the shared buffer, and returns a view of them. */
   static Int8Array share(byte[] bytes, int from, int count) {
     SHARED.clear().put(bytes, from, count);
     return shared(count);
   }
 
-  /** Copies the first of the shared bytes to a place in an array. */
+  /** Copies the first bytes of the shared buffer into an array, at the given offset. */
   static void take(byte[] into, int from, int count) {
     SHARED.clear().get(into, from, count);
   }

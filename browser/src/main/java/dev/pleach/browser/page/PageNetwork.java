@@ -6,14 +6,18 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Stands for the network that the device is in. A page does not learn its address, only that it is
- * online again; so each network gets an address of its own here, from those kept for documentation
- * (RFC 5737), and whoever looks for changed addresses sees a change.
+ * Represents the network that the device is connected to. A web page cannot read its IP address,
+ * and only learns that it is online again. Each network therefore gets a placeholder address from
+ * the range reserved for documentation (RFC 5737), so that code which watches for address changes
+ * detects a change.
  */
 public final class PageNetwork {
   private static final int COUNT = 254;
 
-  /** From the end of the connections until the engine has heard of it, and dials. */
+  /**
+   * The delay between closing the connections and dialling again, in which the engine is notified
+   * of the closed connections.
+   */
   private static final int SETTLE_MILLIS = 50;
 
   private static final Set<Runnable> ENDINGS = new LinkedHashSet<>();
@@ -22,16 +26,19 @@ public final class PageNetwork {
 
   private PageNetwork() {}
 
-  /** Returns what stands for the present network. */
+  /** Returns the placeholder address of the current network. */
   public static InetAddress address() {
     try {
       return InetAddress.getByName("192.0.2." + current);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an IP literal", e);
+      throw new IllegalStateException("an IP literal is always valid", e);
     }
   }
 
-  /** Notes how a socket of the present network is ended, until {@link #forget}. */
+  /**
+   * Registers the action that closes a socket of the current network, until {@link #forget} is
+   * called.
+   */
   static void note(Runnable ending) {
     ENDINGS.add(ending);
   }
@@ -40,14 +47,15 @@ public final class PageNetwork {
     ENDINGS.remove(ending);
   }
 
-  /** Says how those peers are dialled at once that are not connected. */
+  /** Sets the action that immediately dials all disconnected peers. */
   static void dialBy(Runnable how) {
     dial = how;
   }
 
   /**
-   * The device has come online, or woke up: connections of before may be dead, and dials may hang.
-   * They end here, since the transport looks at the address only once a second, and not at dials.
+   * Closes all sockets and dials again, after the device has come online or woken up. Existing
+   * connections may be dead, and pending dials may hang. They are closed here, because the
+   * transport checks the address only once a second, and does not check pending dials.
    */
   static void changed() {
     current = current % COUNT + 1;
@@ -56,7 +64,7 @@ public final class PageNetwork {
     dialSoon();
   }
 
-  /** Cuts short the waits for peers that did not answer. */
+  /** Ends the retry delay of peers that did not respond. */
   static void dialSoon() {
     var unused = EventLoop.schedule(SETTLE_MILLIS, dial);
   }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The sockets of a page: it listens nowhere, and dials WebSockets alone. */
+/**
+ * Provides the libp2p sockets of a web page. A page cannot listen, and can dial only WebSockets.
+ */
 public final class PageSockets implements Sockets {
   private boolean closed;
 
@@ -31,7 +33,7 @@ public final class PageSockets implements Sockets {
   public void connect(
       TcpTarget target, Function<Carrier, Link> connected, Consumer<String> failed) {
     if (target.webSocket().isEmpty()) {
-      failed.accept("a page can dial addresses with /ws or /wss alone");
+      failed.accept("a web page can dial only addresses with /ws or /wss");
     } else {
       WebSocketCarrier.connect(target, target.webSocket().get(), connected, failed);
     }
@@ -43,7 +45,7 @@ public final class PageSockets implements Sockets {
       TcpTarget target,
       Function<Carrier, Link> connected,
       Consumer<String> failed) {
-    failed.accept("a page cannot choose its port");
+    failed.accept("a web page cannot choose its local port");
   }
 
   @Override

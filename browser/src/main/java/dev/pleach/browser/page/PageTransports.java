@@ -19,16 +19,19 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the transports of a page: libp2p over WebSockets to nodes, and WebRTC to other pages. */
+/**
+ * Creates the transports of a web page: libp2p over WebSockets to nodes, and WebRTC to other pages.
+ */
 final class PageTransports {
   private static final Logger LOG = LoggerFactory.getLogger(PageTransports.class);
 
   private PageTransports() {}
 
   /**
-   * Makes them.
+   * Creates the transports.
    *
-   * @param signals the addresses of signalling servers, as JSON; without any there is no WebRTC
+   * @param signals the addresses of the signalling servers, as JSON; WebRTC is disabled if there
+   *     are none
    */
   static List<Transport> all(SigningKey identity, String signals, WindowConnections.Window window) {
     List<Transport> all = new ArrayList<>();

@@ -6,9 +6,9 @@ import org.teavm.jso.JSBody;
 import org.teavm.jso.JSFunctor;
 import org.teavm.jso.JSObject;
 
-/** The browser's WebSockets to signalling servers. */
+/** Connects to signalling servers with the browser's WebSockets. */
 final class SignalSockets implements Sockets {
-  /** Takes a text. */
+  /** A callback that receives a string. */
   @JSFunctor
   interface Text extends JSObject {
     void call(String text);

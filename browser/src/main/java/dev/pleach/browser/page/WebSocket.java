@@ -7,9 +7,9 @@ import org.teavm.jso.JSObject;
 import org.teavm.jso.typedarrays.ArrayBuffer;
 import org.teavm.jso.typedarrays.Int8Array;
 
-/** A browser's WebSocket of bytes; what happens to it is told on the event loop. */
+/** Wraps a binary WebSocket of the browser, and delivers its events on the event loop. */
 final class WebSocket {
-  /** Takes a message. */
+  /** A callback that receives a message. */
   @JSFunctor
   interface Received extends JSObject {
     void call(ArrayBuffer data);
@@ -61,7 +61,7 @@ final class WebSocket {
     close(socket);
   }
 
-  /** Bytes that have not gone out yet. */
+  /** Returns the number of bytes that have not been sent yet. */
   int unsent() {
     return unsent(socket);
   }

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A WebSocket that carries a link. */
+/** Carries a libp2p link over a WebSocket of the browser. */
 final class WebSocketCarrier implements Carrier {
-  /** Longest message, which js-libp2p and nodes read. */
+  /** The maximum message size that js-libp2p and nodes accept. */
   private static final int MESSAGE_BYTES_MAX = 65_536;
 
   private static final int UNSENT_BYTES_MAX = 262_144;
@@ -53,7 +53,7 @@ final class WebSocketCarrier implements Carrier {
     var unused = new WebSocketCarrier(url, remote, connected, failed);
   }
 
-  // ---- what the browser tells
+  // ---- events from the browser
 
   private void opened() {
     if (over) {
@@ -96,13 +96,16 @@ final class WebSocketCarrier implements Carrier {
     }
   }
 
-  /** A browser tells of the end only once the other side has agreed, or after a long wait. */
+  /**
+   * Closes the socket and reports the closing immediately. A browser reports it only after the
+   * other side has confirmed, or after a long timeout.
+   */
   private void abandon() {
     socket.close();
     closed();
   }
 
-  // ---- for the link
+  // ---- methods that the link calls
 
   @Override
   public InetSocketAddress socketAddress() {
@@ -124,7 +127,10 @@ final class WebSocketCarrier implements Carrier {
     return !over && socket.isOpen();
   }
 
-  /** A browser does not say when there is room again; each tick looks. */
+  /**
+   * Checks the send buffer. A browser does not report when the buffer has space again, so each tick
+   * checks.
+   */
   @Override
   public boolean isWritable() {
     return socket.unsent() < UNSENT_BYTES_MAX;

@@ -11,28 +11,28 @@ import org.teavm.jso.JSObject;
 import org.teavm.jso.typedarrays.ArrayBuffer;
 import org.teavm.jso.typedarrays.Int8Array;
 
-/** The WebRTC connections that the window of this worker makes for it ({@code webrtc.js}). */
+/** Creates WebRTC connections through the window that owns this worker ({@code webrtc.js}). */
 final class WindowConnections implements PeerConnections {
   private final Window window;
 
-  /** Makes connections. */
+  /** The JavaScript object that creates connections. */
   interface Window extends JSObject {
     Connection connect(String configuration, boolean offers, Told told);
   }
 
-  /** Told what happens to a connection. */
+  /** A callback that receives the events of a connection. */
   @JSFunctor
   interface Told extends JSObject {
     void tell(String event, String first, int line, String text, ArrayBuffer message);
   }
 
-  /** Given a description, or an empty text. */
+  /** A callback that receives a session description, or an empty string. */
   @JSFunctor
   interface Done extends JSObject {
     void give(String description);
   }
 
-  /** One connection, by the functions of {@link PeerConnection}. */
+  /** The JavaScript side of one connection, with the methods of {@link PeerConnection}. */
   interface Connection extends JSObject {
     void offer(boolean restart, Done done);
 

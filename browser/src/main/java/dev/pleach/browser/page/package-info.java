@@ -1,4 +1,4 @@
-/** What a worker of a page gives to Java: its event loop, its sockets and its files. */
+/** Makes the event loop, the sockets and the files of a web worker available to Java. */
 @NullMarked
 package dev.pleach.browser.page;
 
