@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Blocks that were read last, up to a number of bytes. */
+/** Caches the most recently read segment blocks, up to a limit in bytes. */
 final class BlockCache {
-  /** What an entry takes in memory besides its key and its value. */
+  /** The memory overhead of an entry, in addition to its key and its value. */
   static final int ENTRY_BYTES = 80;
 
   private final int bytesMax;
@@ -16,10 +16,11 @@ final class BlockCache {
   private long bytes;
 
   /**
-   * Names a block by its contents too, since its place may be taken by others.
+   * The cache key of a block. The key includes the checksum, because another segment may reuse the
+   * slot.
    *
-   * @param place the number of the place
-   * @param from where it begins there
+   * @param place the number of the slot
+   * @param from the offset of the block in the slot
    */
   record Name(int place, int from, int checksum) {}
 
@@ -35,7 +36,7 @@ final class BlockCache {
     return Optional.ofNullable(blocks.get(name));
   }
 
-  /** Keeps a block that is not here, and returns it. */
+  /** Adds a block that is not cached yet, and returns the block. */
   List<Entry> put(Name name, List<Entry> block) {
     blocks.put(name, block);
     bytes += bytes(block);

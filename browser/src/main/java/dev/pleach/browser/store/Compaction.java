@@ -5,11 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Clears the files of all that was deleted or overwritten before it began, in steps of about one
- * segment. Others may write between them: what they write holds none of it.
+ * Removes from the files all data that was deleted or overwritten before the compaction began.
+ * Works in steps of about one segment. Other writes may run between the steps, because they contain
+ * none of the obsolete data.
  */
 final class Compaction {
-  /** In their order. */
+  /** The phases of a compaction, in the order in which they run. */
   private enum Part {
     LOG,
     MERGE,
@@ -25,10 +26,10 @@ final class Compaction {
 
   private Part part = Part.LOG;
 
-  /** Segments of the oldest run that begin before this key hold nothing that does not count. */
+  /** Segments of the oldest run that start before this key contain no obsolete data. */
   private byte[] key = Keys.LEAST;
 
-  /** Places before this one hold nothing but their segments. */
+  /** Slots before this slot contain nothing but their segments. */
   private int place;
 
   Compaction(Engine engine, SegmentFile segments, Merger merger) {
@@ -37,7 +38,10 @@ final class Compaction {
     this.merger = merger;
   }
 
-  /** Does a step; returns false once there is none left. After a failure a new one must begin. */
+  /**
+   * Runs one step. Returns false if no step remains. After a failure, the caller must start a new
+   * compaction.
+   */
   boolean step() {
     engine.compacting(
         () -> {
@@ -48,7 +52,7 @@ final class Compaction {
     return part != Part.DONE;
   }
 
-  /** Returns false if the present part is over. */
+  /** Runs one step of the current phase. Returns false if the phase is complete. */
   private boolean hasWorked(List<Run> runs) {
     return switch (part) {
       case LOG -> {
@@ -63,7 +67,7 @@ final class Compaction {
         yield !moved.equals(runs) && isInstalled(moved);
       }
       case CLEAR -> clearNext(runs);
-      case DONE -> throw new IllegalStateException("this compaction is over");
+      case DONE -> throw new IllegalStateException("this compaction is complete");
     };
   }
 
@@ -73,8 +77,9 @@ final class Compaction {
   }
 
   /**
-   * Merges leave deletions, the beginnings of segments that they took in part, and segments of
-   * which several fit into one place.
+   * Rewrites the next segments of the oldest run, if necessary. Merges leave behind tombstones, the
+   * obsolete beginnings of partly merged segments, and small segments that fit into one slot
+   * together.
    */
   private boolean rewriteNext(List<Run> runs) {
     List<Segment> all = runs.get(runs.size() - 1).segments();

@@ -10,12 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts a page's store step by step, so that calls have their turns: when asked, and by itself a
- * while after documents were removed, also if the page was closed in between. For the store's
- * thread.
+ * Compacts the store of a web page step by step, so that other calls can run in between. A
+ * compaction starts on request, and automatically some time after documents were removed, even if
+ * the page was closed in the meantime. Must be called on the store's thread.
  */
 public final class Compactor implements AutoCloseable {
-  /** Long enough to gather erasures that come in a row, short enough for a visit of a page. */
+  /**
+   * The delay before an automatic compaction. It is long enough to batch consecutive erasures, and
+   * short enough to elapse during a visit to the page.
+   */
   static final Duration DELAY = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -27,10 +30,11 @@ public final class Compactor implements AutoCloseable {
   private boolean isClosed;
 
   /**
-   * Begins to watch a store.
+   * Starts watching a store for removed documents.
    *
    * @param lane runs tasks on the store's thread
-   * @param before deletes what is to go with each compaction
+   * @param before runs before each compaction, and deletes further data that the compaction should
+   *     remove
    */
   public Compactor(PageStore store, Scheduler lane, Supplier<CompletionStage<Void>> before) {
     this.store = store;
@@ -48,7 +52,10 @@ public final class Compactor implements AutoCloseable {
     }
   }
 
-  /** After a failure the next erasure tries again, or the next start. */
+  /**
+   * Compacts the store if documents were removed. After a failure, the next erasure or the next
+   * start triggers another attempt.
+   */
   private void compactIfDue() {
     if (isClosed || !store.isCompactionDue()) {
       coming = Optional.empty();
@@ -60,14 +67,14 @@ public final class Compactor implements AutoCloseable {
                 (done, failure) -> {
                   coming = Optional.empty();
                   if (!isClosed && failure != null) {
-                    LOG.warn("what was erased is still in the files: {}", failure.getMessage());
+                    LOG.warn("erased data is still in the files: {}", failure.getMessage());
                   } else if (!isClosed && store.isCompactionDue()) {
                     plan();
                   }
                 });
   }
 
-  /** As {@link PageStore#compact}, while nobody waits. */
+  /** Compacts the store like {@link PageStore#compact}, but without blocking. */
   public CompletionStage<Void> compact() {
     long removals = store.removals();
     return before

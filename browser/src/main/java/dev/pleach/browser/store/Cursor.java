@@ -1,13 +1,13 @@
 package dev.pleach.browser.store;
 
-/** Goes through entries in the order of their keys, or against it. */
+/** Iterates over entries in ascending or descending key order. */
 interface Cursor {
-  /** Returns true behind the last entry. */
+  /** Returns true if the cursor is past the last entry. */
   boolean isDone();
 
-  /** Returns the present entry; there is one. */
+  /** Returns the current entry. The cursor must not be past the last entry. */
   Entry entry();
 
-  /** Goes to the next entry. */
+  /** Moves to the next entry. */
   void advance();
 }

@@ -1,35 +1,35 @@
 package dev.pleach.browser.store;
 
 /**
- * A file that is open, as the private files of a web page are in a worker ({@code
- * FileSystemSyncAccessHandle}); all calls return when they are done, and throw a {@link
- * dev.pleach.port.StoreException} that says why if they fail.
+ * An open file with synchronous access, like a {@code FileSystemSyncAccessHandle} in a web worker.
+ * All methods block until they are complete, and throw a {@link dev.pleach.port.StoreException}
+ * with the reason if they fail.
  */
 public interface DiskFile {
   /** Returns the length in bytes. */
   long size();
 
   /**
-   * Reads bytes from a position into a part of an array.
+   * Reads bytes from a position into a range of an array.
    *
-   * @return how many there were; fewer than asked at the end of the file alone
+   * @return the number of bytes read, which is less than requested only at the end of the file
    */
   int read(byte[] into, int from, int length, long position);
 
   /**
-   * Writes a part of an array at a position; the file grows as needed.
+   * Writes a range of an array at a position. The file grows as needed.
    *
-   * @throws dev.pleach.port.StoreException if the disk or the share of the page is full; some of
-   *     the bytes may be there then
+   * @throws dev.pleach.port.StoreException if the disk or the page's quota is full; some of the
+   *     bytes may have been written
    */
   void write(byte[] bytes, int from, int length, long position);
 
-  /** Cuts the file, or lengthens it with zeros. */
+  /** Truncates the file, or extends it with zeros. */
   void truncate(long size);
 
-  /** Returns once everything written is durable. */
+  /** Blocks until all written data is durable. */
   void flush();
 
-  /** Gives the file back; repeating does nothing. */
+  /** Closes the file. Does nothing if the file is already closed. */
   void close();
 }

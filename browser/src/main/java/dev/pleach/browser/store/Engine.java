@@ -13,14 +13,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Entries in a log and in memory, and from time to time in segments: a log-structured merge tree
- * (O'Neil et al., 1996) whose work is done in steps by those who write.
+ * Stores key-value entries in a log-structured merge tree (O'Neil et al., 1996). New entries go to
+ * a write-ahead log and to memory, and are periodically written to segments. The writers perform
+ * the merges, in small steps.
  */
 final class Engine implements StoreTables.Records<Table> {
   private static final String REMEDY =
-      "; delete the data of this page in the browser, and other devices fill it again";
+      "; delete this page's data in the browser, and other devices will restore it";
 
-  /** More runs than this make reads slow. */
+  /** The number of runs above which reads become slow. */
   private static final int RUNS_MAX = 8;
 
   private final List<DiskFile> files;
@@ -33,16 +34,16 @@ final class Engine implements StoreTables.Records<Table> {
   private Manifest manifest = new Manifest(1, 1, List.of());
   private TreeMap<byte[], Entry> memory = new TreeMap<>(Keys::compare);
 
-  /** Bytes of all that was written and freed since the log began: what merges have to cope with. */
+  /** The bytes written and freed since the log began. This is the amount of work for merges. */
   private long workBytes;
 
-  /** How many scans are under way: what they read stays as it is. */
+  /** The number of scans in progress. The data that they read must not change. */
   private int scans;
 
   private boolean isMemoryScanned;
   private boolean isFreeingDue;
 
-  /** How many of the oldest runs are left as they are, since one is damaged. */
+  /** The number of oldest runs that are excluded from merges, because one of them is corrupt. */
   private int runsLeft;
 
   private Optional<String> trouble = Optional.empty();
@@ -60,7 +61,7 @@ final class Engine implements StoreTables.Records<Table> {
     found.ifPresentOrElse(this::read, this::create);
   }
 
-  /** Refuses files of which one is missing, or older than the others say. */
+  /** Rejects the files if one of them is missing, or is older than the other files require. */
   private void checkTogether(long manifestNumber, long segmentBytes) {
     Optional<Log.Witness> witness = log.witness();
     boolean isManifestOld =
@@ -68,7 +69,7 @@ final class Engine implements StoreTables.Records<Table> {
             || manifestNumber == 0 && segmentBytes > 0;
     if (isManifestOld || manifestNumber > 0 && witness.isEmpty()) {
       throw new CorruptDataException(
-          "the " + (isManifestOld ? "manifest" : "log") + " of this page is damaged" + REMEDY);
+          "the " + (isManifestOld ? "manifest" : "log") + " of this page is corrupt" + REMEDY);
     }
   }
 
@@ -81,7 +82,7 @@ final class Engine implements StoreTables.Records<Table> {
     manifest = found;
     segments.keep(found.runs());
     reading(
-        () -> "what was saved last",
+        () -> "the most recently saved data",
         () -> {
           log.read(found.log(), this::remember);
           return true;
@@ -108,20 +109,20 @@ final class Engine implements StoreTables.Records<Table> {
     }
   }
 
-  /** Returns about how many bytes of entries are in memory. */
+  /** Returns the approximate size in bytes of the entries in memory. */
   long memoryBytes() {
     return segments.memoryBytes()
         + memory.values().stream().mapToLong(e -> e.bytes() + BlockCache.ENTRY_BYTES).sum();
   }
 
-  /** Returns how many runs there are; each read looks into all. */
+  /** Returns the number of runs. A read may have to search all of them. */
   int runs() {
     return manifest.runs().size();
   }
 
   // ---- writing
 
-  /** Makes sure that a write can follow; what deletes keys is asked for after this. */
+  /** Prepares for a write. Call this method before creating the tombstones of the write. */
   void prepare() {
     try {
       manifests.settle();
@@ -133,16 +134,19 @@ final class Engine implements StoreTables.Records<Table> {
     }
   }
 
-  /** Returns what deletes a key. */
+  /** Returns a tombstone for a key. */
   Entry deletion(byte[] key) {
     try {
       return Entry.deletion(key, inSegments(key).map(Entry::bytes).orElse(0));
     } catch (CorruptDataException e) {
-      return Entry.deletion(key, 1); // something is there
+      return Entry.deletion(key, 1); // assume that a value exists
     }
   }
 
-  /** Writes entries, all or none, and returns when they are durable; of one key the last counts. */
+  /**
+   * Writes entries atomically, and returns when they are durable. If a key occurs several times,
+   * the last entry wins.
+   */
   void write(List<Entry> entries) {
     EntryBuffer record = new EntryBuffer(Log.HEADER_BYTES);
     entries.forEach(record::add);
@@ -164,7 +168,10 @@ final class Engine implements StoreTables.Records<Table> {
     tidy(() -> work(steps));
   }
 
-  /** Returns true if entries make room, and so may take what is kept for them. */
+  /**
+   * Returns true if the entries free more space than they use. Such entries may use the reserved
+   * space.
+   */
   private static boolean isFreeing(List<Entry> entries) {
     return entries.stream().mapToLong(e -> Math.max(0, e.freed()) - e.bytes()).sum() > 0;
   }
@@ -173,14 +180,14 @@ final class Engine implements StoreTables.Records<Table> {
     try {
       log.settle();
     } catch (StoreException again) {
-      e.addSuppressed(again); // the next write tries it first
+      e.addSuppressed(again); // the next write retries this first
     }
     if (log.bytes() > 0) {
-      tidy(this::makeSegments); // the next changes, deletions say, have the room of the log then
+      tidy(this::makeSegments); // frees the log's space for the next changes, such as deletions
     }
     return new StoreException(
-        ("this change was not saved (%s): make room on this device and try again; all that was"
-                + " saved before is there")
+        ("this change was not saved (%s): free up space on this device and try again;"
+                + " all previously saved data is intact")
             .formatted(e.getMessage()),
         e);
   }
@@ -199,13 +206,13 @@ final class Engine implements StoreTables.Records<Table> {
       manifests.settle();
       work.run();
       trouble = trouble.filter(any -> runsLeft > 0);
-    } catch (StoreException e) { // what was written is durable all the same
-      trouble = Optional.of("the data of this page cannot be tidied: " + e.getMessage());
+    } catch (StoreException e) { // The written entries are durable despite this failure.
+      trouble = Optional.of("maintenance of this page's data failed: " + e.getMessage());
       freePlaces();
     }
   }
 
-  /** Does some steps of what keeps the log short, the runs few and the files small. */
+  /** Runs some maintenance steps, which keep the log short, the runs few and the files small. */
   private void work(long steps) {
     long left = steps;
     if (log.bytes() >= limits.logBytes()) {
@@ -250,7 +257,7 @@ final class Engine implements StoreTables.Records<Table> {
     log.begin(manifest.log(), limits.logBytes());
   }
 
-  /** Returns false if there is nothing to do. */
+  /** Runs one merge step, or moves one segment. Returns false if there is nothing to do. */
   private boolean step() {
     List<Run> runs = manifest.runs();
     int due = Merger.due(runs.subList(0, Math.max(0, runs.size() - runsLeft)));
@@ -271,7 +278,7 @@ final class Engine implements StoreTables.Records<Table> {
     return true;
   }
 
-  /** Makes a manifest the present one, once all that it names is durable. */
+  /** Makes a manifest the current one, after all segments that it lists are durable. */
   void install(Manifest next) {
     segments.flush();
     manifests.write(next);
@@ -296,11 +303,12 @@ final class Engine implements StoreTables.Records<Table> {
     return manifest;
   }
 
-  /** Runs a step of a compaction; nothing is lost if it fails. */
+  /** Runs one step of a compaction. No data is lost if the step fails. */
   void compacting(Runnable step) {
     checkOpen();
     if (scans > 0) {
-      throw new StoreException("the store cannot be compacted during a scan: try again after it");
+      throw new StoreException(
+          "the store cannot be compacted during a scan: try again after the scan");
     }
     try {
       manifests.settle();
@@ -311,11 +319,11 @@ final class Engine implements StoreTables.Records<Table> {
     }
   }
 
-  /** Clears what earlier logs and manifests have left, and makes all clearing durable. */
+  /** Overwrites the remains of earlier logs and manifests, and makes all overwriting durable. */
   void clearRest() {
     log.clear();
     install(manifest.with(manifest.runs()));
-    install(manifest.with(manifest.runs())); // there are two files
+    install(manifest.with(manifest.runs())); // there are two manifest files
   }
 
   long fileBytes() {
@@ -385,7 +393,7 @@ final class Engine implements StoreTables.Records<Table> {
     return entry.value().clone();
   }
 
-  /** Visits entries of one moment, whatever the visitor writes meanwhile. */
+  /** Visits a snapshot of the entries, which is not affected by writes of the visitor. */
   private void scan(byte[] key, boolean isUp, Supplier<String> what, Predicate<Entry> visitor) {
     checkOpen();
     scans++;

@@ -1,13 +1,14 @@
 package dev.pleach.browser.store;
 
 /**
- * What is stored under a key: a value, or that the key was deleted.
+ * A key with its value, or with a tombstone.
  *
- * @param value empty if the key was deleted
- * @param freed {@link #NOTHING} for a value; of a deletion the bytes that the value of before takes
- *     in segments, 0 if there is none
+ * @param value the value, or an empty array for a tombstone
+ * @param freed {@link #NOTHING} for a value; for a tombstone, the bytes that the previous value
+ *     occupies in segments, or 0 if there is no such value
  */
-@SuppressWarnings("ArrayRecordComponent") // on the way to and from the disk, never compared
+@SuppressWarnings(
+    "ArrayRecordComponent") // only carries data to and from disk, and is never compared
 record Entry(byte[] key, byte[] value, int freed) {
   private static final int NOTHING = -1;
   private static final byte[] EMPTY = {};
@@ -24,7 +25,7 @@ record Entry(byte[] key, byte[] value, int freed) {
     return freed != NOTHING;
   }
 
-  /** Returns an upper bound of the bytes it takes on the disk. */
+  /** Returns an upper bound of the entry's size on disk. */
   int bytes() {
     return EntryBuffer.HEADER_BYTES + key.length + value.length;
   }

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * Entries as bytes, one after the other:
+ * Encodes and decodes a sequence of entries, with prefix compression of the keys.
  *
- * <table>
- * <caption>An entry</caption>
- * <tr><th>bytes</th><th>what</th></tr>
- * <tr><td>2</td><td>how many bytes the key shares with the one before</td></tr>
- * <tr><td>2</td><td>how many bytes of the key follow</td></tr>
- * <tr><td>4</td><td>how many bytes the value has; -1 - {@link Entry#freed} of a deletion</td></tr>
- * <tr><td></td><td>rest of the key, value</td></tr>
+ * <table> <caption>The layout of an entry</caption>
+ * <tr><th>bytes</th><th>content</th></tr>
+ * <tr><td>2</td><td>length of the prefix that the key shares with the previous key</td></tr>
+ * <tr><td>2</td><td>length of the rest of the key</td></tr>
+ * <tr><td>4</td><td>length of the value, or -1 - {@link Entry#freed} for a tombstone</td></tr>
+ * <tr><td></td><td>rest of the key, then the value</td></tr>
  * </table>
  */
 final class EntryBuffer {
@@ -25,7 +24,7 @@ final class EntryBuffer {
   private int length;
   private byte[] previous = Keys.LEAST;
 
-  /** Begins behind some bytes that are left for others. */
+  /** Creates a buffer whose first bytes are reserved for the caller. */
   EntryBuffer(int free) {
     bytes = new byte[free + (1 << 12)];
     length = free;
@@ -53,7 +52,7 @@ final class EntryBuffer {
     previous = key;
   }
 
-  /** Makes the next entry readable without those before. */
+  /** Starts a new block, so that the next entry can be decoded without the previous entries. */
   void beginBlock() {
     previous = Keys.LEAST;
   }
@@ -70,7 +69,7 @@ final class EntryBuffer {
     }
   }
 
-  /** Returns the entries that begin and end at a place; their checksum was right. */
+  /** Decodes the entries in a range of an array. The caller must have verified the checksum. */
   static List<Entry> entries(byte[] bytes, int from, int to) {
     List<Entry> entries = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(bytes, from, to - from);
@@ -92,7 +91,7 @@ final class EntryBuffer {
     return entries;
   }
 
-  /** Returns the CRC-32 of bytes. */
+  /** Returns the CRC-32 of a range of an array. */
   static int checksum(byte[] bytes, int from, int to) {
     CRC32 sum = new CRC32();
     sum.update(bytes, from, to - from);

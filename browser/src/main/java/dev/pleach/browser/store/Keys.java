@@ -3,7 +3,10 @@ package dev.pleach.browser.store;
 import java.util.Arrays;
 import java.util.List;
 
-/** The order of keys: that of their bytes, unsigned, a shorter key before those it begins. */
+/**
+ * Compares and searches keys. Keys are ordered lexicographically by their unsigned bytes, so a
+ * prefix precedes the longer key.
+ */
 final class Keys {
   static final byte[] LEAST = {};
 
@@ -21,13 +24,15 @@ final class Keys {
     return sharedBytes(key, prefix) == prefix.length;
   }
 
-  /** Returns with how many bytes both keys begin. */
+  /** Returns the length of the common prefix of two keys. */
   static int sharedBytes(byte[] a, byte[] b) {
     int at = Arrays.mismatch(a, b);
     return at < 0 ? a.length : at;
   }
 
-  /** Returns the index of the first entry, of some in order, that is not less than a key. */
+  /**
+   * Returns the index of the first entry in a sorted list whose key is not less than the given key.
+   */
   static int ceiling(List<Entry> entries, byte[] key) {
     int low = 0;
     int high = entries.size();
@@ -42,7 +47,10 @@ final class Keys {
     return low;
   }
 
-  /** Returns the index of the last entry, of some in order, that is not greater; -1 if none is. */
+  /**
+   * Returns the index of the last entry in a sorted list whose key is not greater than the given
+   * key, or -1 if there is none.
+   */
   static int floor(List<Entry> entries, byte[] key) {
     int at = ceiling(entries, key);
     return at < entries.size() && Arrays.equals(entries.get(at).key(), key) ? at : at - 1;

@@ -1,13 +1,15 @@
 package dev.pleach.browser.store;
 
 /**
- * How much of everything; a test makes all of it small, so that little data goes every way.
+ * The size parameters of the store. Tests use small values, so that little data exercises every
+ * code path.
  *
- * @param placeBytes the place that a segment has on the disk, unless one entry needs more
- * @param blockBytes how much of a segment is read at once, unless one entry has more
- * @param logBytes from which length on the entries of the log become segments
- * @param stepBytes how much is logged between two steps of a merge
- * @param cacheBytes how much of what was read stays in memory
+ * @param placeBytes the size of a segment's slot on disk, unless a single entry needs more
+ * @param blockBytes the number of bytes of a segment that are read at once, unless a single entry
+ *     is larger
+ * @param logBytes the log size at which the log's entries are written to segments
+ * @param stepBytes the number of bytes that are logged between two merge steps
+ * @param cacheBytes the size of the read cache
  */
 record Limits(int placeBytes, int blockBytes, int logBytes, int stepBytes, int cacheBytes) {
   static final Limits USUAL = new Limits(512 << 10, 8 << 10, 512 << 10, 16 << 10, 8 << 20);

@@ -7,24 +7,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The log: the batches since the newest segments were made, one record each. The file is written
- * from its beginning again whenever they have become segments.
+ * Appends batches to the write-ahead log, and replays them. The log has one record for each batch
+ * since the newest segments were written. After the batches have been written to segments, the file
+ * is reused from its beginning.
  *
- * <p>Each checksum begins with that of the record before, the first with the number of the log. So
- * what an earlier log or a write that failed left behind the last record is never taken for one.
+ * <p>Each checksum includes the checksum of the previous record, and the first checksum includes
+ * the number of the log. Bytes that an earlier log or a failed write left after the last record are
+ * therefore never mistaken for a record.
  *
- * <p>After each record a witness says how far the log was acknowledged: of a record that is damaged
- * it tells whether it was, or never came to be whole. There are two, written by turns: whatever
- * happens to one, the other is durable.
+ * <p>After each record, a durability marker stores how far the log was acknowledged. The marker
+ * distinguishes a corrupt acknowledged record from a record that was never completely written. Two
+ * markers are written alternately, so one marker is durable even if the other is lost.
  */
 final class Log {
   private static final int SECTOR_BYTES = 4096;
   private static final int WITNESS_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
-  /** Where the first record begins, behind the witnesses. */
+  /** The offset of the first record, after the durability markers. */
   static final int BEGIN = 2 * SECTOR_BYTES;
 
-  /** What stands before the entries of a record: their length and the checksum. */
+  /** The size of a record's header, which contains the length of the entries and the checksum. */
   static final int HEADER_BYTES = 2 * Integer.BYTES;
 
   private final DiskFile file;
@@ -35,11 +37,11 @@ final class Log {
   private boolean isUnsure;
 
   /**
-   * Says how far a log was acknowledged.
+   * The position up to which a log was acknowledged.
    *
-   * @param manifest number of the manifest then
-   * @param log number of the log
-   * @param end where its last record ended
+   * @param manifest the number of the manifest at that time
+   * @param log the number of the log
+   * @param end the offset at which the last record ended
    */
   record Witness(long manifest, long log, long end) {}
 
@@ -47,7 +49,7 @@ final class Log {
     this.file = file;
   }
 
-  /** Begins the first log of all. */
+  /** Starts the first log of a new store. */
   void create(long newNumber, int room) {
     begin(newNumber, room);
     witness(0);
@@ -55,9 +57,9 @@ final class Log {
   }
 
   /**
-   * Begins a new log; what is in the file does not count any more.
+   * Starts a new log. The current contents of the file become obsolete.
    *
-   * @param room for how many bytes of records the file has room, so that it seldom grows
+   * @param room the number of bytes to preallocate for records, so that the file rarely grows
    */
   void begin(long newNumber, int room) {
     begin(newNumber);
@@ -72,15 +74,16 @@ final class Log {
     checksum = (int) newNumber;
   }
 
-  /** Returns the bytes of all records. */
+  /** Returns the total size of all records. */
   long bytes() {
     return end - BEGIN;
   }
 
   /**
-   * Adds a record and returns when it is durable. If it throws, the record is not here.
+   * Appends a record, and returns when it is durable. If this method throws, the record is not part
+   * of the log.
    *
-   * @param entries with {@link #HEADER_BYTES} left free at their beginning
+   * @param entries the entries, with {@link #HEADER_BYTES} reserved at the beginning
    */
   void add(EntryBuffer entries, long manifest) {
     settle();
@@ -98,7 +101,10 @@ final class Log {
     witness(manifest);
   }
 
-  /** Makes unreadable what a failed write left behind the last record; needs no room. */
+  /**
+   * Invalidates the bytes that a failed write left after the last record. Needs no additional disk
+   * space.
+   */
   void settle() {
     if (isUnsure) {
       int left = (int) Math.min(HEADER_BYTES, file.size() - end);
@@ -110,13 +116,13 @@ final class Log {
     }
   }
 
-  /** Overwrites what lies behind the last record, durably. */
+  /** Durably overwrites the bytes after the last record with zeros. */
   void clear() {
     Zeros.fill(file, end, Long.MAX_VALUE);
     file.flush();
   }
 
-  /** Writes the witness; the next record makes it durable. */
+  /** Writes the durability marker. The flush of the next record makes the marker durable. */
   private void witness(long manifest) {
     witnessAt = SECTOR_BYTES - witnessAt;
     ByteBuffer bytes = ByteBuffer.allocate(WITNESS_BYTES);
@@ -125,11 +131,11 @@ final class Log {
     try {
       file.write(bytes.array(), 0, WITNESS_BYTES, witnessAt);
     } catch (StoreException e) {
-      // the record is durable all the same, and the next one meets the same trouble
+      // The record is durable despite this failure, and the next write will fail in the same way.
     }
   }
 
-  /** Returns the latest witness, if there is one. */
+  /** Returns the latest durability marker, if there is one. */
   Optional<Witness> witness() {
     Optional<Witness> one = witnessAt(0);
     Optional<Witness> other = witnessAt(SECTOR_BYTES);
@@ -156,9 +162,9 @@ final class Log {
   }
 
   /**
-   * Reads all records of a log, and goes on behind the last.
+   * Reads all records of a log, and positions the log after the last record.
    *
-   * @throws CorruptDataException if one that was acknowledged is damaged
+   * @throws CorruptDataException if an acknowledged record is corrupt
    */
   void read(long ofNumber, Consumer<Entry> entries) {
     begin(ofNumber);
@@ -179,11 +185,10 @@ final class Log {
     end += at;
     long acknowledged = witness().filter(w -> w.log() == number).map(Witness::end).orElse(end);
     if (end < acknowledged) {
-      throw new CorruptDataException(
-          "the log is damaged from byte " + end + " on, of " + acknowledged);
+      throw new CorruptDataException("the log is corrupt from byte " + end + " of " + acknowledged);
     }
     if (at > 0) {
-      file.flush(); // the last record may never have been
+      file.flush(); // the last record may never have been flushed
     }
   }
 

@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the other files hold.
+ * The list of the runs and the log that make up the store.
  *
- * @param number 1, 2, ...: the greatest is the present one
- * @param log number of the log, which is that of the manifest it began with
- * @param runs the newest first
+ * @param number the sequence number 1, 2, ...; the manifest with the greatest number is the current
+ *     one
+ * @param log the number of the log, which is the number of the manifest with which the log started
+ * @param runs the runs, newest first
  */
 record Manifest(long number, long log, List<Run> runs) {
   private static final int NUMBERS_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -20,12 +21,12 @@ record Manifest(long number, long log, List<Run> runs) {
     runs = runs.stream().filter(run -> !run.segments().isEmpty()).toList();
   }
 
-  /** Returns the next manifest, with the same log. */
+  /** Returns the next manifest, with the given runs and the same log. */
   Manifest with(List<Run> changed) {
     return new Manifest(number + 1, log, changed);
   }
 
-  /** Returns the next manifest, with a new log. */
+  /** Returns the next manifest, with the given runs and a new log. */
   Manifest withNewLog(List<Run> changed) {
     return new Manifest(number + 1, number + 1, changed);
   }

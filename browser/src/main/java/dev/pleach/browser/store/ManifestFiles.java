@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Two files that hold manifests by turns, so that one is always whole.
+ * Writes manifests alternately to two files, so that one file is always intact.
  *
- * <table>
- * <caption>A file</caption>
- * <tr><th>bytes</th><th>what</th></tr>
+ * <table> <caption>The layout of a file</caption>
+ * <tr><th>bytes</th><th>content</th></tr>
  * <tr><td>8</td><td>{@code pleachst}, ASCII</td></tr>
  * <tr><td>4</td><td>version of the format: 1</td></tr>
  * <tr><td>4</td><td>length of the manifest</td></tr>
@@ -24,7 +23,10 @@ final class ManifestFiles {
   static final int VERSION = 1;
   private static final byte[] MAGIC = "pleachst".getBytes(StandardCharsets.US_ASCII);
 
-  /** The files grow by so many bytes, so seldom that a full disk hardly ever matters. */
+  /**
+   * The files grow in steps of this size. They therefore grow so rarely that a full disk hardly
+   * ever affects them.
+   */
   private static final int PAGE_BYTES = 4096;
 
   private static final int HEADER_BYTES = MAGIC.length + 3 * Integer.BYTES;
@@ -38,9 +40,9 @@ final class ManifestFiles {
   }
 
   /**
-   * Returns the present manifest; none if neither file has one.
+   * Returns the current manifest, or empty if neither file contains one.
    *
-   * @throws StoreException if a later version wrote one
+   * @throws StoreException if a later version wrote a manifest
    */
   Optional<Manifest> read() {
     Optional<Manifest> one = read(files.get(0));
@@ -61,8 +63,8 @@ final class ManifestFiles {
     int version = in.getInt();
     if (version > VERSION) {
       throw new StoreException(
-          ("the data of this page was written by a later version of it (format %d, this one knows"
-                  + " %d): load the page again to get that version")
+          ("the data of this page was written by a later version (format %d, this version"
+                  + " supports %d): reload the page to get that version")
               .formatted(version, VERSION));
     }
     int length = in.getInt();
@@ -74,7 +76,7 @@ final class ManifestFiles {
         : Optional.empty();
   }
 
-  /** Returns when a manifest is durable, which is then the present one. */
+  /** Writes a manifest, and returns when it is durable. The manifest is then the current one. */
   void write(Manifest manifest) {
     settle();
     byte[] content = manifest.bytes();
@@ -86,7 +88,7 @@ final class ManifestFiles {
     isUnsure = true;
     file.write(bytes.array(), 0, length, 0);
     if (file.size() > length) {
-      file.truncate(length); // a longer one has left keys there
+      file.truncate(length); // removes the keys that a longer manifest left there
     }
     file.flush();
     isUnsure = false;
@@ -94,8 +96,8 @@ final class ManifestFiles {
   }
 
   /**
-   * Deletes the manifest that a failed write may have left: all that is written from now on belongs
-   * to the one before.
+   * Deletes the manifest that a failed write may have left, because all further writes belong to
+   * the previous manifest.
    */
   void settle() {
     if (isUnsure) {

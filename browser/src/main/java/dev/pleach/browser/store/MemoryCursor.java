@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** Goes through entries in memory, which do not change meanwhile. */
+/** Iterates over in-memory entries, which must not change during the iteration. */
 final class MemoryCursor implements Cursor {
   private final Iterator<Entry> rest;
   private Optional<Entry> present = Optional.empty();
@@ -14,7 +14,7 @@ final class MemoryCursor implements Cursor {
     advance();
   }
 
-  /** Goes up from a key, included, or down from it, excluded. */
+  /** Returns a cursor that ascends from a key (inclusive), or descends from it (exclusive). */
   static Cursor of(NavigableMap<byte[], Entry> entries, byte[] key, boolean isUp) {
     return new MemoryCursor(
         (isUp ? entries.tailMap(key, true) : entries.headMap(key, false).descendingMap())

@@ -2,16 +2,19 @@ package dev.pleach.browser.store;
 
 import java.util.List;
 
-/** Goes through the entries of several cursors; of those of one key the newest counts. */
+/**
+ * Merges the entries of several cursors in key order. If several cursors have the same key, the
+ * newest entry wins.
+ */
 final class MergedCursor implements Cursor {
   private final List<Cursor> sources;
   private final int sign;
   private int newest;
 
   /**
-   * Joins cursors of one direction.
+   * Merges cursors that have the same direction.
    *
-   * @param sources the newest first
+   * @param sources the cursors, newest first
    */
   MergedCursor(List<Cursor> sources, boolean isUp) {
     this.sources = sources;

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Merges runs, so that they stay few. A run that has a quarter of the bytes of the next older one
- * is merged into that, the least keys first, one segment at a time: what a step leaves is as good
- * as what it found, so nothing is lost if it was the last for a long time.
+ * Merges runs, so that their number stays small. A run that reaches a quarter of the size of the
+ * next older run is merged into that run, smallest keys first and one segment at a time. Each step
+ * leaves a consistent state, so no work is lost if the next step runs much later.
  */
 final class Merger {
   private static final int GROWTH = 4;
@@ -19,7 +19,10 @@ final class Merger {
     this.limits = limits;
   }
 
-  /** Returns the index of the run that is to be merged into the next one; -1 if none is. */
+  /**
+   * Returns the index of the run that should be merged into the next older run, or -1 if there is
+   * none.
+   */
   static int due(List<Run> runs) {
     for (int i = 0; i + 1 < runs.size(); i++) {
       Run newer = runs.get(i);
@@ -32,7 +35,7 @@ final class Merger {
     return -1;
   }
 
-  /** Merges what two runs have for about one segment, and returns all runs then. */
+  /** Merges about one segment of two adjacent runs, and returns the new list of all runs. */
   List<Run> step(List<Run> runs, int at) {
     Run newer = runs.get(at);
     Run older = runs.get(at + 1);
@@ -49,7 +52,7 @@ final class Merger {
     return changed;
   }
 
-  /** Returns how many segments of a run have lesser keys only. */
+  /** Returns the number of segments of a run that contain only keys less than the given key. */
   private int untouched(Run run, byte[] key) {
     Cursor cursor = new RunCursor(file, run, key, true);
     return cursor.isDone() ? run.segments().size() : run.floor(cursor.entry().key());
@@ -60,8 +63,8 @@ final class Merger {
   }
 
   /**
-   * Writes a segment. Where the newer run has nothing for the rest of an older segment, that rest
-   * is written too, so that no segment is left with a few entries.
+   * Writes a merged segment. If the newer run has no keys for the remainder of an older segment,
+   * that remainder is written too, so that no segment is left with only a few entries.
    */
   private List<Segment> merge(Cursor newer, Cursor older, List<Segment> ofOlder, boolean isOldest) {
     Cursor merged = new MergedCursor(List.of(newer, older), true);
@@ -114,14 +117,14 @@ final class Merger {
     return written;
   }
 
-  /** Returns true if the newer run has nothing for the segment before the next one. */
+  /** Returns true if the newer run has no more keys for the segment before index {@code next}. */
   private static boolean isUntouched(Cursor newer, List<Segment> ofOlder, int next) {
     return newer.isDone()
         || next < ofOlder.size()
             && Keys.compare(newer.entry().key(), ofOlder.get(next).first()) >= 0;
   }
 
-  /** Writes the values that count in segments of the oldest run anew, without all else. */
+  /** Rewrites segments of the oldest run with only their live values. */
   List<Segment> valuesOf(List<Segment> segments) {
     List<Segment> written = new ArrayList<>();
     SegmentWriter values = new SegmentWriter(limits);
@@ -142,7 +145,7 @@ final class Merger {
     return written;
   }
 
-  /** Moves the segment that lies last in the file to free places before it, if there are any. */
+  /** Moves the last segment of the file to earlier free slots, if there are any. */
   List<Run> moveLast(List<Run> runs) {
     return runs.stream().map(run -> new Run(moved(run.segments()), run.isDraining())).toList();
   }

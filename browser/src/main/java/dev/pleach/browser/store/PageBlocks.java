@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The blocks: under the digest of each its signature, if there is one, and its bytes. The first
- * byte of a value is the number of those of the signature.
+ * Stores blocks under their digests. A value contains one byte with the length of the signature,
+ * the signature if there is one, and the bytes of the block.
  */
 record PageBlocks(Engine engine) implements BlockStore {
   static byte[] key(Cid cid) {
@@ -59,7 +59,7 @@ record PageBlocks(Engine engine) implements BlockStore {
         : Optional.empty();
   }
 
-  /** Returns true if a block is here and can be read; one that cannot may be written again. */
+  /** Returns true if a block is stored and readable. An unreadable block may be written again. */
   boolean isSound(Cid cid) {
     try {
       return get(cid).isPresent();

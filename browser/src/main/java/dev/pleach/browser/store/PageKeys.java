@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * Keeps the keys of a page in a file: the seed of the peer key, and those of all author keys, of
- * which the last counts. Each has 32 bytes and their CRC-32, and is written once.
+ * Stores the keys of a web page in a file. The file contains the seed of the peer key, followed by
+ * the seeds of all author keys. The last author key is the current one. Each seed has 32 bytes, is
+ * followed by its CRC-32, and is written once.
  */
 public final class PageKeys implements KeyStore {
   private static final int SEED_BYTES = 32;
@@ -27,9 +28,9 @@ public final class PageKeys implements KeyStore {
   }
 
   /**
-   * Opens the keys of a file, and makes them if it has none.
+   * Opens the keys in a file, and generates them if the file has none.
    *
-   * @throws CorruptDataException if they are damaged
+   * @throws CorruptDataException if the keys are corrupt
    */
   public static PageKeys open(DiskFile file, Entropy entropy) {
     PageKeys keys = new PageKeys(file, entropy);
@@ -40,7 +41,10 @@ public final class PageKeys implements KeyStore {
     return keys;
   }
 
-  /** A last record that is not whole was never used: its key is given out once it is durable. */
+  /**
+   * Reads the keys, and ignores an incomplete last record. The key of such a record was never used,
+   * because a key is returned only after it is durable.
+   */
   private void read() {
     long records = file.size() / RECORD_BYTES;
     byte[] record = new byte[RECORD_BYTES];
@@ -51,7 +55,7 @@ public final class PageKeys implements KeyStore {
         keys.add(SigningKey.ofSeed(seed));
       } else if (i < records - 1) {
         throw new CorruptDataException(
-            "the keys of this page are damaged: clear the site's data, and join again");
+            "the keys of this page are corrupt: clear the site's data, and join again");
       }
     }
   }

@@ -22,17 +22,18 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The durable store of a web page, over four files. Layout: docs/STORE.md.
+ * Stores the data of a web page durably in four files. The layout is described in
+ * docs/spec/store-format.md.
  *
- * <p>It keeps all promises of {@link Store} but one: a single thread uses it. Visitors may call it.
- * Memory is bounded, however much is stored. After a failed write it goes on as soon as the files
- * can be written again.
+ * <p>This class meets the contract of {@link Store}, except that it is not thread-safe. Visitors
+ * may call the store. Memory use is bounded, regardless of the amount of stored data. After a
+ * failed write, the store continues to work as soon as the files are writable again.
  */
 public final class PageStore implements Store {
-  /** What the files are called, in the order in which {@link #open} takes them. */
+  /** The names of the files, in the order in which {@link #open} expects them. */
   public static final List<String> FILES = List.of("manifest-0", "manifest-1", "log", "segments");
 
-  /** The key of the note that documents were removed which may be in the files still. */
+  /** The key of the flag which records that removed documents may still be in the files. */
   private static final byte[] DUE = {1};
 
   private final Engine engine;
@@ -48,13 +49,13 @@ public final class PageStore implements Store {
   }
 
   /**
-   * Opens the store that lies in some files, or makes one if they are empty.
+   * Opens the store in the given files, or creates a store if the files are empty.
    *
-   * @param files one for each name in {@link #FILES}, which nobody else writes; {@link #close}
-   *     closes them
-   * @throws dev.pleach.port.CorruptDataException if they are damaged
-   * @throws dev.pleach.port.StoreException if they were written by a later version, or cannot be
-   *     read or written
+   * @param files one file for each name in {@link #FILES}; no other code may write to the files,
+   *     and {@link #close} closes them
+   * @throws dev.pleach.port.CorruptDataException if the files are corrupt
+   * @throws dev.pleach.port.StoreException if the files were written by a later version, or cannot
+   *     be read or written
    */
   public static PageStore open(List<DiskFile> files) {
     return open(files, Limits.USUAL);
@@ -89,7 +90,10 @@ public final class PageStore implements Store {
     return new CommitResult.Committed();
   }
 
-  /** Dropped blocks are no sign of it: packing a history drops them too. */
+  /**
+   * Returns true if a batch removes a document. Dropped blocks do not indicate a removal, because
+   * packing a history also drops blocks.
+   */
   private static boolean isRemoving(Batch batch) {
     return batch.headMoves().stream().anyMatch(move -> move.next().isEmpty());
   }
@@ -125,7 +129,10 @@ public final class PageStore implements Store {
             .orElseGet(() -> engine.deletion(full)));
   }
 
-  /** Leaves out unsigned blocks that are here, so that a signature that is there stays. */
+  /**
+   * Adds entries for blocks. Skips unsigned blocks that are already stored, so that a stored
+   * signature is preserved.
+   */
   private void addBlocks(List<Entry> entries, List<SignedBlock> added) {
     Set<Cid> seen = new HashSet<>();
     for (SignedBlock block : added) {
@@ -162,7 +169,10 @@ public final class PageStore implements Store {
     return engine.trouble();
   }
 
-  /** Others wait meanwhile; {@link Compactor} lets them have their turns. */
+  /**
+   * Compacts the store, and blocks all other calls in the meantime. {@link Compactor} lets other
+   * calls run between the steps.
+   */
   @Override
   public void compact() {
     Compaction compaction = engine.compaction();
@@ -173,22 +183,26 @@ public final class PageStore implements Store {
     compacted(removals);
   }
 
-  /** Tells of each commit that removes documents, in place of whoever was told before. */
+  /** Sets the listener for commits that remove documents, and replaces the previous listener. */
   void onRemoval(Runnable listener) {
     onRemoval = listener;
   }
 
-  /** Returns how many commits have removed documents since the store was opened. */
+  /** Returns the number of commits that have removed documents since the store was opened. */
   long removals() {
     return removals;
   }
 
-  /** Returns true if documents were removed since the last compaction that ended has begun. */
+  /** Returns true if documents were removed since the start of the last completed compaction. */
   boolean isCompactionDue() {
-    return engine.get(Table.NOTES, DUE, () -> "the note on compaction").isPresent();
+    return engine.get(Table.NOTES, DUE, () -> "the compaction flag").isPresent();
   }
 
-  /** A compaction has ended, which began at this number of {@link #removals}. */
+  /**
+   * Records that a compaction has completed.
+   *
+   * @param removalsBefore the value of {@link #removals} when the compaction started
+   */
   void compacted(long removalsBefore) {
     if (removals == removalsBefore && isCompactionDue()) {
       engine.prepare();

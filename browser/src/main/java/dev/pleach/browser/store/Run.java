@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Segments in the order of their keys, no key in two.
+ * A sorted run of the LSM tree: segments in key order, with each key in at most one segment.
  *
- * @param isDraining true while it is merged into the next older run, the least keys first
+ * @param isDraining true while the run is being merged into the next older run, smallest keys first
  */
 record Run(List<Segment> segments, boolean isDraining) {
   Run {
@@ -25,7 +25,10 @@ record Run(List<Segment> segments, boolean isDraining) {
     return segments.stream().mapToLong(Segment::freed).sum();
   }
 
-  /** Returns the index of the segment that has a key if any has; -1 before the first. */
+  /**
+   * Returns the index of the only segment that can contain a key, or -1 if the key precedes the
+   * first segment.
+   */
   int floor(byte[] key) {
     int low = 0;
     int high = segments.size();
@@ -40,7 +43,10 @@ record Run(List<Segment> segments, boolean isDraining) {
     return low - 1;
   }
 
-  /** Returns the segments from a key on, which one of them has; the first loses what is before. */
+  /**
+   * Returns the segments from a key onwards. One of the segments must contain the key. The first
+   * returned segment excludes its smaller keys.
+   */
   List<Segment> from(byte[] key) {
     int at = floor(key);
     List<Segment> rest = new ArrayList<>(segments.subList(at, segments.size()));

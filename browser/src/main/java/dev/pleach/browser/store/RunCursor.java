@@ -2,7 +2,7 @@ package dev.pleach.browser.store;
 
 import java.util.List;
 
-/** Goes through the entries of a run, reading one block of one segment after the other. */
+/** Iterates over the entries of a run, and reads one segment block at a time. */
 final class RunCursor implements Cursor {
   private final SegmentFile file;
   private final List<Segment> segments;
@@ -13,12 +13,14 @@ final class RunCursor implements Cursor {
   private List<Entry> entries = List.of();
   private int at;
 
-  /** Goes up from a key, included, or down from it, excluded. */
+  /** Creates a cursor that ascends from a key (inclusive), or descends from it (exclusive). */
   RunCursor(SegmentFile file, Run run, byte[] key, boolean isUp) {
     this(file, run, key, isUp, true);
   }
 
-  /** Goes up through a run that is about to be replaced: its blocks would only fill the cache. */
+  /**
+   * Returns an ascending cursor that does not cache blocks, for a run that is about to be replaced.
+   */
   static RunCursor toMerge(SegmentFile file, Run run) {
     return new RunCursor(file, run, Keys.LEAST, true, false);
   }

@@ -1,14 +1,15 @@
 package dev.pleach.browser.store;
 
 /**
- * Entries in the order of their keys, in the file of segments.
+ * The location of a sorted sequence of entries in the segment file.
  *
- * @param first the first key that counts; entries with lesser ones were merged into others
- * @param place number of its first place, from 0
- * @param dataBytes bytes of the blocks of entries, which come first
- * @param indexBytes bytes of the index, which follows
- * @param checksum of the index, which has those of the blocks
- * @param freed bytes of values elsewhere that its deletions make superfluous
+ * @param first the first live key; entries with smaller keys were merged into other segments
+ * @param place the number of the segment's first slot, starting at 0
+ * @param dataBytes the size of the entry blocks, which come first
+ * @param indexBytes the size of the index, which follows the blocks
+ * @param checksum the checksum of the index, which contains the checksums of the blocks
+ * @param freed the size of the values in other segments that this segment's tombstones make
+ *     obsolete
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Segment(byte[] first, int place, int dataBytes, int indexBytes, int checksum, long freed) {

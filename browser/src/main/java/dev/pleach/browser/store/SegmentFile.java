@@ -7,11 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file of segments: places of one size, each free or taken by one segment. A segment of one
- * entry that is longer than a place takes several in a row.
+ * Reads and writes segments in a file that is divided into slots of equal size. Each slot is free
+ * or belongs to one segment. A segment whose single entry is larger than a slot occupies several
+ * consecutive slots.
  */
 final class SegmentFile {
-  /** What it takes to turn deletions into free places when the disk is full. */
+  /**
+   * The number of reserved slots, which merges need to turn tombstones into free slots when the
+   * disk is full.
+   */
   private static final int PLACES_SPARE = 4;
 
   private final DiskFile file;
@@ -25,13 +29,16 @@ final class SegmentFile {
     cache = new BlockCache(limits.cacheBytes());
   }
 
-  /** Frees all places but those of some runs. */
+  /** Frees all slots except those of the given runs. */
   void keep(List<Run> runs) {
     taken = new BitSet();
     runs.forEach(run -> run.segments().forEach(this::take));
   }
 
-  /** Gives the file room for its segments and for merges, and no more than some places besides. */
+  /**
+   * Resizes the file, so that it has space for its segments and for merges, and at most a few slots
+   * more.
+   */
   void fit() {
     long needed = (long) (taken.length() + PLACES_SPARE) * limits.placeBytes();
     long excess = file.size() - needed;
@@ -40,23 +47,23 @@ final class SegmentFile {
     }
   }
 
-  /** Returns true if more than half of the places are free. */
+  /** Returns true if more than half of the slots are free. */
   boolean isSparse() {
     return taken.length() > 2 * taken.cardinality() + PLACES_SPARE;
   }
 
-  /** Returns true if no other segment lies behind this one. */
+  /** Returns true if no other segment follows this segment in the file. */
   boolean isLast(Segment segment) {
     return segment.place() + places(segment) == taken.length();
   }
 
-  /** Writes a segment into free places; it is durable after {@link #flush}. */
+  /** Writes a segment into free slots. The segment is durable after {@link #flush}. */
   Segment write(SegmentWriter writer) {
     Segment segment = writer.end();
     return write(segment, writer.bytes(), freePlace(places(segment)));
   }
 
-  /** Moves a segment to free places before it, if there are any. */
+  /** Moves a segment to earlier free slots, if there are any. */
   Segment moveDown(Segment segment) {
     int place = freePlace(places(segment));
     return place < segment.place()
@@ -79,7 +86,7 @@ final class SegmentFile {
     return (segment.bytes() + limits.placeBytes() - 1) / limits.placeBytes();
   }
 
-  /** Returns the first of so many free places in a row. */
+  /** Returns the first of {@code count} consecutive free slots. */
   private int freePlace(int count) {
     int free = taken.nextClearBit(0);
     int end = taken.nextSetBit(free);
@@ -91,8 +98,9 @@ final class SegmentFile {
   }
 
   /**
-   * Overwrites all in a place that is no part of a segment of some runs, which are those that are
-   * kept; it is durable after {@link #flush}. Returns false if the file ends before it.
+   * Overwrites the bytes of a slot that belong to no segment of the given runs. The runs must be
+   * the retained runs. The change is durable after {@link #flush}. Returns false if the file ends
+   * before the slot.
    */
   boolean clear(int place, List<Run> runs) {
     long needed = (long) (taken.length() + PLACES_SPARE) * limits.placeBytes();
@@ -112,7 +120,7 @@ final class SegmentFile {
     return begin < file.size();
   }
 
-  /** Returns how many of the first segments fit into one place together. */
+  /** Returns the number of leading segments that fit into one slot together. */
   int fitting(List<Segment> segments) {
     int count = 0;
     long left = limits.placeBytes();
@@ -122,7 +130,7 @@ final class SegmentFile {
     return count;
   }
 
-  /** Returns true if a segment has no entries before its first key. */
+  /** Returns true if a segment contains no obsolete entries before its first key. */
   boolean countsWholly(Segment segment) {
     Entry first = index(segment).get(0);
     int checksum = ByteBuffer.wrap(first.value()).getInt(Integer.BYTES);
@@ -159,17 +167,17 @@ final class SegmentFile {
     return index(segment).size();
   }
 
-  /** Returns the number of the first block that has entries which count. */
+  /** Returns the number of the first block that contains live entries. */
   int firstBlock(Segment segment) {
     return blockOf(segment, segment.first());
   }
 
-  /** Returns the number of the block that has a key if the segment has it. */
+  /** Returns the number of the only block that can contain a key. */
   int blockOf(Segment segment, byte[] key) {
     return Keys.floor(index(segment), key);
   }
 
-  /** Returns the entries of a block that count; the cache keeps them if it is told to. */
+  /** Returns the live entries of a block, and caches the block if requested. */
   List<Entry> block(Segment segment, int number, boolean isKept) {
     List<Entry> index = index(segment);
     int from = number == 0 ? 0 : end(index.get(number - 1));
@@ -201,7 +209,7 @@ final class SegmentFile {
                 throw new CorruptDataException(
                     "segment "
                         + segment.place()
-                        + " is damaged between bytes "
+                        + " is corrupt between bytes "
                         + from
                         + " and "
                         + to);
@@ -216,7 +224,7 @@ final class SegmentFile {
     long position = (long) segment.place() * limits.placeBytes() + from;
     if (file.read(bytes, 0, bytes.length, position) < bytes.length) {
       throw new CorruptDataException(
-          "segment " + segment.place() + " is damaged: the file ends within it");
+          "segment " + segment.place() + " is corrupt: the file ends inside the segment");
     }
     return bytes;
   }

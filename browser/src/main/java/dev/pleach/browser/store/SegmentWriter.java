@@ -4,15 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Makes the bytes of a segment: blocks of entries, then the index, which has an entry for each
- * block.
+ * Encodes a segment: the blocks of entries, followed by an index with one entry for each block.
  *
- * <table>
- * <caption>An entry of the index</caption>
- * <tr><th></th><th>what</th></tr>
- * <tr><td>key</td><td>the shortest that is greater than all keys of the block before and not
- * greater than the first of this one</td></tr>
- * <tr><td>value</td><td>where the block ends in the segment (4 bytes), its CRC-32 (4)</td></tr>
+ * <table> <caption>An entry of the index</caption>
+ * <tr><th>part</th><th>content</th></tr>
+ * <tr><td>key</td><td>the shortest key that is greater than all keys of the previous block, and not
+ * greater than the first key of this block</td></tr>
+ * <tr><td>value</td><td>the end offset of the block in the segment (4 bytes), and the block's
+ * CRC-32 (4 bytes)</td></tr>
  * </table>
  */
 final class SegmentWriter {
@@ -39,7 +38,10 @@ final class SegmentWriter {
     return data.length() >= limits.placeBytes() / 2;
   }
 
-  /** Returns true if one more entry fits into the place, with what the index needs then. */
+  /**
+   * Returns true if the entry still fits into the slot, including the space that the index would
+   * need.
+   */
   boolean fits(Entry entry) {
     int indexed = index.length() + indexBytes(blockKey) + indexBytes(entry.key());
     return isEmpty() || data.length() + entry.bytes() + indexed <= limits.placeBytes();
@@ -49,7 +51,7 @@ final class SegmentWriter {
     return EntryBuffer.HEADER_BYTES + key.length + INDEX_VALUE_BYTES;
   }
 
-  /** Adds an entry whose key is greater than those before. */
+  /** Adds an entry. Its key must be greater than all previous keys. */
   void add(Entry entry) {
     if (isEmpty()) {
       first = entry.key();
@@ -70,7 +72,10 @@ final class SegmentWriter {
     blockAt = data.length();
   }
 
-  /** Ends the segment; returns what it is once {@link #bytes} lie in the first place. */
+  /**
+   * Finishes the segment. The result describes the segment as if {@link #bytes} were stored in the
+   * first slot.
+   */
   Segment end() {
     endBlock();
     int dataBytes = data.length();
@@ -79,7 +84,7 @@ final class SegmentWriter {
     return new Segment(first, 0, dataBytes, index.length(), checksum, freed);
   }
 
-  /** Returns the bytes of the segment at the beginning of an array. */
+  /** Returns an array that starts with the bytes of the segment. */
   byte[] bytes() {
     return data.bytes();
   }

@@ -1,13 +1,16 @@
 package dev.pleach.browser.store;
 
-/** The tables of the store; all lie in one order, each behind its number. */
+/**
+ * The tables of the store. All tables share one key space, in which each key is prefixed with the
+ * number of its table.
+ */
 enum Table {
   BLOCKS(1),
   HEADS(2),
   INDEXES(3),
   STATES(4),
 
-  /** What the store notes for itself. */
+  /** The store's internal records. */
   NOTES(5);
 
   private final byte number;
@@ -16,7 +19,7 @@ enum Table {
     this.number = (byte) number;
   }
 
-  /** Returns the key under which a key of this table lies. */
+  /** Returns a key of this table, prefixed with the table's number. */
   byte[] key(byte[] own) {
     byte[] key = new byte[1 + own.length];
     key[0] = number;

@@ -1,12 +1,13 @@
 package dev.pleach.browser.store;
 
-/** Overwrites what does not count in a file. */
+/** Overwrites obsolete data in a file with zeros. */
 final class Zeros {
   private Zeros() {}
 
   /**
-   * Fills a part of a file with zeros, as far as the file goes; it is durable after a flush. Zeros
-   * that are there are not written again: they may take no room.
+   * Fills a range of a file with zeros, at most up to the end of the file. The change is durable
+   * after a flush. Existing zeros at the end of the range are not written again, because they may
+   * occupy no disk space.
    */
   static void fill(DiskFile file, long from, long to) {
     byte[] bytes = new byte[(int) Math.max(0, Math.min(to, file.size()) - from)];

@@ -1,4 +1,7 @@
-/** A durable store over a few files that were opened beforehand, as a web page has them. */
+/**
+ * Implements a durable store on a few files that were opened in advance, as is required in a web
+ * page.
+ */
 @NullMarked
 package dev.pleach.browser.store;
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** A file of the system. */
+/** A {@link DiskFile} that is backed by a {@link FileChannel}. */
 record ChannelFile(FileChannel channel) implements DiskFile {
   private interface Call<T> {
     T run() throws IOException;
@@ -22,7 +22,7 @@ record ChannelFile(FileChannel channel) implements DiskFile {
     }
   }
 
-  /** Opens the files of a store, which need not be there. */
+  /** Opens the files of a store, and creates them if they do not exist. */
   static List<DiskFile> open(Path directory) {
     return PageStore.FILES.stream()
         .<DiskFile>map(
@@ -50,7 +50,7 @@ record ChannelFile(FileChannel channel) implements DiskFile {
         () -> {
           while (buffer.hasRemaining()
               && channel.read(buffer, position + buffer.position() - from) >= 0) {
-            // one more part
+            // Reads until the buffer is full or the file ends.
           }
           return buffer.position() - from;
         });

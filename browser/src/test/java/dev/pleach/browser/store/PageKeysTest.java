@@ -20,10 +20,14 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link PageKeys} against the key store contract, and with truncated and corrupt files. */
 class PageKeysTest extends KeyStoreTck {
   @TempDir private Path folder;
 
-  /** One at a time, as a browser lets one worker alone open a file. */
+  /**
+   * Opens the key store. The method is synchronized, because a browser lets only one worker open a
+   * file.
+   */
   @Override
   protected synchronized KeyStore open(Path place) {
     try {

@@ -26,7 +26,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** What was deleted is in no file after a compaction. */
+/** Tests that no file contains deleted data after a compaction. */
 class PageStoreCompactionTest {
   private static final String WORD = "SECRET";
   private static final int ROWS = 600;
@@ -45,7 +45,7 @@ class PageStoreCompactionTest {
     return new Batch(List.of(), List.of(), List.of(row), List.of());
   }
 
-  /** A store beside a map. */
+  /** Writes rows to both a store and a reference map. */
   private static final class Rows {
     final TreeMap<String, String> all = new TreeMap<>();
     final PageStore store;
@@ -97,7 +97,9 @@ class PageStoreCompactionTest {
         rows.put(key, "new");
       }
     }
-    assertThat(contents(disk).contains(WORD)).as("the word is there before").isTrue();
+    assertThat(contents(disk).contains(WORD))
+        .as("the files contain the secret before the compaction")
+        .isTrue();
 
     Compaction compaction = rows.store.engine().compaction();
     int writesMax = random.nextBoolean() ? 1 : 20;
@@ -108,7 +110,7 @@ class PageStoreCompactionTest {
     }
 
     SimulatedDisk later = disk.afterPowerLoss(random);
-    assertThat(contents(later).indexOf(WORD)).as("where the word is").isNegative();
+    assertThat(contents(later).indexOf(WORD)).as("the position of the secret").isNegative();
     rows.assertAreIn(rows.store);
     rows.assertAreIn(open(later));
   }
@@ -129,7 +131,7 @@ class PageStoreCompactionTest {
     rows.assertAreIn(rows.store);
   }
 
-  /** Runs tasks when it is told to. */
+  /** A scheduler that runs its tasks only on request. */
   private static final class Lane implements Scheduler {
     final Queue<Runnable> tasks = new ArrayDeque<>();
     final List<Duration> delays = new ArrayList<>();
@@ -192,6 +194,6 @@ class PageStoreCompactionTest {
     assertThat(contents(disk)).doesNotContain(WORD);
 
     watch(open(disk), lane);
-    assertThat(lane.tasks).as("nothing is due any more").isEmpty();
+    assertThat(lane.tasks).as("no compaction is due any more").isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
+/** Tests {@link PageStore} against the store contract. */
 @Tag("integration")
 class PageStoreContractTest extends StoreTck {
   @Override

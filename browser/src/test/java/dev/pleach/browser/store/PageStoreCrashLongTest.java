@@ -3,7 +3,7 @@ package dev.pleach.browser.store;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Tag;
 
-/** The same with many seeds. */
+/** Tests crash recovery like {@link PageStoreCrashTest}, but with many more seeds. */
 @Tag("long")
 @PropertyDefaults(tries = 1_000)
 class PageStoreCrashLongTest extends PageStoreCrashTest {}

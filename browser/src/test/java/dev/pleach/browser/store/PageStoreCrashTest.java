@@ -16,11 +16,14 @@ import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 
 /**
- * A store beside a map, through accidents: what was acknowledged is there, all else wholly or not.
+ * Tests a store against a reference map across crashes. Acknowledged commits must survive, and all
+ * other commits must be atomic.
  */
 @PropertyDefaults(tries = 25)
 class PageStoreCrashTest {
-  /** So small that some hundred rows go through logs, segments and merges. */
+  /**
+   * Limits that are small enough for a few hundred rows to pass through logs, segments and merges.
+   */
   static final Limits SMALL = new Limits(8 << 10, 256, 4 << 10, 512, 4 << 10);
 
   private static final int ROWS = 400;
@@ -37,7 +40,7 @@ class PageStoreCrashTest {
     new Story(seed).run(true);
   }
 
-  /** What one process after the other does, until all have been killed. */
+  /** Runs a sequence of processes on one disk, and kills each process at a random point. */
   private static final class Story {
     private final Random random;
     private SimulatedDisk disk = new SimulatedDisk();
@@ -60,7 +63,7 @@ class PageStoreCrashTest {
       }
     }
 
-    /** Returns what the rows were to be when the process died. */
+    /** Runs one process. Returns the rows that the last attempted commit would have produced. */
     private TreeMap<String, String> live() {
       TreeMap<String, String> next = rows;
       try {
@@ -102,7 +105,7 @@ class PageStoreCrashTest {
         return true;
       } catch (StoreException e) {
         assertThat(e)
-            .hasMessageMatching("this change was not saved \\(the disk .*\\): make room .*");
+            .hasMessageMatching("this change was not saved \\(the disk .*\\): free up space .*");
         return false;
       }
     }
@@ -133,7 +136,7 @@ class PageStoreCrashTest {
       return changed;
     }
 
-    /** Returns all rows, which each way of reading must find. */
+    /** Returns all rows, and asserts that both scan directions and lookups agree. */
     private static TreeMap<String, String> found(PageStore store) {
       TreeMap<String, String> up = new TreeMap<>();
       TreeMap<String, String> down = new TreeMap<>();

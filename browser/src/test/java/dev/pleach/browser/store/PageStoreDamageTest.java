@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Files whose bytes are not those that were written, and files of other versions. */
+/** Tests how a store handles corrupt files, missing files and files of later versions. */
 class PageStoreDamageTest {
   private static final int ROWS = 300;
   private static final int MANIFEST = 0;
@@ -37,7 +37,9 @@ class PageStoreDamageTest {
     return ByteBuffer.allocate(8).putInt(i * 0x9e3779b9).putInt(i).array();
   }
 
-  /** Returns how many rows can be read; all others say that they cannot. */
+  /**
+   * Returns the number of readable rows, and asserts that reading any other row reports corruption.
+   */
   private static int readable(PageStore store) {
     int readable = 0;
     for (int i = 0; i < ROWS; i++) {
@@ -48,7 +50,7 @@ class PageStoreDamageTest {
         assertThat(e).hasMessageStartingWith("a row of index x cannot be read: segment ");
         assertThat(e)
             .hasMessageEndingWith(
-                "; delete the data of this page in the browser, and other devices fill it again");
+                "; delete this page's data in the browser, and other devices will restore it");
       }
     }
     return readable;
@@ -68,7 +70,7 @@ class PageStoreDamageTest {
           unreadable +=
               readable(PageStore.open(disk.open(), PageStoreCrashTest.SMALL)) < ROWS ? 1 : 0;
         } catch (StoreException e) {
-          assertThat(e.getMessage()).containsAnyOf("is damaged", "a later version");
+          assertThat(e.getMessage()).containsAnyOf("is corrupt", "a later version");
           refused++;
         }
       }
@@ -85,7 +87,7 @@ class PageStoreDamageTest {
     disk.files.get(LOG).present = new byte[0];
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("the log of this page is damaged; delete the data");
+        .hasMessageContaining("the log of this page is corrupt; delete this page's data");
   }
 
   @Test
@@ -95,7 +97,7 @@ class PageStoreDamageTest {
     disk.files.get(MANIFEST + 1).present = new byte[0];
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("the manifest of this page is damaged; delete the data");
+        .hasMessageContaining("the manifest of this page is corrupt; delete this page's data");
   }
 
   @Test
@@ -104,10 +106,13 @@ class PageStoreDamageTest {
     ByteBuffer.wrap(disk.files.get(MANIFEST).present).putInt(8, ManifestFiles.VERSION + 1);
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("written by a later version of it (format 2, this one knows 1)");
+        .hasMessageContaining("written by a later version (format 2, this version supports 1)");
   }
 
-  /** Merges leave out what they cannot read; all else goes on, and somebody can ask why. */
+  /**
+   * Tests that merges skip unreadable runs, that writes continue, and that the store reports the
+   * failure.
+   */
   @Test
   void segmentDamaged_newRowsAreKept() {
     SimulatedDisk disk = full();
@@ -122,7 +127,7 @@ class PageStoreDamageTest {
       added.add(i);
     }
     assertThat(added).allMatch(i -> store.indexes().get("x", key(i)).isPresent());
-    assertThat(store.trouble()).hasValueSatisfying(why -> assertThat(why).contains("damaged"));
+    assertThat(store.trouble()).hasValueSatisfying(why -> assertThat(why).contains("corrupt"));
     assertThat(store.engine().runs()).isLessThan(16);
   }
 }

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How much a store writes, reads, and keeps on the disk and in memory. */
+/** Tests the bounds on a store's write volume, read volume, disk usage and memory usage. */
 class PageStoreSizeTest {
   private static final int ROW_BYTES = 200;
   private static final int KEY_BYTES = 32;
@@ -68,7 +68,7 @@ class PageStoreSizeTest {
     assertThat(disk.bytes()).isLessThan(3 * live / 10 + 8L * limits.placeBytes());
   }
 
-  /** Opening reads the log and the manifest, nothing else. */
+  /** Asserts that opening reads only the log and the manifest. */
   private void assertOpensQuickly(Limits limits) {
     SimulatedDisk next = disk.afterKill();
     PageStore again = PageStore.open(next.open(), limits);
@@ -112,7 +112,7 @@ class PageStoreSizeTest {
     assertThat(store.indexes().get("x", key(full - 1))).isPresent();
   }
 
-  /** Commits until there is no room, and returns how many rows there are. */
+  /** Commits until the disk is full, and returns the number of stored rows. */
   private static int fill(PageStore store, int from) {
     int[] next = {from};
     assertThatThrownBy(

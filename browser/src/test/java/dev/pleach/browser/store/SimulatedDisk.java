@@ -8,8 +8,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * The files of a store in memory, on a disk that may get full or fail, under a process that may be
- * killed at any byte of a write and a power supply that may fail then.
+ * Simulates the files of a store in memory. The disk can fill up or fail, the process can be killed
+ * at any byte of a write, and the power can fail at that moment.
  */
 final class SimulatedDisk {
   private static final int PAGE_BYTES = 512;
@@ -21,7 +21,7 @@ final class SimulatedDisk {
   private long written;
   private long read;
 
-  /** Thrown in place of all that would have happened after the end. */
+  /** Thrown by every write or flush after the simulated process was killed. */
   static final class Killed extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -38,12 +38,15 @@ final class SimulatedDisk {
     return List.copyOf(files);
   }
 
-  /** Limits the bytes of all files together. */
+  /** Limits the total size of all files. */
   void room(long bytes) {
     roomBytes = bytes;
   }
 
-  /** Lets one flush fail, after some others; what it was for may become durable or not. */
+  /**
+   * Makes one flush fail after the given number of successful flushes. The data of the failed flush
+   * may or may not become durable.
+   */
   void failFlushAfter(int flushes) {
     flushesToFailure = flushes;
   }
@@ -62,17 +65,19 @@ final class SimulatedDisk {
     return read;
   }
 
-  /** Lets the process die once it has written some more bytes. */
+  /** Kills the process after it has written the given number of further bytes. */
   void killAfter(long bytes) {
     bytesToLive = bytes;
   }
 
-  /** Returns the disk that the next process finds: all that was written is there. */
+  /** Returns the disk as the next process finds it, with all written data. */
   SimulatedDisk afterKill() {
     return new SimulatedDisk(files.stream().map(file -> file.present.clone()).toList());
   }
 
-  /** Returns the disk after a loss of power: each page is as it was at some time since a flush. */
+  /**
+   * Returns the disk after a power loss. Each page has a state from some time since the last flush.
+   */
   SimulatedDisk afterPowerLoss(Random random) {
     return new SimulatedDisk(files.stream().map(file -> file.afterPowerLoss(random)).toList());
   }
@@ -89,7 +94,7 @@ final class SimulatedDisk {
     }
   }
 
-  /** A file with what it was at the last flush, and all changes since. */
+  /** A simulated file, with its contents at the last flush and all later changes. */
   final class File implements DiskFile {
     byte[] present;
     private byte[] durable;

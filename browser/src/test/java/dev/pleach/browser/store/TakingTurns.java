@@ -5,7 +5,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 
-/** Lets several threads use a store that is meant for one, as the contract suite does. */
+/**
+ * Wraps a single-threaded store in a synchronizing proxy, because the contract suite uses several
+ * threads.
+ */
 final class TakingTurns {
   private TakingTurns() {}
 
@@ -33,7 +36,10 @@ final class TakingTurns {
     }
   }
 
-  /** Read sides take turns too. */
+  /**
+   * Wraps a result if it is one of the store's read interfaces, so that those calls are
+   * synchronized too.
+   */
   private static Object result(Method method, Object result, Object turn) {
     Class<?> type = method.getReturnType();
     return type.getSimpleName().endsWith("Store") ? of(type, result, turn) : result;
