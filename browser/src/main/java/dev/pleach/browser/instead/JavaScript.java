@@ -3,17 +3,17 @@ package dev.pleach.browser.instead;
 import org.teavm.jso.JSBody;
 import org.teavm.jso.JSObject;
 
-/** What stand-ins ask of the browser. */
+/** Provides the JavaScript functions that the replacement classes call. */
 public final class JavaScript {
   private JavaScript() {}
 
-  /** Returns NaN if the text is no number. */
+  /** Parses a number. Returns NaN if the string is not a number. */
   @JSBody(params = "text", script = "return +text;")
   static native double number(String text);
 
   /**
-   * Returns the digits that print a float, as few as tell it from all others, but two: 4.9e-324 is
-   * not to be 5e-324.
+   * Returns the shortest digits that identify a double, but at least two digits: 4.9e-324 must not
+   * be printed as 5e-324.
    */
   @JSBody(
       params = "number",
@@ -31,7 +31,7 @@ public final class JavaScript {
   @JSBody(script = "return performance;")
   static native JSObject performance();
 
-  /** Returns milliseconds since some moment. */
+  /** Returns the milliseconds since an arbitrary point in time. */
   @JSBody(params = "clock", script = "return clock.now();")
   static native double now(JSObject clock);
 
@@ -43,7 +43,7 @@ public final class JavaScript {
       script = "return new RegExp(source, flags);")
   public static native JSObject regExp(String source, String flags);
 
-  /** Returns null if nothing is found. */
+  /** Searches a string from an index. Returns null if there is no match. */
   @JSBody(
       params = {"regExp", "text", "from"},
       script = "regExp.lastIndex = from; return regExp.exec(text);")
@@ -52,7 +52,9 @@ public final class JavaScript {
   @JSBody(params = "found", script = "return found.index;")
   public static native int index(JSObject found);
 
-  /** Returns the length of what a group has, -1 if it took no part. */
+  /**
+   * Returns the length of a captured group, or -1 if the group did not participate in the match.
+   */
   @JSBody(
       params = {"found", "group"},
       script = "return found[group] === undefined ? -1 : found[group].length;")

@@ -31,35 +31,43 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.teavm.jso.JSObject;
 
-/** Methods of the JDK that TeaVM's class library lacks, or has wrong. */
+/** Replaces JDK methods that are missing or faulty in TeaVM's class library. */
 public final class JdkMethods {
-  /** From here on every float is a whole number. */
+  /** Every double of at least this magnitude is an integer. */
   private static final double FLOAT_WHOLE_MIN = 0x1p52;
 
   private static final long MEMORY_BYTES = 256L << 20;
   private static final int MILLI_NANOS = 1_000_000;
   private static final int MICRO_NANOS = 1_000;
 
-  /** Names the class for whose method of the same name and arguments this one stands. */
+  /**
+   * Marks a method as the replacement for the method with the same name and parameters in another
+   * class.
+   */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.METHOD)
   public @interface InsteadOf {
-    /** The class. */
+    /** Returns the class of the replaced method. */
     Class<?> value() default Object.class;
 
-    /** The name of the class, if it is not public. */
+    /** Returns the name of the class of the replaced method, for a class that is not public. */
     String named() default "";
 
-    /** Whether the method is static there; if not, its object comes first here. */
+    /**
+     * Returns true if the replaced method is static. Otherwise the first parameter of the
+     * replacement is the receiver.
+     */
     boolean isStatic() default true;
 
-    /** Whether others override it, so that its calls stay as they are. */
+    /**
+     * Returns true if subclasses override the replaced method. Its calls are then not redirected.
+     */
     boolean isOverridden() default false;
   }
 
   private JdkMethods() {}
 
-  // ---- static
+  // ---- static methods
 
   @InsteadOf(Arrays.class)
   public static int compareUnsigned(byte[] a, byte[] b) {
@@ -78,7 +86,7 @@ public final class JdkMethods {
     return (aTo - aFrom) - (bTo - bFrom);
   }
 
-  /** TeaVM's own copies byte by byte. */
+  /** Copies an array in bulk. TeaVM's version copies byte by byte. */
   @InsteadOf(Arrays.class)
   public static byte[] copyOf(byte[] bytes, int length) {
     byte[] copy = new byte[length];
@@ -90,7 +98,10 @@ public final class JdkMethods {
     static final JSObject PERFORMANCE = JavaScript.performance();
   }
 
-  /** TeaVM's own looks the clock up by its name each time, which takes longer than reading it. */
+  /**
+   * Reads a cached clock. TeaVM's version looks up the clock by name on each call, which takes
+   * longer than reading it.
+   */
   @InsteadOf(System.class)
   public static long nanoTime() {
     return (long) (JavaScript.now(Clock.PERFORMANCE) * MILLI_NANOS);
@@ -102,7 +113,10 @@ public final class JdkMethods {
     return (SortedMap<K, V>) map;
   }
 
-  /** TeaVM's own divides by zero if it is empty, and looks at all entries for a missing key. */
+  /**
+   * Copies a map. TeaVM's version divides by zero if the map is empty, and scans all entries for a
+   * missing key.
+   */
   @InsteadOf(Map.class)
   public static <K, V> Map<K, V> copyOf(Map<? extends K, ? extends V> map) {
     Map<K, V> copy = new HashMap<>(2 * map.size());
@@ -123,7 +137,10 @@ public final class JdkMethods {
     return URLDecoder.decode(text, charset.name());
   }
 
-  /** TeaVM's own adds one half and cuts, which is wrong for odd numbers above 2^52. */
+  /**
+   * Rounds to the nearest integer. TeaVM's version adds one half and truncates, which is wrong for
+   * odd numbers above 2^52.
+   */
   @InsteadOf(Math.class)
   public static double rint(double number) {
     double size = Math.abs(number);
@@ -132,7 +149,7 @@ public final class JdkMethods {
         : number;
   }
 
-  /** The blocks that Unicode calls ideographic. */
+  /** Returns true for the blocks that Unicode classifies as ideographic. */
   @InsteadOf(Character.class)
   public static boolean isIdeographic(int letter) {
     return letter >= 0x3006 && letter <= 0x3007
@@ -152,7 +169,7 @@ public final class JdkMethods {
     static final JSObject EXPRESSION = JavaScript.regExp("[\\p{L}\\p{Nd}]", "u");
   }
 
-  /** TeaVM's own has a table, as has the browser. */
+  /** Uses the browser's Unicode table. TeaVM's version would add a table of its own. */
   @InsteadOf(Character.class)
   public static boolean isLetterOrDigit(int letter) {
     return letter < 0x80
@@ -184,7 +201,10 @@ public final class JdkMethods {
     return Collections.newSetFromMap(new ConcurrentHashMap<>());
   }
 
-  /** Knows {@code %s}, {@code %d} and {@code %c}; what it does not know it shows as {@code %s}. */
+  /**
+   * Formats a string. Supports {@code %s}, {@code %d} and {@code %c}, and treats any other
+   * conversion as {@code %s}.
+   */
   @InsteadOf(String.class)
   public static String format(String format, Object[] arguments) {
     StringBuilder text = new StringBuilder();
@@ -207,7 +227,10 @@ public final class JdkMethods {
     return text.toString();
   }
 
-  /** TeaVM's own looks at 18 digits, so that its result may be another than a JVM's. */
+  /**
+   * Parses a double. TeaVM's version reads only 18 digits, so its result can differ from that of a
+   * JVM.
+   */
   @InsteadOf(Double.class)
   public static double parseDouble(String text) {
     double number = JavaScript.number(text);
@@ -221,7 +244,7 @@ public final class JdkMethods {
     return letter >= '0' && letter <= '9' || "+-.eE".indexOf(letter) >= 0;
   }
 
-  /** A page has no properties. */
+  /** Returns the default value, because a web page has no system properties. */
   @InsteadOf(Integer.class)
   public static Integer getInteger(String name, int otherwise) {
     return otherwise;
@@ -237,19 +260,22 @@ public final class JdkMethods {
     return otherwise;
   }
 
-  /** For messages of Guava, which would log what a text cannot be made of. */
+  /**
+   * Converts an object to a string for Guava's messages. Guava's version would log any object that
+   * cannot be converted.
+   */
   @InsteadOf(Strings.class)
   public static String lenientToString(Object object) {
     return String.valueOf(object);
   }
 
-  /** The classes of lambdas have no names in a page. */
+  /** Returns a fixed name, because lambda classes have no names in a web page. */
   @InsteadOf(named = "dev.pleach.replica.internal.turns.EngineExecutor")
   public static String name(Object task) {
     return "a task";
   }
 
-  /** Unicode's tables of RE2, as {@link dev.pleach.browser.build.Ranges} writes them. */
+  /** Decodes a Unicode table of RE2 that {@code UnicodeTableEncoder} has encoded. */
   public static int[][] ranges(String text) {
     int[] at = {0};
     int[][] ranges = new int[next(text, at)][];
@@ -276,9 +302,12 @@ public final class JdkMethods {
     return number;
   }
 
-  // ---- of an object
+  // ---- instance methods
 
-  /** Names of classes take room; this one is shown of objects that nobody wants to see. */
+  /**
+   * Returns a fixed string, because class names increase the module's size. The string appears only
+   * for objects that are not meant to be printed.
+   */
   @InsteadOf(value = Object.class, isStatic = false, isOverridden = true)
   public static String toString(Object object) {
     return "an object";
@@ -297,7 +326,10 @@ public final class JdkMethods {
     return format(format, arguments);
   }
 
-  /** TeaVM's own makes an encoder with buffers for each text; most are short, and ASCII. */
+  /**
+   * Encodes a string, with a fast path for ASCII. TeaVM's version creates an encoder with buffers
+   * for each string, although most strings are short and ASCII.
+   */
   @InsteadOf(value = String.class, isStatic = false)
   public static byte[] getBytes(String text, Charset charset) {
     byte[] bytes = new byte[text.length()];
@@ -315,7 +347,9 @@ public final class JdkMethods {
     return bytes;
   }
 
-  /** TeaVM's own brings its formatters, and all the time zones of the world. */
+  /**
+   * Formats an instant. TeaVM's version would add its formatters and all time zones to the module.
+   */
   @InsteadOf(value = Instant.class, isStatic = false)
   public static String toString(Instant instant) {
     LocalDateTime time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), 0, ZoneOffset.UTC);
@@ -350,7 +384,10 @@ public final class JdkMethods {
     return part.slice();
   }
 
-  /** A page is not told; caches are sized by it. */
+  /**
+   * Returns a fixed limit, because a web page cannot query its memory limit. Caches are sized from
+   * this value.
+   */
   @InsteadOf(value = Runtime.class, isStatic = false)
   public static long maxMemory(Runtime runtime) {
     return MEMORY_BYTES;

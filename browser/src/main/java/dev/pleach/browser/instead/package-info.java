@@ -1,6 +1,6 @@
 /**
- * Stand-ins for classes and methods that cannot be compiled for a page, or go wrong there: they ask
- * for threads, reflection or handles of variables. A class here replaces the one whose full name
- * follows this package's.
+ * Replaces classes and methods that cannot be compiled for a web page, or that fail there, because
+ * they need threads, reflection or variable handles. A class here replaces the class whose full
+ * name follows the name of this package.
  */
 package dev.pleach.browser.instead;

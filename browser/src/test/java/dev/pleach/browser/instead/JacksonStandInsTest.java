@@ -15,7 +15,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** A page reads what a node reads, refuses what it refuses, and writes the same. */
+/**
+ * Tests that the replacements for Jackson accept, reject and write the same data as Jackson does on
+ * a node.
+ */
 class JacksonStandInsTest {
   private static final Pattern FLOAT = Pattern.compile("-?[0-9]+\\.[0-9]+(E-?[0-9]+)?");
 
@@ -146,7 +149,10 @@ class JacksonStandInsTest {
     return loader.loadClass(type.getName()).getMethod(name, types);
   }
 
-  /** Returns the JSON that comes of a text, or that it is refused. */
+  /**
+   * Parses a string and writes it as JSON again. Returns the exception's class name if the string
+   * is rejected.
+   */
   private static String rewritten(ClassLoader loader, String json)
       throws ReflectiveOperationException {
     Method parse = method(loader, Json.class, "parse", String.class);
@@ -158,7 +164,7 @@ class JacksonStandInsTest {
     }
   }
 
-  /** Returns the bytes that come of others, or that they are refused. */
+  /** Returns the result of decoding the bytes as a string, or {@code refused}. */
   private static String decoded(ClassLoader loader, byte[] bytes)
       throws ReflectiveOperationException {
     Object decoded =
@@ -167,7 +173,10 @@ class JacksonStandInsTest {
     return decoded.getClass().getSimpleName().equals("Ok") ? String.valueOf(decoded) : "refused";
   }
 
-  /** JDK 17 writes some floats with a digit too many, in which a stand-in follows it here. */
+  /**
+   * Normalizes floating-point numbers. JDK 17 writes some of them with an extra digit, and so does
+   * the replacement when it runs in this test.
+   */
   private static String withFloats(String json) {
     return FLOAT
         .matcher(json)
@@ -190,7 +199,7 @@ class JacksonStandInsTest {
     assertThat(decoded(PAGE, bytes)).isEqualTo(decoded(getClass().getClassLoader(), bytes));
   }
 
-  /** Jackson has limits of its own, for numbers and names. */
+  /** Tests Jackson's own length limits for numbers and names. */
   @Property
   void long_isReadAlike(@ForAll("lengths") int length) throws ReflectiveOperationException {
     for (String text :

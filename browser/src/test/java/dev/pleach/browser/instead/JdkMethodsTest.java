@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stand-ins that need no browser do as the JDK and Guava do. */
+/** Tests that the replacement methods which need no browser behave like the JDK and Guava. */
 class JdkMethodsTest {
   @ParameterizedTest
   @ValueSource(

@@ -7,11 +7,11 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
-/** Loads the project's classes over the stand-ins for Jackson, as a page has them. */
+/** Loads Pleach's classes with the replacements for Jackson, as in a web page. */
 final class StandInLoader extends ClassLoader {
   private static final String PLACE = "dev/pleach/browser/instead/";
 
-  /** Takes a stand-in for the class whose name it has. */
+  /** Maps the name of a replacement class to the name of the class that it replaces. */
   private static final Remapper NAMES =
       new Remapper() {
         @Override
@@ -40,7 +40,7 @@ final class StandInLoader extends ClassLoader {
   private Class<?> define(String name, String place) throws ClassNotFoundException {
     try (InputStream in = getResourceAsStream(place + name.replace('.', '/') + ".class")) {
       if (in == null) {
-        throw new ClassNotFoundException(name + " has no stand-in");
+        throw new ClassNotFoundException(name + " has no replacement");
       }
       ClassWriter renamed = new ClassWriter(0);
       new ClassReader(in).accept(new ClassRemapper(renamed, NAMES), 0);

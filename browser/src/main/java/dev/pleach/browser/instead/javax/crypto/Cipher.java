@@ -13,6 +13,7 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
 import org.teavm.classlib.java.security.TKey;
 import org.teavm.classlib.java.security.spec.TAlgorithmParameterSpec;
 
+/** Replaces {@code javax.crypto.Cipher} with Bouncy Castle's AES-CTR and ChaCha20-Poly1305. */
 public class Cipher {
   public static final int ENCRYPT_MODE = 1;
   public static final int DECRYPT_MODE = 2;

@@ -5,6 +5,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.teavm.classlib.java.security.TInvalidKeyException;
 import org.teavm.classlib.java.security.TKey;
 
+/** Replaces {@code javax.crypto.Mac} with an implementation of HMAC-SHA-256. */
 public class Mac implements Cloneable {
   private SHA256Digest inner;
   private byte[] outer;

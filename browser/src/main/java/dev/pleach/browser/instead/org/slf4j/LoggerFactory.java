@@ -6,6 +6,7 @@ import org.slf4j.Marker;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 
+/** Creates loggers that write warnings and errors to the browser's console. */
 public final class LoggerFactory {
   private LoggerFactory() {}
 
@@ -61,7 +62,10 @@ public final class LoggerFactory {
       return false;
     }
 
-    /** The console is the application's; {@code status} tells what goes on. */
+    /**
+     * Returns false, because the console belongs to the application. The {@code status} call
+     * reports the peer's activity.
+     */
     @Override
     public boolean isInfoEnabled() {
       return false;

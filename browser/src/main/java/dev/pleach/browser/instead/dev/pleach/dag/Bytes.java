@@ -1,6 +1,6 @@
 package dev.pleach.browser.instead.dev.pleach.dag;
 
-/** Big-endian reads, copies and joins of byte arrays. */
+/** Reads big-endian integers from byte arrays, and copies and concatenates byte arrays. */
 final class Bytes {
 
   private Bytes() {}
@@ -17,9 +17,9 @@ final class Bytes {
   }
 
   /**
-   * Returns a copy, made by a loop on purpose. The C2 compiler of Java 17 reads wrong bytes from a
-   * copy that System.arraycopy, clone or copyOf made of an Arrays.copyOfRange, where it finds that
-   * neither array leaves the method; {@code X.of(Arrays.copyOfRange(…))} is just that.
+   * Returns a copy. The loop is intentional. The C2 compiler of Java 17 reads wrong bytes from a
+   * copy that System.arraycopy, clone or copyOf made of an Arrays.copyOfRange result, if neither
+   * array escapes the method. {@code X.of(Arrays.copyOfRange(…))} is such a case.
    */
   public static byte[] copy(byte[] bytes) {
     byte[] copy = new byte[bytes.length];

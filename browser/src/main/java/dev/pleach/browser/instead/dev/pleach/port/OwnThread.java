@@ -5,7 +5,9 @@ import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 import java.util.function.Consumer;
 
-/** Replaces the scheduler with its own thread by the page's event loop, which logs failures. */
+/**
+ * Replaces the scheduler that has its own thread with the page's event loop, which logs failures.
+ */
 public final class OwnThread implements ForwardingScheduler {
   private final EventLoop loop = new EventLoop();
 

@@ -1,12 +1,12 @@
 package dev.pleach.browser.instead.io.netty.util;
 
-/** IP addresses as text. */
+/** Formats IP addresses as strings. */
 public final class NetUtil {
   private static final int GROUPS = 8;
 
   private NetUtil() {}
 
-  /** Returns the text of an address of 4 or 16 bytes, that of IPv6 as RFC 5952 has it. */
+  /** Formats an address of 4 or 16 bytes. An IPv6 address is formatted as RFC 5952 specifies. */
   public static String bytesToIpAddress(byte[] bytes) {
     if (bytes.length == 4) {
       return (bytes[0] & 0xff)
@@ -17,7 +17,7 @@ public final class NetUtil {
           + "."
           + (bytes[3] & 0xff);
     }
-    int gap = 0; // the first of the longest rows of zeros
+    int gap = 0; // the start of the first longest run of zeros
     int gapEnd = 0;
     for (int from = 0; from < GROUPS; from++) {
       int to = from;

@@ -2,6 +2,7 @@ package dev.pleach.browser.instead.javax.crypto.spec;
 
 import org.teavm.classlib.java.security.spec.TAlgorithmParameterSpec;
 
+/** The initialization vector or nonce of a cipher. */
 public class IvParameterSpec implements TAlgorithmParameterSpec {
   private final byte[] iv;
 

@@ -2,6 +2,7 @@ package dev.pleach.browser.instead.javax.crypto.spec;
 
 import org.teavm.classlib.java.security.TKey;
 
+/** A secret key with the name of its algorithm. */
 public class SecretKeySpec implements TKey {
   private final byte[] key;
   private final String algorithm;

@@ -3,7 +3,10 @@ package dev.pleach.browser.instead.org.bouncycastle.crypto;
 import java.security.SecureRandom;
 import org.bouncycastle.crypto.CryptoServiceProperties;
 
-/** Without security managers, thread locals and system properties. */
+/**
+ * Replaces Bouncy Castle's registrar with one that needs no security manager, thread locals or
+ * system properties.
+ */
 public final class CryptoServicesRegistrar {
   private static final SecureRandom RANDOM = new SecureRandom();
 

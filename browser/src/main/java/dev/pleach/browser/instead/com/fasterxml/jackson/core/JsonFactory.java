@@ -2,9 +2,9 @@ package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
 import java.io.Writer;
 
-/** Makes readers and writers of strict JSON. */
+/** Creates parsers and generators for strict JSON. */
 public final class JsonFactory {
-  /** What is left out here in any case. */
+  /** The features that this replacement never provides. */
   public enum Feature {
     INTERN_FIELD_NAMES,
     CANONICALIZE_FIELD_NAMES

@@ -1,6 +1,6 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** Takes the settings of {@code Json}, which hold here always. */
+/** Accepts and ignores the settings of {@code Json}, which always apply in this replacement. */
 public final class JsonFactoryBuilder extends TSFBuilder {
   public TSFBuilder enable(StreamWriteFeature feature) {
     return this;

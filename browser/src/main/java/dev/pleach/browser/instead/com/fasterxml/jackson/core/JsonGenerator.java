@@ -17,7 +17,7 @@ public final class JsonGenerator {
     this.out = out;
   }
 
-  /** A comma stands between two values, and between two entries. */
+  /** Writes a token. Consecutive values and consecutive entries are separated by a comma. */
   private void write(String text) throws IOException {
     if (!isFirst) {
       out.write(",");

@@ -1,6 +1,6 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** A place in a text; both numbers begin with 1. */
+/** A line and a column in a JSON string. Both numbers start at 1. */
 public final class JsonLocation {
   private final int line;
   private final int column;

@@ -8,13 +8,13 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Reads strict JSON, in which no key stands twice, piece by piece. */
+/** Parses strict JSON token by token, and rejects duplicate keys. */
 public final class JsonParser {
   private static final int INT_DIGITS = 9;
   private static final int LONG_DIGITS = 18;
   private static final int HEX = 16;
 
-  /** Kinds of numbers. */
+  /** The types of numbers. */
   public enum NumberType {
     INT,
     LONG,
@@ -25,7 +25,7 @@ public final class JsonParser {
 
   private final String text;
 
-  /** The keys of each object that is open; null stands for an array. */
+  /** The keys of each open object. The marker {@code ARRAY} represents an open array. */
   private final Deque<Set<String>> open = new ArrayDeque<>();
 
   private static final Set<String> ARRAY = Set.of();
@@ -36,7 +36,10 @@ public final class JsonParser {
   private String value;
   private String name;
 
-  /** Whether something was written in the innermost brackets, so that a comma must follow. */
+  /**
+   * True if the innermost object or array has no element yet. Otherwise a comma must precede the
+   * next element.
+   */
   private boolean isFirst = true;
 
   JsonParser(String text) {
@@ -69,7 +72,7 @@ public final class JsonParser {
     }
   }
 
-  /** Returns null at the end of the text. */
+  /** Returns the next token, or null at the end of the input. */
   public JsonToken nextToken() throws IOException {
     skipSpace();
     boolean isInObject = !open.isEmpty() && open.peek() != ARRAY;
@@ -122,7 +125,7 @@ public final class JsonParser {
     return token;
   }
 
-  /** Takes a value. */
+  /** Reads a value. */
   private JsonToken take() throws IOException {
     tokenAt = at;
     char first = peek();
@@ -238,7 +241,7 @@ public final class JsonParser {
     }
     int place = letter == 0 ? -1 : "\"\\/bfnrt".indexOf(letter);
     if (place < 0) {
-      throw unexpected("a letter that can be escaped");
+      throw unexpected("a character that can be escaped");
     }
     at++;
     return "\"\\/\b\f\n\r\t".charAt(place);

@@ -2,7 +2,7 @@ package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
 import java.io.IOException;
 
-/** A text is no JSON. */
+/** Thrown if a string is not valid JSON. */
 public final class JsonProcessingException extends IOException {
   private final transient JsonLocation location;
 

@@ -1,4 +1,4 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** Where a writer stands. */
+/** The position of a generator in the structure that it writes. */
 public record JsonStreamContext(boolean inRoot, int getEntryCount) {}

@@ -1,6 +1,6 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** What a reader stands on. */
+/** The types of tokens that a parser returns. */
 public enum JsonToken {
   NOT_AVAILABLE,
   START_OBJECT,

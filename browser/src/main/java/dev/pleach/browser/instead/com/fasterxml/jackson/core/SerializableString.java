@@ -1,6 +1,6 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** A text that keeps its bytes. */
+/** A string that caches its UTF-8 bytes. */
 public interface SerializableString {
   byte[] asUnquotedUTF8();
 }

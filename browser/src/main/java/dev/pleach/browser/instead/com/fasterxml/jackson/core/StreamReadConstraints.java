@@ -1,6 +1,9 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** Limits, which {@code Json} keeps itself; those that it leaves to Jackson are here. */
+/**
+ * The parser limits that {@code Json} leaves to Jackson. {@code Json} enforces all other limits
+ * itself.
+ */
 public final class StreamReadConstraints {
   static final int NUMBER_CHARS_MAX = 1_000;
   static final int NAME_CHARS_MAX = 50_000;

@@ -1,6 +1,9 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** What {@code JsonText} asks of a generator, and has here always. */
+/**
+ * The generator feature that {@code JsonText} requests. The feature is always enabled in this
+ * replacement.
+ */
 public enum StreamWriteFeature {
   USE_FAST_DOUBLE_WRITER
 }

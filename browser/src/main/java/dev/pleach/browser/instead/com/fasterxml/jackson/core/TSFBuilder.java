@@ -1,4 +1,4 @@
 package dev.pleach.browser.instead.com.fasterxml.jackson.core;
 
-/** What the builder's methods return. */
+/** The return type of the factory builder's methods. */
 public abstract class TSFBuilder {}

@@ -2,6 +2,7 @@ package dev.pleach.browser.instead.com.google.common.cache;
 
 import java.util.concurrent.ConcurrentMap;
 
+/** The part of Guava's cache interface that Pleach uses. */
 public interface Cache<K, V> {
   V getIfPresent(Object key);
 

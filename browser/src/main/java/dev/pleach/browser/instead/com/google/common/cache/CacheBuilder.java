@@ -6,6 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
+/**
+ * Builds a least-recently-used cache that is limited by size or weight. The cache is not
+ * thread-safe.
+ */
 public final class CacheBuilder<K, V> {
   private long max = Long.MAX_VALUE;
   private Weigher<Object, Object> weigher = (k, v) -> 1;

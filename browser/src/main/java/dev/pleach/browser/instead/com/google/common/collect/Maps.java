@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Other maps made of sorted ones, to be gone through once. */
+/** Transforms and filters sorted maps. The results are intended to be iterated once. */
 public final class Maps {
   private Maps() {}
 

@@ -1,6 +1,9 @@
 package dev.pleach.browser.instead.com.google.common.io;
 
-/** Base16 and base32 of RFC 4648, in lower case and without padding, as they are used here. */
+/**
+ * Encodes and decodes base16 and base32 (RFC 4648), in lower case and without padding, as Pleach
+ * uses them.
+ */
 public final class BaseEncoding {
   private static final BaseEncoding BASE16 = new BaseEncoding("0123456789abcdef", 4);
   private static final BaseEncoding BASE32 =
@@ -48,7 +51,10 @@ public final class BaseEncoding {
         : text.append(digits.charAt(rest << bits - restBits)).toString();
   }
 
-  /** What is not of any bytes comes out otherwise when it is encoded again. */
+  /**
+   * Decodes a string. A non-canonical string is not rejected, but encoding the result yields a
+   * different string.
+   */
   public byte[] decode(CharSequence text) {
     byte[] bytes = new byte[text.length() * bits / 8];
     int rest = 0;
@@ -57,7 +63,7 @@ public final class BaseEncoding {
     for (int i = 0; i < text.length(); i++) {
       int digit = digits.indexOf(text.charAt(i));
       if (digit < 0) {
-        throw new IllegalArgumentException("no digit: " + text.charAt(i));
+        throw new IllegalArgumentException("not a valid digit: " + text.charAt(i));
       }
       rest = rest << bits | digit;
       restBits += bits;

@@ -2,7 +2,7 @@ package dev.pleach.browser.instead.dev.pleach.dag.codec;
 
 import dev.pleach.browser.instead.com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 
-/** The factory of the stand-ins, which need no settings. */
+/** Provides the replacement CBOR factory, which needs no configuration. */
 final class Jackson {
   static final CBORFactory FACTORY = new CBORFactory();
 

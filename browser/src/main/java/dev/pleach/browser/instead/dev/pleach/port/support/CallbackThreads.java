@@ -2,7 +2,7 @@ package dev.pleach.browser.instead.dev.pleach.port.support;
 
 import dev.pleach.browser.page.EventLoop;
 
-/** The page's event loop. */
+/** Replaces the callback threads with the page's event loop. */
 public final class CallbackThreads implements java.util.concurrent.Executor, AutoCloseable {
   public CallbackThreads(String name) {}
 

@@ -8,7 +8,10 @@ import org.bouncycastle.crypto.macs.HMac;
 import org.bouncycastle.crypto.params.*;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 
-/** RFC 9180 in base mode with X25519, HKDF-SHA-256 and ChaCha20-Poly1305 alone. */
+/**
+ * Implements HPKE (RFC 9180), but only in base mode with X25519, HKDF-SHA-256 and
+ * ChaCha20-Poly1305.
+ */
 public class HPKE {
   private static final byte[] KEM = {'K', 'E', 'M', 0, 0x20};
   private static final byte[] SUITE = {'H', 'P', 'K', 'E', 0, 0x20, 0, 1, 0, 3};
@@ -16,7 +19,7 @@ public class HPKE {
 
   public HPKE(byte mode, short kem, short kdf, short aead) {
     if (mode != 0 || kem != 0x20 || kdf != 1 || aead != 3)
-      throw new IllegalArgumentException("another suite");
+      throw new IllegalArgumentException("unsupported cipher suite");
   }
 
   private static byte[] concat(byte[]... parts) {

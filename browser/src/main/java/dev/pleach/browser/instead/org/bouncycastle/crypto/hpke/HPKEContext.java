@@ -4,6 +4,7 @@ import org.bouncycastle.crypto.InvalidCipherTextException;
 import org.bouncycastle.crypto.modes.ChaCha20Poly1305;
 import org.bouncycastle.crypto.params.*;
 
+/** Encrypts or decrypts a sequence of HPKE messages with ChaCha20-Poly1305. */
 public class HPKEContext {
   private final byte[] key, nonce;
   private int seq;

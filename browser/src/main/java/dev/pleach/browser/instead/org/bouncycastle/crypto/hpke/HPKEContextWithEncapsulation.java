@@ -1,5 +1,6 @@
 package dev.pleach.browser.instead.org.bouncycastle.crypto.hpke;
 
+/** The HPKE context of a sender, with the encapsulated key for the recipient. */
 public class HPKEContextWithEncapsulation extends HPKEContext {
   private final byte[] encapsulation;
 

@@ -4,7 +4,7 @@ import com.google.common.base.Utf8;
 import dev.pleach.browser.instead.com.fasterxml.jackson.core.SerializableString;
 import java.nio.charset.StandardCharsets;
 
-/** A key; its bytes are made when they are first written. */
+/** A map key whose UTF-8 bytes are computed when they are first written. */
 public final class SerializedString implements SerializableString {
   private final String value;
   private byte[] bytes;
@@ -16,7 +16,7 @@ public final class SerializedString implements SerializableString {
   @Override
   public byte[] asUnquotedUTF8() {
     if (bytes == null) {
-      int unused = Utf8.encodedLength(value); // refuses half a letter
+      int unused = Utf8.encodedLength(value); // rejects an unpaired surrogate
       bytes = value.getBytes(StandardCharsets.UTF_8);
     }
     return bytes;

@@ -2,7 +2,7 @@ package dev.pleach.browser.instead.com.fasterxml.jackson.dataformat.cbor;
 
 import java.io.OutputStream;
 
-/** Makes readers and writers of CBOR. */
+/** Creates parsers and generators for CBOR. */
 public final class CBORFactory {
   public CBORParser createParser(byte[] bytes) {
     return new CBORParser(bytes);

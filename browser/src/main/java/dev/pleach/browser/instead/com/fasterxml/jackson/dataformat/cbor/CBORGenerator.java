@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Writes CBOR with definite lengths and shortest integers, straight into memory. */
+/** Writes CBOR directly to memory, with definite lengths and the shortest encoding of integers. */
 public final class CBORGenerator {
   private static final int NEGATIVE = 0x20;
   private static final int BYTES = 0x40;
@@ -20,7 +20,10 @@ public final class CBORGenerator {
 
   private final OutputStream out;
 
-  /** Per level how many items or entries are to come; on level 0, how many came. */
+  /**
+   * The number of remaining items or entries for each nesting level. For level 0, the number of
+   * items written.
+   */
   private int[] items = new int[8];
 
   private boolean[] isMap = new boolean[8];
@@ -36,7 +39,7 @@ public final class CBORGenerator {
     }
   }
 
-  /** Writes a head with its number, which is not negative. */
+  /** Writes the head of a data item with its non-negative argument. */
   private void head(int kind, long number) throws IOException {
     if (number < 24) {
       out.write(kind | (int) number);
@@ -55,7 +58,7 @@ public final class CBORGenerator {
     }
   }
 
-  /** An entry counts with its key. */
+  /** Counts a value. A map entry is counted when its key is written. */
   private void value() throws IOException {
     if (level == 0) {
       items[0]++;
@@ -66,7 +69,7 @@ public final class CBORGenerator {
 
   private void count() throws IOException {
     if (--items[level] < 0) {
-      throw new IOException("more items than were announced");
+      throw new IOException("more items than were declared");
     }
   }
 
@@ -83,7 +86,7 @@ public final class CBORGenerator {
 
   private void end() throws IOException {
     if (items[level--] != 0) {
-      throw new IOException("fewer items than were announced");
+      throw new IOException("fewer items than were declared");
     }
   }
 
@@ -133,7 +136,7 @@ public final class CBORGenerator {
     out.write(bytes, from, length);
   }
 
-  /** A tag is part of the value that follows. */
+  /** Writes a tag, which is part of the following value. */
   public void writeTag(int tag) throws IOException {
     head(TAG, tag);
   }

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads CBOR from memory, piece by piece. Lengths must be definite and keys texts, which is so in
- * all that is canonical; whether the rest is, whoever calls finds out.
+ * Parses CBOR from memory, token by token. Lengths must be definite and keys must be strings, as in
+ * all canonical data. The caller checks the other rules of the canonical form.
  */
 public final class CBORParser {
   private static final int NESTING_MAX = 256;
@@ -21,7 +21,7 @@ public final class CBORParser {
   private static final int FLOAT16 = 25;
   private static final int FLOAT64 = 27;
 
-  /** The tags before a value. */
+  /** The tags that precede a value. */
   public record TagList(int size, int getFirstTag) {
     public boolean isEmpty() {
       return size == 0;
@@ -32,7 +32,9 @@ public final class CBORParser {
 
   private final byte[] bytes;
 
-  /** Per level how many items are to come, keys and values counted apart. */
+  /**
+   * The number of remaining items for each nesting level. Keys and values are counted separately.
+   */
   private final long[] left = new long[NESTING_MAX + 1];
 
   private final boolean[] isMap = new boolean[NESTING_MAX + 1];
@@ -41,7 +43,7 @@ public final class CBORParser {
   private TagList tags = NO_TAGS;
   private String name;
 
-  /** Where the text or bytes begin that the parser stands on; null stands for no bytes. */
+  /** The offset of the current text string or byte string. */
   private int from;
 
   private boolean isNothing;
@@ -68,7 +70,7 @@ public final class CBORParser {
     }
   }
 
-  /** Returns the number of a head; the greatest show as negative. */
+  /** Returns the argument of a head. Values of 2^63 or more are returned as negative numbers. */
   private long argument(int head) throws IOException {
     int info = head & 0x1f;
     if (info > 27) {
@@ -77,7 +79,7 @@ public final class CBORParser {
     return info < 24 ? info : bigEndian(1 << (info - 24));
   }
 
-  /** Returns null after the last value. */
+  /** Returns the next token, or null after the last value. */
   public JsonToken nextToken() throws IOException {
     tags = NO_TAGS;
     if (level > 0 && left[level] == 0) {
@@ -101,7 +103,7 @@ public final class CBORParser {
       return value(head);
     }
     if (head >> 5 != TEXT) {
-      throw new IOException("a key that is no text");
+      throw new IOException("a key that is not a string");
     }
     pass(argument(head));
     name = getText();
@@ -177,7 +179,7 @@ public final class CBORParser {
     return new String(bytes, from, at - from, StandardCharsets.UTF_8);
   }
 
-  /** Returns null for what is no bytes. */
+  /** Returns the current byte string, or null if the current value is not a byte string. */
   public byte[] getBinaryValue() {
     return isNothing ? null : Arrays.copyOfRange(bytes, from, at);
   }

@@ -2,6 +2,7 @@ package dev.pleach.browser.instead.dev.pleach.adapter.libp2p.internal.noise;
 
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 
+/** Performs the X25519 key agreement of the Noise handshake with Bouncy Castle. */
 public final class X25519 {
   private final byte[] secret, point = new byte[32];
 
