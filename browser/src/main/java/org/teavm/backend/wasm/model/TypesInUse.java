@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The types that a module needs: those it is told of, and those of their parts. */
+/** Collects the types that a module uses: the added types, and all types that they refer to. */
 public final class TypesInUse implements WasmCompositeTypeVisitor {
   private final Set<WasmCompositeType> used = new HashSet<>();
   private final Deque<WasmCompositeType> open = new ArrayDeque<>();
@@ -48,7 +48,7 @@ public final class TypesInUse implements WasmCompositeTypeVisitor {
     type.getParameterTypes().forEach(this::add);
   }
 
-  /** Takes the others out of the module, which can then be prepared for rendering once more. */
+  /** Removes the unused types from the module, which can then be prepared for rendering again. */
   public void keepIn(WasmModule module) {
     while (!open.isEmpty()) {
       open.remove().acceptVisitor(this);

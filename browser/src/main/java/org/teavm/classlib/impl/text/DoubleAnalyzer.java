@@ -3,8 +3,8 @@ package org.teavm.classlib.impl.text;
 import dev.pleach.browser.instead.JavaScript;
 
 /**
- * Finds the digits that print a float, by asking the browser. TeaVM's own brings a large table, and
- * does not always find those of a JVM.
+ * Computes the decimal digits of a double with the browser's number formatting. TeaVM's version
+ * needs a large table, and does not always produce the same digits as a JVM.
  */
 public final class DoubleAnalyzer {
   public static final int DECIMAL_PRECISION = 18;
@@ -13,7 +13,10 @@ public final class DoubleAnalyzer {
 
   private DoubleAnalyzer() {}
 
-  /** A number of {@value #DECIMAL_PRECISION} digits, the first of them before the point. */
+  /**
+   * A decimal number with {@value #DECIMAL_PRECISION} digits, of which the first precedes the
+   * decimal point.
+   */
   public static class Result {
     public long mantissa;
     public int exponent;
@@ -31,7 +34,7 @@ public final class DoubleAnalyzer {
     int end = digits.indexOf('e');
     long worth = FIRST_DIGIT;
     for (int i = 0; i < end; i++) {
-      if (i != 1) { // the point
+      if (i != 1) { // skips the decimal point
         result.mantissa += worth * (digits.charAt(i) - '0');
         worth /= 10;
       }
@@ -39,7 +42,7 @@ public final class DoubleAnalyzer {
     result.exponent = Integer.parseInt(digits.substring(end + 1));
   }
 
-  /** Returns the whole part of the logarithm. */
+  /** Returns the integer part of the decimal logarithm. */
   public static int fastIntLog10(double number) {
     analyze(number, OF_LOG);
     return OF_LOG.exponent < 0 && OF_LOG.mantissa > FIRST_DIGIT

@@ -2,7 +2,10 @@ package org.teavm.classlib.java.net;
 
 import java.util.Arrays;
 
-/** IP literals alone: a page looks nothing up. */
+/**
+ * Implements {@code InetAddress} for IP literals only, because a web page cannot resolve host
+ * names.
+ */
 public class TInetAddress {
   private final byte[] bytes;
 

@@ -1,5 +1,9 @@
 package org.teavm.classlib.java.net;
 
+/**
+ * Implements {@code InetSocketAddress} for a web page. A host name is mapped to the wildcard
+ * address.
+ */
 public class TInetSocketAddress extends TSocketAddress {
   private final TInetAddress ip;
   private final int port;

@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.net;
 
+/** A stub of {@code InterfaceAddress}, which TeaVM's class library lacks. */
 public class TInterfaceAddress {
   public TInetAddress getAddress() {
     return null;

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 
-/** One interface, whose address changes with the network. */
+/**
+ * Implements {@code NetworkInterface} as a single interface, whose address changes with the
+ * network.
+ */
 public class TNetworkInterface {
   public static Enumeration<TNetworkInterface> getNetworkInterfaces() throws TSocketException {
     return Collections.enumeration(List.of(new TNetworkInterface()));

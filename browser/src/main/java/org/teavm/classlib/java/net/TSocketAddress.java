@@ -1,3 +1,4 @@
 package org.teavm.classlib.java.net;
 
+/** Provides {@code SocketAddress}, which TeaVM's class library lacks. */
 public abstract class TSocketAddress {}

@@ -5,7 +5,10 @@ import org.bouncycastle.crypto.ExtendedDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.digests.SHA512Digest;
 
-/** SHA-2 in compiled Java: WebCrypto's answers only later. */
+/**
+ * Implements {@code MessageDigest} for SHA-2 in compiled Java, because WebCrypto is only
+ * asynchronous.
+ */
 public class TMessageDigest implements Cloneable {
   private final String algorithm;
   private final ExtendedDigest digest;

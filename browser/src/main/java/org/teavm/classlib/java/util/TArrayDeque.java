@@ -8,13 +8,13 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 
 /**
- * A ring of elements. That of TeaVM 0.16 loses and repeats elements when one is removed from its
- * middle.
+ * Implements {@code ArrayDeque} as a ring buffer. The version of TeaVM 0.16 loses and duplicates
+ * elements when an element is removed from the middle.
  */
 public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, Cloneable {
   private static final int CAPACITY_MIN = 8;
 
-  /** Its length is a power of two. */
+  /** The ring buffer. Its length is a power of two. */
   private Object[] ring;
 
   private int first;
@@ -53,7 +53,7 @@ public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, C
     }
   }
 
-  /** Removes an element; those behind it move up. */
+  /** Removes an element, and shifts the following elements forward. */
   private E removeAt(int index) {
     E removed = get(index);
     if (removed == null) {

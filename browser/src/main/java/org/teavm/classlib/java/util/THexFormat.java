@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.util;
 
+/** Implements the part of {@code HexFormat} that Pleach uses. */
 public final class THexFormat {
   private static final THexFormat PLAIN = new THexFormat();
 
@@ -30,7 +31,7 @@ public final class THexFormat {
       int high = Character.digit(text.charAt(2 * i), 16);
       int low = Character.digit(text.charAt(2 * i + 1), 16);
       if (high < 0 || low < 0)
-        throw new IllegalArgumentException("no hexadecimal digit at " + 2 * i);
+        throw new IllegalArgumentException("not a hexadecimal digit at " + 2 * i);
       out[i] = (byte) (high << 4 | low);
     }
     return out;

@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.util;
 
+/** Implements the part of {@code UUID} that Pleach uses. */
 public final class TUUID implements Comparable<TUUID> {
   private final long most, least;
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link TArrayDeque} behaves like the JDK's {@link ArrayDeque}. */
 class TArrayDequeTest {
   private static Object step(Deque<Integer> deque, int kind, int number) {
     switch (kind) {

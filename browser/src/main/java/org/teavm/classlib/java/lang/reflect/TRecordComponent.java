@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.lang.reflect;
 
+/** A stub of {@code RecordComponent}, which TeaVM's class library lacks. */
 public final class TRecordComponent {
   public String getName() {
     return "";

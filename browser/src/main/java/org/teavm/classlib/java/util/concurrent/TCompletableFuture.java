@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * For one thread: nothing is locked and nothing waits. Dependents run when the value comes, in the
- * reverse order of their arrival, as in the JDK.
+ * Implements {@code CompletableFuture} for a single thread, without locks and without suspending.
+ * Dependent actions run on completion, in the reverse order of their registration, as in the JDK.
  */
 public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   private static final class Dependent<T> {
@@ -235,16 +235,23 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     return copy();
   }
 
-  /** Timers of connections come again and again. */
+  /**
+   * The time limit for waiting. Without a limit, the recurring timers of connections would keep a
+   * caller waiting forever.
+   */
   private static final long AWAIT_NANOS_MAX = 60_000_000_000L;
 
-  /** Runs the tasks before this one: what needs no answer from outside is done then. */
+  /**
+   * Runs queued tasks until this future completes. That completes any work which needs no external
+   * response.
+   */
   private void await() {
     long end = System.nanoTime() + AWAIT_NANOS_MAX;
     while (!done) {
       if (!EventLoop.runNext() && (System.nanoTime() > end || !EventLoop.runTimer())) {
         throw new IllegalStateException(
-            "this call waits for the network, which a page cannot; take its Async twin");
+            "this call waits for the network, which is not possible in a web page; use its"
+                + " Async variant");
       }
     }
   }

@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.util.concurrent;
 
+/** Provides {@code CompletionException}, which TeaVM's class library lacks. */
 public class TCompletionException extends RuntimeException {
   protected TCompletionException() {}
 

@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+/** Declares the part of {@code CompletionStage} that Pleach uses. */
 public interface TCompletionStage<T> {
   <U> TCompletionStage<U> thenApply(Function<? super T, ? extends U> fn);
 

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.TreeSet;
 
-/** Iterates over a copy: changes meanwhile do no harm. */
+/**
+ * Implements {@code ConcurrentSkipListSet} for a single thread. An iterator reads a copy, so the
+ * set may change during an iteration.
+ */
 public class TConcurrentSkipListSet<E> extends TreeSet<E> {
   @Override
   public Iterator<E> iterator() {

@@ -5,7 +5,10 @@ import dev.pleach.port.Scheduler.Cancellation;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** An executor over the page's event loop: tasks in order, never inside {@code execute}. */
+/**
+ * Implements an executor service on the page's event loop. Tasks run in order, and never inside
+ * {@code execute}.
+ */
 public class TEventLoop implements TScheduledExecutorService {
   private boolean isShutdown;
 
@@ -83,7 +86,7 @@ public class TEventLoop implements TScheduledExecutorService {
 
     @Override
     public Object get() {
-      throw new IllegalStateException("a page cannot wait for a timer");
+      throw new IllegalStateException("a web page cannot wait for a timer");
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.teavm.classlib.java.util.concurrent;
 
-/** One thread is all there is: every executor is the page's own event loop. */
+/**
+ * Creates executors that all run on the page's event loop, because a web page has only one thread.
+ */
 public final class TExecutors {
   private TExecutors() {}
 

@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.util.concurrent;
 
+/** Provides {@code RejectedExecutionException}, which TeaVM's class library lacks. */
 public class TRejectedExecutionException extends RuntimeException {
   public TRejectedExecutionException() {}
 

@@ -4,7 +4,7 @@ import dev.pleach.browser.instead.JavaScript;
 import java.util.List;
 import org.teavm.jso.JSObject;
 
-/** Looks for a pattern in a text. */
+/** Implements {@code Matcher} with the browser's regular expressions. */
 public final class TMatcher {
   private final String text;
   private final JSObject shared;
@@ -12,7 +12,7 @@ public final class TMatcher {
   private final JSObject whole;
   private final List<Integer> groups;
 
-  /** Null while nothing is found. */
+  /** The current match, or null if there is none. */
   private JSObject found;
 
   private int start;
@@ -59,7 +59,7 @@ public final class TMatcher {
     return text.substring(start, end);
   }
 
-  /** Returns null if the group took no part. */
+  /** Returns a captured group, or null if the group did not participate in the match. */
   public String group(int group) {
     int there = groups.get(group);
     return JavaScript.length(found, there) < 0 ? null : JavaScript.group(found, there);
@@ -86,7 +86,10 @@ public final class TMatcher {
     return replaced.append(text, from, text.length()).toString();
   }
 
-  /** Takes {@code $1} for what the first group has, and the letter behind a backslash as it is. */
+  /**
+   * Appends a replacement. {@code $1} means the first captured group, and a character after a
+   * backslash is taken literally.
+   */
   private void append(StringBuilder replaced, String replacement) {
     for (int i = 0; i < replacement.length(); i++) {
       char letter = replacement.charAt(i);

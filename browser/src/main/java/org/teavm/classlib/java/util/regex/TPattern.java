@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.teavm.jso.JSObject;
 
-/** A regular expression, matched by the browser. TeaVM's own are large. */
+/**
+ * Implements {@code Pattern} with the browser's regular expressions, because TeaVM's implementation
+ * is large.
+ */
 public final class TPattern {
   public static final int CASE_INSENSITIVE = 2;
   public static final int DOTALL = 32;
@@ -47,7 +50,7 @@ public final class TPattern {
     return split(text, 0);
   }
 
-  /** Returns the letter if the pattern is one that stands for itself; else -1. */
+  /** Returns the character if the pattern is a single literal character, and otherwise -1. */
   private int letter() {
     String source = translated.source();
     char last = source.isEmpty() ? '^' : source.charAt(source.length() - 1);
@@ -58,7 +61,10 @@ public final class TPattern {
     return isItself ? last : -1;
   }
 
-  /** A letter that stands for itself is looked for here, without a way to JavaScript and back. */
+  /**
+   * Splits a string. A single literal character is searched for in Java, which avoids calls to
+   * JavaScript.
+   */
   public String[] split(CharSequence text, int limit) {
     String whole = text.toString();
     List<String> parts = new ArrayList<>();

@@ -4,21 +4,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes a pattern of Java's as one of JavaScript's that matches the same. What it does not know is
- * refused: nested classes, back references, options within, most letters behind a backslash.
+ * Translates a Java regular expression into an equivalent JavaScript one. Rejects unsupported
+ * syntax: nested character classes, back references, embedded flags, and most letters after a
+ * backslash.
  */
 public final class TSyntax {
   private static final String SPACE = " \\t\\n\\x0b\\f\\r";
   private static final String LINE_ENDS = "\\n\\r\\u0085\\u2028\\u2029";
 
-  /** The place before a last line end too, but not within {@code \r\n}. */
+  /**
+   * Matches the end of the input, or the position before a final line terminator, but not the
+   * position inside {@code \r\n}.
+   */
   private static final String END =
       "(?:(?=(?:\\r\\n|[\\r\\u0085\\u2028\\u2029])?$)|(?<!\\r)(?=\\n$))";
 
-  /** A letter beyond 16 bits is one letter to Java, and two to JavaScript. */
+  /**
+   * Matches a surrogate pair. A code point beyond 16 bits is one character in Java patterns, and
+   * two in JavaScript patterns.
+   */
   private static final String PAIR = "[\\ud800-\\udbff][\\udc00-\\udfff]";
 
-  /** Letters that mean the same to both behind a backslash. */
+  /** The letters that have the same meaning after a backslash in both languages. */
   private static final String SAME_LETTERS = "dDwWtnrf";
 
   private static final String IGNORING_CASE = "(?i)";
@@ -27,15 +34,15 @@ public final class TSyntax {
   private final boolean isDotAll;
   private final StringBuilder out = new StringBuilder();
 
-  /** Where open groups begin in the output, and how many groups that keep a text stood before. */
+  /** For each open group, its start in the output and the number of capturing groups before it. */
   private final List<int[]> open = new ArrayList<>();
 
-  /** The number in JavaScript of each group that keeps a text. */
+  /** The JavaScript group number of each capturing group. */
   private final List<Integer> groups = new ArrayList<>(List.of(0));
 
   private int kept;
 
-  /** Where the last group begins and ends, and how many groups that keep a text stood before. */
+  /** The start and the end of the last group, and the number of capturing groups before it. */
   private int[] lastGroup = {0, 0, 0};
 
   private int at;
@@ -47,13 +54,13 @@ public final class TSyntax {
   }
 
   /**
-   * A pattern of JavaScript.
+   * A translated JavaScript pattern.
    *
-   * @param groups where to find the groups of Java's
+   * @param groups the JavaScript group number of each Java group
    */
   public record Translated(String source, boolean isIgnoringCase, List<Integer> groups) {}
 
-  /** Translates a pattern; of the flags it knows CASE_INSENSITIVE, for ASCII alone, and DOTALL. */
+  /** Translates a pattern. The supported flags are CASE_INSENSITIVE, for ASCII only, and DOTALL. */
   public static Translated translate(String pattern, int flags) {
     if ((flags & ~(TPattern.CASE_INSENSITIVE | TPattern.DOTALL)) != 0) {
       throw new TPatternSyntaxException("flags " + flags, pattern, 0);
@@ -69,7 +76,7 @@ public final class TSyntax {
   }
 
   private TPatternSyntaxException unknown() {
-    return new TPatternSyntaxException("not known in a page", pattern, at);
+    return new TPatternSyntaxException("not supported in a web page", pattern, at);
   }
 
   private void next() {
@@ -127,12 +134,12 @@ public final class TSyntax {
     }
   }
 
-  /** Any letter but these. */
+  /** Returns a pattern that matches any character except the given ones. */
   private static String other(String letters) {
     return "(?:" + PAIR + "|(?!" + PAIR + ")[^" + letters + "])";
   }
 
-  /** A class in brackets. */
+  /** Translates a character class in brackets. */
   private void letters() {
     boolean isOther = pattern.startsWith("^", at);
     at += isOther ? 1 : 0;
@@ -169,7 +176,7 @@ public final class TSyntax {
     return pattern.substring(at + 1, Math.min(pattern.length(), at + 1 + length));
   }
 
-  /** What was repeated gives nothing back: as a text that was looked ahead for. */
+  /** Translates a possessive quantifier, as a capturing lookahead followed by a back reference. */
   private void keepWhole() {
     int from = lastGroup[0];
     if (kept != lastGroup[1] || out.length() != lastGroup[2] + 1) {

@@ -1,13 +1,16 @@
 package org.teavm.classlib.java.util.zip;
 
 /**
- * CRC-32, eight bytes at a time (Kounavis and Berry, 2005). TeaVM's own takes one, and the store
- * sums all that it writes, merges and reads.
+ * Computes CRC-32 eight bytes at a time (Kounavis and Berry, 2005). TeaVM's version processes one
+ * byte at a time, and the store computes the checksum of all data that it writes, merges and reads.
  */
 public class TCRC32 {
   private static final int POLYNOMIAL = 0xedb88320;
 
-  /** At {@code 256 * n + b}: the sum of the byte b with n zeros behind it. */
+  /**
+   * The lookup tables. Index {@code 256 * n + b} contains the CRC of the byte b followed by n zero
+   * bytes.
+   */
   private static final int[] SUMS = sums();
 
   private int sum = -1;

@@ -4,10 +4,12 @@ import java.util.Arrays;
 import java.util.zip.DataFormatException;
 
 /**
- * Raw deflate (RFC 1951) with the verdicts of the JDK's: the end is seen in the call that writes
- * the last byte, where TeaVM's own class reports an error.
+ * Decompresses raw deflate data (RFC 1951), and accepts and rejects the same inputs as the JDK. The
+ * end of the stream is detected in the call that writes the last byte, where TeaVM's version
+ * reports an error.
  *
- * <p>Input may come in pieces of any length: a step of the format takes all of its bits, or none.
+ * <p>Input may arrive in pieces of any length, because each decoding step consumes either all of
+ * its bits or none.
  */
 public class TInflater {
   private enum Step {
@@ -21,7 +23,7 @@ public class TInflater {
     DONE
   }
 
-  /** The answer of a read that lacks input. */
+  /** The result of a read that needs more input. */
   private static final int WAIT = -1;
 
   private static final int CODE_BITS_MAX = 15;
@@ -34,13 +36,13 @@ public class TInflater {
   private int next;
   private int end;
 
-  private long pool; // bits that were taken from the input, the first in the lowest place
-  private int held; // how many
-  private int read; // of these by the step under way
+  private long pool; // bits fetched from the input, the first in the lowest position
+  private int held; // the number of fetched bits
+  private int read; // the number of those bits that the current step has read
 
   private Step step = Step.BLOCK;
   private boolean isLast;
-  private int left; // of a stored block, or of a copy
+  private int left; // the remaining bytes of a stored block or of a copy
   private int distance;
   private int literals;
   private int distances;
@@ -51,14 +53,17 @@ public class TInflater {
   private int[] literalTable;
   private int[] distanceTable;
 
-  /** Grows up to {@link #WINDOW}: most of what is inflated is one small document. */
+  /**
+   * The sliding window. It grows on demand up to {@link #WINDOW}, because most inputs are one small
+   * document.
+   */
   private byte[] window = new byte[WINDOW >> 6];
 
   private long written;
 
   public TInflater(boolean isRaw) {
     if (!isRaw) {
-      throw new IllegalArgumentException("only raw deflate is read here");
+      throw new IllegalArgumentException("only raw deflate is supported");
     }
   }
 
@@ -137,13 +142,13 @@ public class TInflater {
   private void blockEnds() {
     step = isLast ? Step.DONE : Step.BLOCK;
     if (isLast) {
-      next -= held >> 3; // whole bytes behind the end are the caller's
+      next -= held >> 3; // returns unused bytes after the end to the caller
       held = 0;
       pool = 0;
     }
   }
 
-  /** Takes one step; returns a byte to write, 256 if there is none, or WAIT. */
+  /** Runs one decoding step. Returns a byte to write, 256 if there is none, or {@link #WAIT}. */
   private int advance(boolean hasRoom) throws DataFormatException {
     switch (step) {
       case BLOCK:
@@ -157,7 +162,7 @@ public class TInflater {
             case 0 -> step = Step.STORED_SIZE;
             case 1 -> fixedCodes();
             case 2 -> step = Step.SIZES;
-            default -> throw new DataFormatException("no such type of block");
+            default -> throw new DataFormatException("invalid block type");
           }
           return 256;
         }
@@ -175,7 +180,7 @@ public class TInflater {
   }
 
   private int storedSize() throws DataFormatException {
-    if (bits(held - read & 7) == WAIT) { // up to the next whole byte
+    if (bits(held - read & 7) == WAIT) { // skips to the next byte boundary
       return WAIT;
     }
     int size = bits(16);
@@ -184,7 +189,7 @@ public class TInflater {
       return WAIT;
     }
     if ((size ^ check) != 0xffff) {
-      throw new DataFormatException("the size of a stored block does not fit its check");
+      throw new DataFormatException("the size of a stored block does not match its complement");
     }
     left = size;
     step = Step.STORED;
@@ -204,7 +209,7 @@ public class TInflater {
     distances = (sizes >> 5 & 31) + 1;
     codes = (sizes >> 10) + 4;
     if (literals > 286 || distances > 30) {
-      throw new DataFormatException("more symbols than there are");
+      throw new DataFormatException("too many length or distance symbols");
     }
     Arrays.fill(lengths, 0);
     filled = 0;
@@ -243,19 +248,19 @@ public class TInflater {
       length = 0;
       if (symbol == 16) {
         if (filled == 0) {
-          throw new DataFormatException("repeats a length before the first");
+          throw new DataFormatException("a code length is repeated before the first one");
         }
         length = lengths[filled - 1];
       }
     }
     if (filled + times > literals + distances) {
-      throw new DataFormatException("more lengths than symbols");
+      throw new DataFormatException("more code lengths than symbols");
     }
     Arrays.fill(lengths, filled, filled + times, length);
     filled += times;
     if (filled == literals + distances) {
       if (lengths[256] == 0) {
-        throw new DataFormatException("a block without an end");
+        throw new DataFormatException("missing end-of-block code");
       }
       literalTable = table(0, literals, true);
       distanceTable = table(literals, distances, true);
@@ -275,7 +280,10 @@ public class TInflater {
     step = Step.SYMBOL;
   }
 
-  /** With no room for a byte only the end of a block may be taken, as the JDK does. */
+  /**
+   * Consumes the next symbol only if it ends the block. The JDK does the same if the output is
+   * full.
+   */
   private int peekEnd() throws DataFormatException {
     int symbol = symbol(literalTable);
     if (symbol != 256) {
@@ -289,7 +297,7 @@ public class TInflater {
   private int symbol() throws DataFormatException {
     int symbol = symbol(literalTable);
     if (symbol < 256) {
-      return symbol; // a byte, or WAIT
+      return symbol; // a literal byte, or NEEDS_INPUT
     }
     if (symbol == 256) {
       taken();
@@ -298,7 +306,7 @@ public class TInflater {
     }
     int row = symbol - 257;
     if (row > 28) {
-      throw new DataFormatException("no such length");
+      throw new DataFormatException("invalid length code");
     }
     int extra = row < 8 || row == 28 ? 0 : (row >> 2) - 1;
     int base = row == 28 ? 258 : row < 8 ? row + 3 : (4 + (row & 3) << extra) + 3;
@@ -308,7 +316,7 @@ public class TInflater {
       return WAIT;
     }
     if (place > 29) {
-      throw new DataFormatException("no such distance");
+      throw new DataFormatException("invalid distance code");
     }
     int farExtra = place < 4 ? 0 : (place >> 1) - 1;
     int far = bits(farExtra);
@@ -317,13 +325,13 @@ public class TInflater {
     }
     distance = (place < 4 ? place : 2 + (place & 1) << farExtra) + 1 + far;
     if (distance > written) {
-      throw new DataFormatException("copies from before the beginning");
+      throw new DataFormatException("a distance points before the start of the output");
     }
     left = base + more;
     return 256;
   }
 
-  /** Reads some bits; WAIT if they are not there yet. */
+  /** Reads bits. Returns {@link #WAIT} if the input does not contain enough bits yet. */
   private int bits(int count) {
     fetch(count);
     if (held - read < count) {
@@ -347,13 +355,16 @@ public class TInflater {
     read = 0;
   }
 
-  /** Reads a symbol by a table with a row for each value of the next bits: symbol and length. */
+  /**
+   * Decodes a symbol. The table has one row for each value of the next bits, with the symbol and
+   * its code length.
+   */
   private int symbol(int[] table) throws DataFormatException {
     fetch(CODE_BITS_MAX);
     int row = table[(int) (pool >>> read) & table.length - 1];
     int length = row & 15;
     if (length == 0 && held - read >= CODE_BITS_MAX) {
-      throw new DataFormatException("no such code");
+      throw new DataFormatException("invalid Huffman code");
     }
     if (length == 0 || length > held - read) {
       return WAIT;
@@ -362,21 +373,24 @@ public class TInflater {
     return row >> 4;
   }
 
-  /** Makes the table of a canonical code; only a code of one symbol may leave rows empty. */
+  /**
+   * Builds the decoding table of a canonical Huffman code. Only a code with a single symbol may
+   * leave rows empty.
+   */
   private int[] table(int from, int count, boolean mayBeSingle) throws DataFormatException {
     int longest = 0;
     for (int symbol = 0; symbol < count; symbol++) {
       longest = Math.max(longest, lengths[from + symbol]);
     }
     int[] table = new int[1 << longest];
-    int code = 0; // of 15 bits, the first in the highest place
+    int code = 0; // has 15 bits, the first in the highest position
     for (int length = 1; length <= longest; length++) {
       for (int symbol = 0; symbol < count; symbol++) {
         if (lengths[from + symbol] != length) {
           continue;
         }
         if (code >= 1 << CODE_BITS_MAX) {
-          throw new DataFormatException("more codes than fit");
+          throw new DataFormatException("over-subscribed Huffman code");
         }
         int first = Integer.reverse(code) >>> 32 - CODE_BITS_MAX;
         for (int row = first; row < table.length; row += 1 << length) {
@@ -387,7 +401,7 @@ public class TInflater {
     }
     if (code < 1 << CODE_BITS_MAX && longest != 0 && (longest > 1 || !mayBeSingle)
         || longest == 0 && !mayBeSingle) {
-      throw new DataFormatException("a code with gaps");
+      throw new DataFormatException("incomplete Huffman code");
     }
     return table;
   }

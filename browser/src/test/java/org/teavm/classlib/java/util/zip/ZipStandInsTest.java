@@ -11,6 +11,7 @@ import java.util.zip.Inflater;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests that {@link TCRC32} and {@link TInflater} behave like the JDK's classes. */
 class ZipStandInsTest {
   private final Random random = new Random(1);
 
@@ -27,7 +28,10 @@ class ZipStandInsTest {
     }
   }
 
-  /** Bytes of which some are rare, so that codes get long, with repeats from near and far. */
+  /**
+   * Returns bytes with some rare values, which get long codes, and with repetitions at short and
+   * long distances.
+   */
   private byte[] raw() {
     byte[] raw = new byte[1 + random.nextInt(1 << (1 + random.nextInt(17)))];
     for (int at = 0; at < raw.length; at++) {

@@ -1,5 +1,8 @@
 package org.teavm.classlib.java.util.concurrent.atomic;
 
+/**
+ * Implements {@code AtomicReferenceArray} as a plain array, because a web page has only one thread.
+ */
 public class TAtomicReferenceArray<E> {
   private final Object[] array;
 

@@ -1,5 +1,6 @@
 package org.teavm.classlib.java.util.concurrent.locks;
 
+/** Declares the part of {@code Lock} that Pleach uses. */
 public interface TLock {
   void lock();
 

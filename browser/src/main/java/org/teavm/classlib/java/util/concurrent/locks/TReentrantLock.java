@@ -1,5 +1,9 @@
 package org.teavm.classlib.java.util.concurrent.locks;
 
+/**
+ * Implements {@code ReentrantLock} as a lock that does nothing, because a web page has only one
+ * thread.
+ */
 public class TReentrantLock implements TLock {
   public TReentrantLock() {}
 
