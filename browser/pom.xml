@@ -12,10 +12,10 @@
 
   <artifactId>pleach-browser</artifactId>
   <name>Pleach browser</name>
-  <description>The npm package: the same peer in a web page, compiled to WebAssembly.</description>
+  <description>The npm package, which runs a Pleach peer in a web page as WebAssembly.</description>
 
   <properties>
-    <!-- published as an npm package, not as a jar -->
+    <!-- This module is published as an npm package, not as a jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -103,7 +103,7 @@
         <executions>
           <execution>
             <id>webassembly</id>
-            <!-- before the tests, which run it -->
+            <!-- Runs before the tests, which use the npm package. -->
             <phase>process-classes</phase>
             <goals>
               <goal>exec</goal>
@@ -113,7 +113,7 @@
               <classpathScope>compile</classpathScope>
               <arguments>
                 <argument>-Xmx3g</argument>
-                <!-- it lives too short for C2 to pay -->
+                <!-- The process is too short-lived to benefit from the C2 compiler. -->
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseSerialGC</argument>
                 <argument>-classpath</argument>
@@ -132,7 +132,7 @@
         <executions>
           <execution>
             <id>npm-files</id>
-            <!-- before the tests, which run it -->
+            <!-- Runs before the tests, which use the npm package. -->
             <phase>process-classes</phase>
             <goals>
               <goal>copy-resources</goal>

@@ -1,8 +1,8 @@
-// A tab's line to the engine, which may run in the worker of another tab.
+// Connects a tab to the engine, which may run in the worker of another tab.
 import { PleachError } from './error.js'
 import { read, write } from './values.js'
 
-/** Calls that may be made again: by the next engine, if the last one has gone without an answer. */
+/** The idempotent calls. They are sent to the next engine if the previous engine closed without responding. */
 const REPEATABLE = new Set([
   'find', 'explain', 'count', 'distinct', 'indexes', 'schema', 'misfits', 'spans', 'cursor', 'indexOf',
   'conflicts', 'history', 'at', 'databases', 'collections', 'status', 'members', 'trouble', 'ownUncounted', 'share',
@@ -10,14 +10,14 @@ const REPEATABLE = new Set([
   'compact'
 ])
 
-const GONE = 'the tab that kept the data was closed at this moment: look whether the change is there'
+const INTERRUPTED = 'the tab that ran the engine was closed during this call: check whether the change was made'
 
-/** Between two tries to begin an observation. */
+/** The delay between two attempts to start an observation. */
 const PAUSE_MILLIS_MIN = 50
 const PAUSE_MILLIS_MAX = 1000
 
 export class Client {
-  #line
+  #channel
   #self = crypto.randomUUID()
   #engine
   #last = 0
@@ -26,41 +26,41 @@ export class Client {
   #opened
   #open
 
-  constructor (line) {
-    this.#line = line
+  constructor (channel) {
+    this.#channel = channel
     this.#opened = new Promise((resolve, reject) => { this.#open = { resolve, reject } })
-    this.#line.onmessage = ({ data }) => this.#heard(data)
+    this.#channel.onmessage = ({ data }) => this.#onMessage(data)
   }
 
   get self () { return this.#self }
 
-  /** Completes once there is an engine. */
+  /** Resolves as soon as an engine is running. */
   async open () {
-    this.#line.postMessage({ hello: true })
+    this.#channel.postMessage({ hello: true })
     await this.#opened
   }
 
-  /** Tells the engine that somebody looks at this tab again. */
-  seen () { this.#line.postMessage({ seen: true }) }
+  /** Notifies the engine that this tab has become visible again. */
+  seen () { this.#channel.postMessage({ seen: true }) }
 
-  #heard (data) {
+  #onMessage (data) {
     if (data.failed) {
       this.#open.reject(new PleachError(data.failed.kind, data.failed.message))
     } else if (data.engine && data.call === undefined) {
-      this.#serveBy(data.engine)
+      this.#switchEngine(data.engine)
     } else if (data.to === this.#self) {
-      if (data.observation) this.#told(data.observation, read(data.result))
-      else if (data.isTaken) this.#taken(data.id)
-      else this.#answered(data)
+      if (data.observation) this.#onEvent(data.observation, read(data.result))
+      else if (data.isTaken) this.#onAccepted(data.id)
+      else this.#onResult(data)
     }
   }
 
-  #taken (id) {
+  #onAccepted (id) {
     const call = this.#calls.get(id)
     if (call) call.isTaken = true
   }
 
-  #answered ({ id, answer, failure }) {
+  #onResult ({ id, answer, failure }) {
     const call = this.#calls.get(id)
     this.#calls.delete(id)
     if (!call) return
@@ -68,20 +68,20 @@ export class Client {
     else call.resolve(read(answer))
   }
 
-  /** Events are arrays; an object says why there are no more. */
-  #told (name, event) {
+  /** Dispatches an event. Events are arrays. An object is the failure that ends the observation. */
+  #onEvent (name, event) {
     const observation = this.#observations.get(name)
     if (!observation) return
-    if (Array.isArray(event)) return observation.heard(event)
+    if (Array.isArray(event)) return observation.listener(event)
     this.#observations.delete(name)
     observation.failed(new PleachError(event.kind, event.message))
   }
 
   /**
-   * Another engine goes on. It is asked again what the last one had not begun, and what may be done twice;
-   * nobody knows of the rest whether it is done.
+   * Switches to another engine. Resends the calls that the previous engine had not started, and the idempotent calls.
+   * All other calls are rejected, because their outcome is unknown.
    */
-  #serveBy (engine) {
+  #switchEngine (engine) {
     if (this.#engine === engine) return
     const isFirst = this.#engine === undefined
     this.#engine = engine
@@ -89,7 +89,7 @@ export class Client {
       if (!call.isTaken || REPEATABLE.has(call.message.call)) this.#send(call.message)
       else {
         this.#calls.delete(id)
-        if (!this.#observations.has(call.message.observation)) call.reject(new PleachError('Interrupted', GONE))
+        if (!this.#observations.has(call.message.observation)) call.reject(new PleachError('Interrupted', INTERRUPTED))
       }
     }
     if (!isFirst) for (const observation of this.#observations.values()) observation.begin()
@@ -97,10 +97,10 @@ export class Client {
   }
 
   #send (message) {
-    this.#line.postMessage({ ...message, engine: this.#engine })
+    this.#channel.postMessage({ ...message, engine: this.#engine })
   }
 
-  /** Returns a name for something that goes on until it is stopped, or this tab has gone. */
+  /** Returns a unique name for an operation that runs until it is stopped or this tab is closed. */
   name () { return `${this.#self} ${++this.#last}` }
 
   call (name, args = {}, observation) {
@@ -113,21 +113,22 @@ export class Client {
   }
 
   /**
-   * Begins something that tells events, and again with each new engine.
+   * Starts an observation, and restarts it on each new engine.
    *
-   * @param {(name: string) => (event: any[]) => void} listen makes a listener for each beginning
-   * @param {(error: PleachError) => boolean} isEarly true if it may begin later, so that it is tried again
-   * @returns {() => void} ends it
+   * @param {(name: string) => (event: any[]) => void} listen creates a listener for each start
+   * @param {(error: PleachError) => boolean} isTemporary returns true if the error is temporary, so that the start is
+   *   retried
+   * @returns {() => void} a function that stops the observation
    */
-  observe (call, args, listen, failed, isEarly = e => e.kind === 'NotAMember') {
+  observe (call, args, listen, failed, isTemporary = e => e.kind === 'NotAMember') {
     const name = this.name()
     const observation = { failed }
     let pause = PAUSE_MILLIS_MIN
     observation.begin = () => {
       clearTimeout(observation.timer)
-      observation.heard = listen(name)
+      observation.listener = listen(name)
       this.call(call, { ...args, observation: name }, name).catch(e => {
-        if (this.#observations.has(name) && isEarly(e)) {
+        if (this.#observations.has(name) && isTemporary(e)) {
           observation.timer = setTimeout(observation.begin, pause)
           pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)
         } else if (this.#observations.delete(name)) failed(e)
@@ -143,6 +144,6 @@ export class Client {
 
   close () {
     for (const { timer } of this.#observations.values()) clearTimeout(timer)
-    this.#line.close()
+    this.#channel.close()
   }
 }

@@ -1,4 +1,4 @@
-import { invalid, shown } from './error.js'
+import { describe, invalid } from './error.js'
 import { Find, orderOf } from './find.js'
 import { ANY, FLAG, LIST, NUMBER, TEXT, driverOptionsOf, optionsOf } from './options.js'
 import { Text } from './text.js'
@@ -6,11 +6,11 @@ import { filterOf } from './values.js'
 
 const nameOf = paths => paths.map(path => `${path}_1`).join('_')
 
-/** The paths of an index in one of the forms of MongoDB's driver; it serves both directions. */
+/** Returns the paths of an index, given in any form that MongoDB's driver accepts. An index serves both directions. */
 function pathsOf (index) {
   const order = Object.entries(JSON.parse(orderOf(index)))
   if (new Set(order.map(([, way]) => way)).size > 1) {
-    throw invalid('an index has all paths in one direction, and serves both: make one for each order')
+    throw invalid('all paths of an index must have the same direction; an index serves both directions: create one for each order')
   }
   return order.map(([path]) => path)
 }
@@ -22,12 +22,12 @@ function findOneAndOptionsOf (call, given) {
   const { sort, returnDocument = 'before', ...options } =
     driverOptionsOf(call, given, { ...UPDATE, sort: ANY, returnDocument: TEXT })
   if (returnDocument !== 'before' && returnDocument !== 'after') {
-    throw invalid(`returnDocument is 'before' or 'after', got ${shown(returnDocument)}`)
+    throw invalid(`returnDocument must be 'before' or 'after', got ${describe(returnDocument)}`)
   }
   return { ...options, before: returnDocument === 'before', sort: sort && orderOf(sort) }
 }
 
-/** What the operations of bulkWrite that have a filter take besides. */
+/** The further fields of each bulkWrite operation that has a filter. */
 const OPERATIONS = {
   updateOne: { update: ANY, ...UPDATE },
   updateMany: { update: ANY, ...UPDATE },
@@ -56,7 +56,7 @@ export class Collection {
   }
 
   async insertMany (documents, options) {
-    driverOptionsOf('insertMany', options, { ordered: FLAG }) // all or none, in any order
+    driverOptionsOf('insertMany', options, { ordered: FLAG }) // the insert is atomic, so the order does not matter
     const { insertedIds } = await this.#call('insert', { documents })
     return { insertedCount: insertedIds.length, insertedIds: { ...insertedIds } }
   }
@@ -139,7 +139,7 @@ export class Collection {
 
   async createIndex (index, options) {
     if (driverOptionsOf('createIndex', options, { unique: FLAG }).unique) {
-      throw invalid('no index is unique, since others may write the same value meanwhile: put what must be unique into the _id')
+      throw invalid('unique indexes are not supported, because other devices may write the same value concurrently: put the unique value into the _id')
     }
     const paths = pathsOf(index)
     await this.#call('createIndex', { paths })
@@ -154,7 +154,7 @@ export class Collection {
   async dropIndex (name) {
     const indexes = await this.indexes()
     const index = indexes.find(one => one.name === name)
-    if (!index) throw invalid(`there is no index ${shown(name)}, only: ${indexes.map(one => one.name).join(', ') || 'none'}`)
+    if (!index) throw invalid(`there is no index ${describe(name)}, only: ${indexes.map(one => one.name).join(', ') || 'none'}`)
     await this.#call('dropIndex', { paths: Object.keys(index.key) })
   }
 

@@ -7,7 +7,7 @@ const DIAL_LOOK_MILLIS = 50
 
 const TERMS = { role: TEXT, name: TEXT, collections: LIST }
 
-/** Until when an invite holds, as the engine is told: by how long, since clocks differ. */
+/** Converts invite options for the engine. The expiry is passed as a duration, because clocks differ. */
 function termsOf (call, given, known) {
   const { expires, ...terms } = optionsOf(call, given, { ...known, expires: TIME })
   return { ...terms, validForEver: given?.expires === null, validForMillis: expires === undefined ? undefined : expires - Date.now() }
@@ -29,7 +29,7 @@ export class Database {
   }
 
   collection (name) {
-    if (typeof name !== 'string' || name === '') throw invalid("a collection has a name, as in collection('todos')")
+    if (typeof name !== 'string' || name === '') throw invalid("a collection needs a name, as in collection('todos')")
     return new Collection(this.#client, this.address, name)
   }
 
@@ -54,7 +54,10 @@ export class Database {
 
   leave () { return this.#call('leave') }
 
-  /** Waits a moment for first answers: a node that joins by a link with its address but not its id dials itself. */
+  /**
+   * Creates an invite link, after briefly waiting for the first dials to finish. A node would dial itself if it joined
+   * by a link that contains its address but not its peer id.
+   */
   async #link (call, args) {
     const isDialled = ({ address, isConnected, lastError }) => !isConnected && !lastError && !address.includes('/p2p/')
     for (let left = DIAL_LOOKS; left > 0 && (await this.#client.call('status')).addresses.some(isDialled); left--) {
@@ -65,8 +68,8 @@ export class Database {
 
   async invite (terms) {
     if (!this.isClosed && !terms) return this.#link('share')
-    if (!this.isClosed) throw invalid('the database is open: who is invited may do everything; create one with closed: true to give roles')
-    if (!terms?.role) throw invalid("say what the invited may do, as in invite({ role: 'write' })")
+    if (!this.isClosed) throw invalid('the database is public, so every invited device has full access; create a database with closed: true to assign roles')
+    if (!terms?.role) throw invalid("specify the role of the invited member, as in invite({ role: 'write' })")
     return this.#link('invite', termsOf('invite', terms, TERMS))
   }
 
@@ -89,7 +92,7 @@ export class Database {
     return this.#observe('subscribe', { topic }, () => ([message, peer]) => next(message, peer), failed)
   }
 
-  /** Shares values as long as this page is open, and calls with those of others. */
+  /** Shares values while this page is open, and calls `next` with the values of other pages and peers. */
   shareValues (topic, values, next, failed = reportError) {
     const args = { topic, values, database: this.address }
     let observation
@@ -98,7 +101,7 @@ export class Database {
       return next
     }, failed)
     const set = now => {
-      args.values = now // also for an engine that begins later
+      args.values = now // an engine that starts later needs them too
       return this.#client.call('shareValues', { ...args, observation })
     }
     return { set, stop }

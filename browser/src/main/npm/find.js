@@ -1,12 +1,15 @@
-import { invalid, isBeforeCollection, shown } from './error.js'
+import { describe, invalid, isBeforeCollection } from './error.js'
 import { write } from './values.js'
 
 const DIRECTIONS = { 1: 1, '-1': -1, asc: 1, ascending: 1, desc: -1, descending: -1 }
 
-/** The text of an order, whose paths count as they are written; all forms of MongoDB's driver. */
+/**
+ * Converts a sort order to a JSON string, which preserves the sequence of the paths. Accepts all forms of MongoDB's
+ * driver.
+ */
 export function orderOf (order, direction = 1) {
   if (order != null && !['string', 'object'].includes(typeof order)) {
-    throw invalid(`an order names paths, as in { title: 1, at: -1 }; got ${shown(order)}`)
+    throw invalid(`a sort order must list paths, as in { title: 1, at: -1 }; got ${describe(order)}`)
   }
   const isPair = Array.isArray(order) && order.length === 2 && order[1] in DIRECTIONS
   const pairs = typeof order === 'string'
@@ -17,12 +20,12 @@ export function orderOf (order, direction = 1) {
         ? order.map(one => typeof one === 'string' ? [one, 1] : one)
         : order instanceof Map ? [...order] : Object.entries(order ?? {})
   return write(Object.fromEntries(pairs.map(([path, way]) => {
-    if (!(way in DIRECTIONS)) throw invalid(`'${path}' is sorted by 1 or -1, got ${shown(way)}`)
+    if (!(way in DIRECTIONS)) throw invalid(`'${path}' must be sorted by 1 or -1, got ${describe(way)}`)
     return [path, DIRECTIONS[way]]
   })))
 }
 
-/** A query, which runs when it is awaited, walked through or observed. */
+/** A query, which runs when it is awaited, iterated or observed. */
 export class Find {
   #client
   #query
@@ -43,7 +46,7 @@ export class Find {
 
   async * [Symbol.asyncIterator] () { yield * await this.toArray() }
 
-  /** Calls with the result now and after each change; returns a function that ends it. */
+  /** Calls `next` with the result now and after each change. Returns a function that stops the observation. */
   observe (next, failed = reportError) {
     return this.#client.observe('observe', this.#query, () => {
       let documents = []
@@ -54,7 +57,7 @@ export class Find {
     }, failed, isBeforeCollection)
   }
 
-  /** For RxJS and others that take observables. */
+  /** Subscribes an observer, for RxJS and other libraries that accept observables. */
   subscribe (observer, failed) {
     const { next, error } = typeof observer === 'function' ? { next: observer, error: failed } : observer
     return { unsubscribe: this.observe(result => next?.(result), e => error?.(e)) }
@@ -62,6 +65,6 @@ export class Find {
 
   [Symbol.observable ?? '@@observable'] () { return this }
 
-  /** Equal for equal queries. */
+  /** Returns a string that is equal for equal queries. */
   toString () { return write(this.#query) }
 }

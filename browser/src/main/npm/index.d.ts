@@ -1,19 +1,21 @@
-/** What calls fail with. */
+/** The error with which calls fail. */
 export class PleachError extends Error {
   /**
-   * - `DuplicateId`: there is a document with this `_id`
-   * - `InvalidArgument`, `InvalidQuery`, `InvalidDocument`, `InvalidJson`: the message names the value and what to
-   *   write; `InvalidDocument` also says what the schema of the collection refuses
-   * - `UnknownCollection`, `UnknownDatabase`: not known here, or not yet
-   * - `NotAMember`, `NotAllowed`: of a closed database: this device has no role yet, which
-   *   `awaitCollection` waits for, or none that allows it
-   * - `BulkWrite`: some of several writes failed; what the others did stays
+   * The machine-readable category of the failure.
+   *
+   * - `DuplicateId`: a document with this `_id` already exists
+   * - `InvalidArgument`, `InvalidQuery`, `InvalidDocument`, `InvalidJson`: the message names the invalid value and the
+   *   expected one; `InvalidDocument` also reports violations of the collection's schema
+   * - `UnknownCollection`, `UnknownDatabase`: this device does not know the collection or database, or not yet
+   * - `NotAMember`, `NotAllowed`: in a private database, this device has no role yet (`awaitCollection` waits for the
+   *   role), or its role does not allow the call
+   * - `BulkWrite`: some of several writes failed; the other writes remain in effect
    * - `Unavailable`: no connected peer has the bytes of an attachment
-   * - `Timeout`: others did not answer in time
-   * - `Interrupted`: the tab that kept the data was closed during a change: look whether it was made
-   * - `Store`: the browser cannot store more, or refuses to
+   * - `Timeout`: other peers did not respond in time
+   * - `Interrupted`: the tab that ran the engine was closed during a change; check whether the change was made
+   * - `Store`: the browser cannot store more data, or refuses to
    * - `Unsupported`: the page is served without https, or the browser is too old
-   * - `InvalidState`: the call makes no sense now, as the message says
+   * - `InvalidState`: the call is not valid in the current state; the message explains why
    */
   readonly kind: 'DuplicateId' | 'InvalidArgument' | 'InvalidQuery' | 'InvalidDocument' | 'InvalidJson' |
     'UnknownCollection' | 'UnknownDatabase' | 'NotAMember' | 'NotAllowed' | 'BulkWrite' | 'Unavailable' | 'Timeout' |
@@ -22,13 +24,13 @@ export class PleachError extends Error {
 
 // ---------------------------------------------------------------- values
 
-/** An ObjectId of MongoDB. */
+/** A MongoDB ObjectId. */
 export class ObjectId {
   constructor (hex: string)
   readonly hex: string
 }
 
-/** A number that keeps all its decimal digits, up to 34: `new Decimal('12.50')`. */
+/** An exact decimal number with up to 34 digits: `new Decimal('12.50')`. */
 export class Decimal {
   constructor (text: string | number)
   readonly text: string
@@ -40,21 +42,21 @@ export class Uuid {
   readonly text: string
 }
 
-/** What a document holds of a file: its bytes are stored beside it. */
+/** The reference in a document to a file. The bytes of the file are stored separately. */
 export class Attachment {
   private constructor ()
-  /** Media type, such as `image/jpeg`. */
+  /** The media type, such as `image/jpeg`. */
   readonly type: string
-  /** Bytes. */
+  /** The size in bytes. */
   readonly length: number
 }
 
 export type Id = string | number | bigint | Date | Uuid | ObjectId | Uint8Array
 
-/** A document that is stored: one without an `_id` of its own has got a text of 20 characters. */
+/** A stored document. A document that was inserted without an `_id` has a generated string of 20 characters. */
 export type WithId<T> = T extends { _id: any } ? T : T & { _id: string }
 
-/** A document to insert: fields that are `undefined` are left out. */
+/** A document to insert. Fields that are `undefined` are omitted. */
 export type OptionalId<T> = T extends { _id: any } ? T : T & { _id?: Id }
 
 /** The new fields of a document, which keeps its `_id`. */
@@ -80,7 +82,7 @@ export interface Operators<V> {
   $exists?: boolean
   $type?: string | number | readonly (string | number)[]
   $mod?: [divisor: number, remainder: number]
-  /** In the syntax of RE2: no lookahead, no back references. */
+  /** A pattern in RE2 syntax, without lookahead and back references. */
   $regex?: string | RegExp
   $options?: string
   $size?: number
@@ -91,7 +93,7 @@ export interface Operators<V> {
 
 export type Condition<V> = V | Element<V> | Pattern<Element<V>> | Operators<Element<V>> | null
 
-/** Which documents are meant, as in MongoDB. A field that is `undefined` is refused: it would match all. */
+/** Selects documents, as in MongoDB. A field that is `undefined` is rejected, because it would match all documents. */
 export type Filter<T = any> = { [F in keyof T]?: Condition<T[F]> } & { [path: Path]: any } & {
   _id?: Condition<WithId<T>['_id']>
   $and?: readonly Filter<T>[]
@@ -104,7 +106,7 @@ type FieldsOf<T, Kind, Value> = { [F in keyof T as NonNullable<T[F]> extends Kin
 type Lists<T, More = never> =
   { [F in keyof T as NonNullable<T[F]> extends readonly any[] ? F : never]?: Element<NonNullable<T[F]>> | More } & { [path: Path]: any }
 
-/** What changes, as in MongoDB, and concurrent changes are merged: docs/CONFLICTS.md says how. */
+/** The changes to a document, as in MongoDB. docs/CONFLICTS.md describes how concurrent changes are merged. */
 export interface Update<T = any> {
   $set?: Fields<T>
   $setOnInsert?: Fields<T>
@@ -113,7 +115,7 @@ export interface Update<T = any> {
   $min?: Fields<T>
   $max?: Fields<T>
   $currentDate?: FieldsOf<T, Date, true | { $type: 'date' }>
-  /** Increments of several people add up. */
+  /** Increments numbers. Concurrent increments add up. */
   $inc?: FieldsOf<T, number | bigint, number | bigint>
   $mul?: FieldsOf<T, number, number>
   $push?: Lists<T, { $each: readonly any[], $position?: number, $slice?: number, $sort?: 1 | -1 | object }>
@@ -123,9 +125,9 @@ export interface Update<T = any> {
   $pop?: Lists<T, 1 | -1>
   /** Moves an element of a list: `{ $from: 0, $to: 2 }`. */
   $move?: Lists<T, { $from: number, $to: number }>
-  /** Changes a text, letter by letter: see {@link Collection.text}. */
+  /** Edits a text character by character: see {@link Collection.text}. */
   $editText?: FieldsOf<T, string, string | object>
-  /** Adds a node to a tree: docs/TREES.md. */
+  /** Adds a node to a tree: see docs/TREES.md. */
   $addNode?: { [path: string]: object }
   $moveNode?: { [path: string]: object }
 }
@@ -134,15 +136,15 @@ export type Direction = 1 | -1 | 'asc' | 'desc' | 'ascending' | 'descending'
 export type Order = string | { [path: string]: Direction } | Map<string, Direction> | (string | [string, Direction])[]
 
 export interface UpdateOptions {
-  /** Insert a document if none matches. */
+  /** Inserts a document if none matches. */
   upsert?: boolean
-  /** Which elements of lists `$[name]` means in the paths of the update. */
+  /** Selects the list elements that `$[name]` refers to in the paths of the update. */
   arrayFilters?: object[]
 }
 
 export interface FindOneAndOptions extends UpdateOptions {
   sort?: Order
-  /** `before`, unless said otherwise, as in MongoDB. */
+  /** The version of the document to return. The default is `before`, as in MongoDB. */
   returnDocument?: 'before' | 'after'
 }
 
@@ -163,49 +165,55 @@ export type Operation<T> =
 
 // ---------------------------------------------------------------- collections
 
-/** Ends what was begun. */
+/** Stops an observation, a subscription or a binding. */
 export type Stop = () => void
 
-/** A query, which runs when it is awaited. Each method returns a new one. */
+/** A query, which runs when it is awaited. Each method that refines the query returns a new query. */
 export interface Find<T = any> extends PromiseLike<T[]>, AsyncIterable<T> {
   sort (order: Order, direction?: Direction): Find<T>
   skip (count: number): Find<T>
   limit (count: number): Find<T>
-  /** `{ title: 1 }` for these fields and the `_id`, `{ photo: 0 }` for all others. */
+  /**
+   * Selects fields. `{ title: 1 }` returns only this field and the `_id`, and `{ photo: 0 }` returns all other fields.
+   */
   project<P = any> (paths: { [path: string]: 0 | 1 | boolean }): Find<P>
   toArray (): Promise<T[]>
-  /** How the query is answered: by which index, or by reading everything. */
+  /** Describes the query plan: the index that is used, or a full scan. */
   explain (): Promise<string>
   /**
-   * Calls with the result now and whenever it has changed, here or elsewhere. Documents that are the same are the
-   * same objects as before. In a closed database it begins once this device is admitted and has the collection.
+   * Calls `next` with the result now and after each local or remote change of the result. Unchanged documents are the
+   * same objects as before. In a private database, the observation starts when this device is a member and has the
+   * collection.
    */
   observe (next: (documents: T[]) => void, failed?: (error: PleachError) => void): Stop
-  /** The same, for RxJS (`from(find)`) and others that take observables. */
+  /** Observes the query, for RxJS (`from(find)`) and other libraries that accept observables. */
   subscribe (observer: ((documents: T[]) => void) | { next?: (documents: T[]) => void, error?: (error: any) => void }): { unsubscribe: Stop }
 }
 
-/** A change of a document. */
+/** One commit in the history of a document. */
 export interface Revision {
   commit: string
-  /** Who wrote it: the key of one device, in hexadecimal. */
+  /** The key of the device that wrote the commit, in hexadecimal. */
   author: string
-  /** To the second, or the minute where somebody typed. */
+  /** The time of the commit, precise to the second, or to the minute for typed text. */
   time?: Date
-  /** The commits that it stands on. */
+  /** The commits that this commit directly depends on. */
   parents: string[]
-  /** False if its author had lost the right to write. */
+  /** False if the commit has no effect, because its author had lost write access. */
   counts: boolean
 }
 
-/** Documents under a name. Functions are called as in MongoDB's driver for Node; comments say what differs. */
+/**
+ * A named set of documents. The methods work as in MongoDB's driver for Node, and the comments describe the
+ * differences.
+ */
 export interface Collection<T = any> {
   readonly collectionName: string
-  /** Completes once the document is stored on this device; peers get it when they can be reached. */
+  /** Resolves when the document is stored on this device. Peers receive the document when they are reachable. */
   insertOne (document: OptionalId<T>): Promise<{ insertedId: WithId<T>['_id'] }>
-  /** All or none. */
+  /** Inserts the documents atomically. */
   insertMany (documents: readonly OptionalId<T>[]): Promise<{ insertedCount: number, insertedIds: { [place: number]: WithId<T>['_id'] } }>
-  /** Unlike a cursor the query can be awaited: `const all = await todos.find()`. */
+  /** Returns a query. Unlike a cursor, the query can be awaited: `const all = await todos.find()`. */
   find (filter?: Filter<T>, options?: { sort?: Order, skip?: number, limit?: number, projection?: { [path: string]: 0 | 1 | boolean } }): Find<WithId<T>>
   findOne (filter?: Filter<T>, options?: { sort?: Order, skip?: number, projection?: { [path: string]: 0 | 1 | boolean } }): Promise<WithId<T> | null>
   countDocuments (filter?: Filter<T>): Promise<number>
@@ -213,19 +221,20 @@ export interface Collection<T = any> {
   distinct<F extends keyof WithId<T>> (path: F, filter?: Filter<T>): Promise<Element<WithId<T>[F]>[]>
   distinct (path: string, filter?: Filter<T>): Promise<any[]>
   updateOne (filter: Filter<T>, update: Update<T>, options?: UpdateOptions): Promise<UpdateResult>
-  /** All documents or none, like `deleteMany`. */
+  /** Updates all matching documents atomically, like `deleteMany`. */
   updateMany (filter: Filter<T>, update: Update<T>, options?: UpdateOptions): Promise<UpdateResult>
-  /** Writes only what differs, so concurrent changes of other fields stay. */
+  /** Writes only the fields that differ, so concurrent changes to other fields are preserved. */
   replaceOne (filter: Filter<T>, replacement: Replacement<T>, options?: { upsert?: boolean }): Promise<UpdateResult>
   deleteOne (filter: Filter<T>): Promise<{ deletedCount: number }>
-  /** The filter is required: `{}` deletes all. */
+  /** Deletes all matching documents. The filter is required, and `{}` deletes all documents. */
   deleteMany (filter: Filter<T>): Promise<{ deletedCount: number }>
   /**
-   * Erases the documents that match, and deleted ones that matched last, with their histories: for good, on all
-   * devices, with what others have written into them meanwhile. In a closed database it takes an admin.
+   * Permanently erases the matching documents with their histories on all devices, including concurrent edits by other
+   * devices. Deleted documents are erased too if their last version matches. In a private database, this requires the
+   * admin role.
    */
   erase (filter: Filter<T>): Promise<{ erasedCount: number }>
-  /** Erases all that the documents that match were before. They stay as they are; concurrent edits are kept. */
+  /** Purges the history of the matching documents. Their current contents and concurrent edits are preserved. */
   forgetHistory (filter: Filter<T>): Promise<{ forgottenCount: number }>
   findOneAndUpdate (filter: Filter<T>, update: Update<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
   findOneAndReplace (filter: Filter<T>, replacement: Replacement<T>, options?: FindOneAndOptions): Promise<WithId<T> | null>
@@ -240,68 +249,88 @@ export interface Collection<T = any> {
     upsertedIds: { [place: number]: any }
   }>
 
-  /** Creates an index on this device, and returns its name. It serves both directions; none is unique. */
+  /** Creates an index on this device, and returns its name. An index serves both directions, and is never unique. */
   createIndex (index: Order): Promise<string>
-  /** All but the one on `_id`. */
+  /** Returns all indexes except the index on `_id`. */
   indexes (): Promise<{ name: string, key: { [path: string]: 1 }, isReady: boolean }[]>
   dropIndex (name: string): Promise<void>
 
-  /** The JSON Schema that this device applies to what it writes; `{}` if there is none. */
+  /** Returns the JSON Schema that this device applies to its own writes, or `{}` if there is none. */
   schema (): Promise<object>
-  /** Sets it, or removes it without one. What comes from others is merged even if it does not fit. */
+  /**
+   * Sets the schema, or removes it if the argument is absent. Changes from other devices are merged even if they
+   * violate the schema.
+   */
   setSchema (schema?: object): Promise<void>
-  /** The documents that do not fit the schema, and why. */
+  /** Returns the documents that violate the schema, with the reasons. */
   misfits (): Promise<{ _id: any, reason: string }[]>
 
   /**
-   * Fields to which several people wrote different values concurrently, with all of them: first the one that shows.
-   * The next `$set` of the field resolves it.
+   * Returns the fields to which several devices concurrently wrote different values, with all these values. The first
+   * value is the visible one. The next `$set` of the field resolves the conflict.
    */
   conflicts (filter?: Filter<T>): Promise<{ _id: any, path: string, values: any[] }[]>
-  /** All changes of a document, each after those it stands on. */
+  /** Returns all commits of a document, each after the commits that it depends on. */
   history (id: Id): Promise<Revision[]>
-  /** A document as it was after this change, or after several that were made concurrently; null if it was not there. */
+  /**
+   * Returns a document as of one commit, or as of several concurrent commits. Returns null if it did not exist then.
+   */
   at (id: Id, ...commits: string[]): Promise<WithId<T> | null>
-  /** Writes what a document was then; without a commit, brings a deleted one back. Returns it. */
+  /**
+   * Restores the version of a document at the given commits, and returns that version. Without a commit, restores a
+   * deleted document.
+   */
   restore (id: Id, ...commits: string[]): Promise<WithId<T>>
 
-  /** A text that several people edit: concurrent changes are merged letter by letter. */
+  /** Returns a collaborative text. Concurrent changes are merged character by character. */
   text (id: Id, path: string): Text
 }
 
 // ---------------------------------------------------------------- texts
 
-/** A piece of a text with equal marks. An array of them is a document of Quill's Delta. */
+/** A range of a text with the same marks. An array of spans is a document in Quill's Delta format. */
 export interface Span {
   insert: string
   attributes?: { [mark: string]: any }
 }
 
-/** An edit in the form of Quill's Delta; an array of them goes through the text from its beginning. */
+/** An edit in Quill's Delta format. The edits in an array are applied from the beginning of the text to its end. */
 export type TextEdit =
   { insert: string, attributes?: { [mark: string]: any } } |
   { retain: number, attributes?: { [mark: string]: any } } |
   { delete: number }
 
-/** A text in a document. A document or field that is not there is created by the first edit. Places count UTF-16 units. */
+/**
+ * A collaborative text in a document. The first edit creates a missing document or field. Positions count UTF-16 code
+ * units.
+ */
 export interface Text {
   read (): Promise<string>
-  /** With marks, such as `{ bold: true }`. */
+  /** Returns the text with its marks, such as `{ bold: true }`. */
   spans (): Promise<Span[]>
-  /** Applies what somebody typed over the text that they saw; returns the text, with what others typed meanwhile. */
+  /**
+   * Merges the edits that a user made to the text `seen`. Returns the text including the concurrent edits of other
+   * users.
+   */
   merge (seen: string, typed: string): Promise<string>
   insert (at: number, text: string): Promise<Span[]>
   delete (at: number, count: number): Promise<Span[]>
-  /** `mark(0, 5, { bold: true })`; null takes a mark away. */
+  /** Sets marks on a range: `mark(0, 5, { bold: true })`. The value null removes a mark. */
   mark (at: number, count: number, attributes: { [mark: string]: any }): Promise<Span[]>
   edit (edits: readonly TextEdit[]): Promise<Span[]>
-  /** The same if the text still is the one that was seen; otherwise changes nothing and returns null. */
+  /** Applies the edits if the text still equals `seen`. Otherwise changes nothing and returns null. */
   edit (edits: readonly TextEdit[], seen: string): Promise<Span[] | null>
-  /** A name for the place behind a letter: it stays there, whatever others type. Share it by `shareValues`. */
+  /**
+   * Returns a cursor for the position after a character. The cursor stays with that character when other users edit the
+   * text. Share cursors with `shareValues`.
+   */
   cursor (at: number): Promise<string>
-  /** Where a cursor is now; null if its letter has not come here yet, or the history was forgotten since. */
+  /**
+   * Returns the current position of a cursor. Returns null if this device has not received the cursor's character yet,
+   * or if the history has been purged since.
+   */
   indexOf (cursor: string): Promise<number | null>
-  /** Calls with the text now and after each change, here or elsewhere. */
+  /** Calls `next` with the text now and after each local or remote change. */
   observe (next: (text: string, spans: Span[]) => void, failed?: (error: PleachError) => void): Stop
 }
 
@@ -309,88 +338,100 @@ export interface Text {
 
 export type Role = 'relay' | 'read' | 'write' | 'admin' | 'owner'
 
-/** Of a closed database: a person with their devices, or an open invite. */
+/** A member of a private database: a person with their devices, or a pending invite. */
 export interface Member {
   id: string
   name: string
-  /** Null if removed. */
+  /** The role, or null if the member was removed. */
   role: Role | null
-  /** The only collections that the member may write in; empty for all. */
+  /** The only collections that the member may write to. Empty means all collections. */
   collections: string[]
   devices: { peer: string, name: string, isThis: boolean, isRemoved: boolean }[]
   isSelf: boolean
-  /** Whether nobody has used the invite yet. */
+  /** True if the invite has not been used yet. */
   isInvited: boolean
-  /** Until when the unused invite is valid. */
+  /** The time at which the unused invite expires. */
   expires?: Date
-  /** Ids of open invites for further devices: `revoke` takes them. */
+  /** The ids of the pending invites for further devices. Pass an id to `revoke` to cancel the invite. */
   invites: string[]
 }
 
-/** Null is for ever; 7 days if nothing is said. */
+/** The expiry time of an invite. Null means that the invite never expires. The default is in 7 days. */
 export interface Validity { expires?: Date | null }
 
 export interface Database {
-  /** Of an open database as secret as its contents: whoever has it may read and write. */
+  /**
+   * The address of the database. Keep the address of a public database secret: anyone who has it may read and write.
+   */
   readonly address: string
+  /** True for a private database, which has members with roles. False for a public database. */
   readonly isClosed: boolean
-  /** The collection of this name. The first call that uses it creates it if there is none. */
+  /** Returns the collection with this name. The first call that uses the collection creates it if it does not exist. */
   collection<T = any> (name: string): Collection<T>
   createCollection<T = any> (name: string): Promise<Collection<T>>
-  /** Those known here. */
+  /** Returns the collections that this device knows. */
   collections (): Promise<Collection[]>
-  /** Completes once a collection that others created is known here; fails after the timeout, in ms, usually 30,000. */
+  /**
+   * Resolves when this device knows a collection that another device created. Rejects after the timeout in ms, by
+   * default 30,000.
+   */
   awaitCollection<T = any> (name: string, options?: { timeout?: number }): Promise<Collection<T>>
   /**
-   * Takes a collection from this device alone, or from all that have the database; false if there is none. From
-   * this device alone, its documents are deleted here: changes that no peer has are lost, the rest comes from peers
-   * when it is used again. From all, they stay in the stores, and whoever uses it again gets them back.
+   * Drops a collection from this device only, or from all devices that have the database. Returns false if the
+   * collection does not exist.
+   *
+   * Dropping it from this device deletes its local documents. Changes that no peer has are lost, and the other data is
+   * fetched from peers when the collection is used again. Dropping it everywhere leaves the documents in the stores,
+   * and any device that uses the collection again gets them back.
    */
   dropCollection (name: string, options?: { everywhere?: boolean }): Promise<boolean>
-  /** Ends syncing on this device. */
+  /** Stops syncing the database on this device. */
   leave (): Promise<void>
 
-  /** A link by which others join an open database. */
+  /** Returns a link with which other devices join a public database. */
   invite (): Promise<string>
-  /** A link for one device, which becomes a member of a closed database. It is as secret as what it gives. */
+  /**
+   * Returns a link with which one device becomes a member of a private database. Keep the link as secret as the data
+   * that it gives access to.
+   */
   invite (terms: { role: Role, name?: string, collections?: string[] } & Validity): Promise<string>
-  /** A link for another device of your own. */
+  /** Returns a link with which another of your own devices joins. */
   inviteOwnDevice (validity?: Validity): Promise<string>
   members (): Promise<Member[]>
   observeMembers (next: (members: Member[]) => void, failed?: (error: PleachError) => void): Stop
-  /** Gives a member, by its name or id, another role. */
+  /** Changes the role of a member, identified by name or id. */
   grant (member: string, role: Role, options?: { collections?: string[] }): Promise<void>
   /** Removes a member with all its devices, or cancels an invite. */
   revoke (member: string): Promise<void>
   /** Removes one device, such as a lost one. */
   removeDevice (peer: string): Promise<void>
-  /** Why this device has not become a member yet, though it was invited; null if it has. */
+  /** Returns the reason why this invited device has not become a member yet, or null if it is a member. */
   trouble (): Promise<string | null>
   /**
-   * The `_id`s, by collection, of documents with changes of this device that nobody else sees, because it lost the
-   * right to write before others had them.
+   * Returns the `_id`s, by collection, of the documents with revoked local writes. No other device sees these changes,
+   * because this device lost write access before other devices received them.
    */
   ownUncounted (): Promise<{ [collection: string]: any[] }>
 
-  /** Sends a message to everybody who listens now, but not to this page. It is not stored, and may get lost. */
+  /** Sends a message to all current subscribers except this page. The message is not stored, and may be lost. */
   publish (topic: string, message: any): Promise<void>
-  /** Listens to messages; the peer that sent one is missing if it is another page of this browser. */
+  /** Subscribes to messages. The sending peer is undefined if the sender is another page of this browser. */
   subscribe (topic: string, next: (message: any, peer?: string) => void, failed?: (error: PleachError) => void): Stop
   /**
-   * Shares values, such as a name and a cursor, as long as this page is open, and calls with those of others. Other
-   * devices see all pages of a browser as one.
+   * Shares values, such as a name and a cursor, while this page is open, and calls `next` with the values of others.
+   * Other devices see all pages of a browser as one peer.
    */
   shareValues<V extends object = any> (topic: string, values: V, next: (others: { peer?: string, values: V }[]) => void,
     failed?: (error: PleachError) => void): { set (values: V): Promise<void>, stop: Stop }
 }
 
 export interface Status {
-  /** The id of this browser among peers. */
+  /** The peer id of this browser. */
   peer: string
   documents: number
-  /** Who is connected; `behind` counts documents that still differ. */
+  /** The connected peers. `behind` is the number of documents that still differ. */
   peers: { peer: string, isInSync: boolean, behind: number }[]
-  /** What `addPeer` and invites have named. */
+  /** The addresses from `addPeer` and from invites. */
   addresses: { address: string, isConnected: boolean, lastError: string | null }[]
 }
 
@@ -398,35 +439,37 @@ export interface Status {
 export interface Pleach {
   databases (): Promise<Database[]>
   createDatabase (options?: { closed?: false } | { closed: true, owner?: string }): Promise<Database>
-  /** Joins by an invite, or by the address of an open database. Joining again returns the database. */
+  /** Joins a database by an invite, or by the address of a public database. Joining again returns the same database. */
   join (invite: string, options?: { device?: string }): Promise<Database>
-  /** Keeps a peer up to date from now on, such as `/dns4/example.org/tcp/443/wss`. */
+  /** Keeps the peer at an address, such as `/dns4/example.org/tcp/443/wss`, up to date from now on. */
   addPeer (address: string): Promise<void>
   removePeer (address: string): Promise<boolean>
   status (): Promise<Status>
-  /** Completes once what connected peers had is here, and what was here is there; fails after the timeout in ms. */
+  /**
+   * Resolves when this device and its connected peers have exchanged all their data. Rejects after the timeout in ms.
+   */
   awaitInSync (options?: { timeout?: number }): Promise<void>
-  /** Stores a file, bytes or a text; documents hold what this returns. */
+  /** Stores a file, bytes or a string, and returns the reference to put into a document. */
   putAttachment (data: Blob | ArrayBuffer | ArrayBufferView | string, options?: { type?: string }): Promise<Attachment>
   /**
-   * The bytes of an attachment. Those that are not on this device come from connected peers, and stay. While none has
-   * them it tries again; no try begins after the timeout in ms, usually 10,000.
+   * Returns the bytes of an attachment. Bytes that are not on this device are fetched from connected peers and stored.
+   * Retries while no peer has the bytes. No attempt starts after the timeout in ms, by default 10,000.
    */
   getAttachment (attachment: Attachment, options?: { timeout?: number }): Promise<Blob>
-  /** Clears this device's files of what was erased. It happens by itself half a minute after an erasure. */
+  /** Removes erased data from this device's files. This also happens automatically half a minute after an erasure. */
   compact (): Promise<void>
   close (): void
 }
 
-/** Opens the peer of this site, or of a folder in Node. All tabs share one, and each name has its own data. */
+/** Opens the peer of this site, or of a folder in Node. All tabs share one peer, and each name has its own data. */
 export function open (options?: {
   name?: string
-  /** In Node: where its files are, by default `pleach/NAME` in the current folder. */
+  /** In Node, the folder for the peer's files. The default is `pleach/NAME` in the current folder. */
   folder?: string
-  /** Addresses as `addPeer` takes them. */
+  /** The addresses of peers, in the form that `addPeer` accepts. */
   peers?: string[]
-  /** Signalling servers, such as `wss://signal.example.org`: pages that use the same one connect directly. */
+  /** Signalling servers, such as `wss://signal.example.org`. Pages that use the same server connect directly. */
   signals?: string[]
-  /** False if you call `navigator.storage.persist()` yourself: Firefox asks the person. */
+  /** Set this to false if you call `navigator.storage.persist()` yourself. Firefox prompts the user on that call. */
   persist?: boolean
 }): Promise<Pleach>

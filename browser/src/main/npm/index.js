@@ -1,4 +1,4 @@
-// A database of documents in a page, shared with other devices. See README.md and index.d.ts.
+// The entry point for web pages: a document database that syncs with other devices. See README.md and index.d.ts.
 import { Client } from './client.js'
 import { PleachError } from './error.js'
 import { OPEN, optionsOf } from './options.js'
@@ -8,7 +8,7 @@ import { serveConnections } from './webrtc.js'
 export { PleachError }
 export { Attachment, Decimal, ObjectId, Uuid } from './values.js'
 
-/** Holds a lock as long as this tab is there, so that the engine notices its end. */
+/** Holds a lock while this tab is open, so that the engine can detect when the tab is closed. */
 function holdLock (client) {
   return new Promise((resolve, reject) => {
     navigator.locks.request(`pleach:tab:${client.self}`, () => {
@@ -18,7 +18,10 @@ function holdLock (client) {
   })
 }
 
-/** Passes on what windows alone are told, in Chromium `online` too; returns what ends this. */
+/**
+ * Forwards the events that only windows receive, which in Chromium include `online`. Returns a function that stops the
+ * forwarding.
+ */
 function passEvents (worker, client) {
   const end = new AbortController()
   const { signal } = end
@@ -27,7 +30,7 @@ function passEvents (worker, client) {
   return () => end.abort()
 }
 
-/** Opens the peer of this site; all its tabs share one. */
+/** Opens the peer of this site. All tabs of the site share one peer. */
 export async function open (options) {
   const { name = 'default', peers = [], signals = [], persist = true } = optionsOf('open', options, OPEN)
   if (!globalThis.navigator?.locks || !navigator.storage?.getDirectory) {

@@ -1,4 +1,4 @@
 import type { Stop, Text } from './index.js'
 
-/** Binds a text to a text area or input, whose value it replaces. */
+/** Binds a collaborative text to a text area or input, and replaces the element's value. */
 export function bindInput (text: Text, input: HTMLTextAreaElement | HTMLInputElement, failed?: (error: Error) => void): Stop

@@ -1,17 +1,17 @@
-// A text area or input whose text is one in a document, so that several people can write in it at once.
+// Binds a text area or input to a text in a document, so that several users can edit the text at the same time.
 import { follow } from './text.js'
 
 /**
- * Binds a text to a text area or input, whose value it replaces.
+ * Binds a collaborative text to a text area or input, and replaces the element's value.
  *
- * @param {import('./index.js').Text} text what collection.text(id, path) returns
+ * @param {import('./index.js').Text} text the result of collection.text(id, path)
  * @param {HTMLTextAreaElement | HTMLInputElement} input
- * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next
- *   letter, but what this device may not write is taken back
- * @returns {() => void} ends it
+ * @param {(error: Error) => void} failed receives read and write errors. A failed write is retried with the next
+ *   keystroke, but an edit that this device is not allowed to write is reverted.
+ * @returns {() => void} a function that removes the binding
  */
 export function bindInput (text, input, failed = reportError) {
-  let seen = input.value = '' // the text that the person changes
+  let seen = input.value = '' // the version of the text that the user is editing
   let isStale = false
   let isBusy = false
   let isComposing = false
@@ -32,12 +32,12 @@ export function bindInput (text, input, failed = reportError) {
     let isRefused = false
     try {
       while (isStale) {
-        if (isComposing) return // its end calls again
+        if (isComposing) return // the end of the composition calls sync again
         isStale = false
         const typed = input.value
         const { text: now, changes } = await text.mergeChanges(seen, typed)
         if (input.value === typed && !isComposing) show(now, changes)
-        else [seen, isStale] = [typed, true] // more was typed meanwhile, over the same text
+        else [seen, isStale] = [typed, true] // the user has typed more into the same text in the meantime
       }
     } catch (e) {
       isRefused = e.kind === 'NotAllowed' && input.value !== seen
@@ -45,7 +45,7 @@ export function bindInput (text, input, failed = reportError) {
     } finally {
       isBusy = false
     }
-    if (isRefused) { // it would look as if it were saved
+    if (isRefused) { // reverts the edit, which would otherwise appear to be saved
       input.value = seen
       sync()
     }

@@ -1,4 +1,4 @@
-// The same peer in a process of Node, with its files in a folder. See README.md and index.d.ts.
+// The entry point for Node, which stores the peer's files in a folder. See README.md and index.d.ts.
 import fs from 'node:fs'
 import path from 'node:path'
 import { Client } from './client.js'
@@ -10,7 +10,7 @@ import { FILES, serve } from './serve.js'
 export { PleachError }
 export { Attachment, Decimal, ObjectId, Uuid } from './values.js'
 
-/** A file with the functions of a FileSystemSyncAccessHandle. */
+/** A file with the methods of a FileSystemSyncAccessHandle. */
 class OpenFile {
   #fd
   constructor (place) { this.#fd = fs.openSync(place, fs.constants.O_RDWR | fs.constants.O_CREAT) }
@@ -31,12 +31,12 @@ function isAlive (pid) {
   }
 }
 
-/** What this process has open. */
+/** The folders that this process has open. */
 const folders = new Set()
 
 /**
- * Two that write one folder would destroy it. In a container each process has the number of the last one, so
- * our own number in the file is that of one that crashed.
+ * Locks a folder, because two writers would corrupt it. In a container, each process gets the same id as the previous
+ * process. If the lock file contains this process's id, it was therefore left by a process that crashed.
  */
 function lock (folder) {
   const place = fs.realpathSync(folder)
@@ -44,7 +44,7 @@ function lock (folder) {
   const noted = fs.existsSync(file) ? Number(fs.readFileSync(file, 'utf8')) : 0
   if (folders.has(place)) throw new PleachError('InUse', `this process has ${folder} open already`)
   if (noted && noted !== process.pid && isAlive(noted)) {
-    throw new PleachError('InUse', `process ${noted} has ${folder} open; if it is no peer of Pleach, delete ${file}`)
+    throw new PleachError('InUse', `process ${noted} has ${folder} open; if that process is not a Pleach peer, delete ${file}`)
   }
   fs.writeFileSync(file, String(process.pid))
   folders.add(place)
@@ -54,8 +54,8 @@ function lock (folder) {
   }
 }
 
-/** Two ends of a line within this process. */
-function line () {
+/** Returns the two ends of an in-process message channel. */
+function channelPair () {
   const end = () => ({ onmessage: null, close () { this.onmessage = null } })
   const [one, other] = [end(), end()]
   one.postMessage = data => setImmediate(() => other.onmessage?.({ data }))
@@ -63,18 +63,18 @@ function line () {
   return [one, other]
 }
 
-/** Opens the peer of a folder; it lives until it is closed. */
+/** Opens the peer of a folder. The peer runs until it is closed. */
 export async function open (options) {
   const { name = 'default', folder = path.resolve('pleach', name), peers = [] } = optionsOf('open', options, OPEN)
   fs.mkdirSync(folder, { recursive: true })
   const unlock = lock(folder)
-  const [near, far] = line()
+  const [near, far] = channelPair()
   const client = new Client(near)
   const at = file => new OpenFile(path.join(folder, file))
   let engine
   try {
     engine = await serve({
-      line: far,
+      channel: far,
       name: folder,
       code: fs.readFileSync(new URL('./pleach.wasm', import.meta.url)),
       openFiles: async () => ({ keys: at('keys'), data: FILES.map(at) }),

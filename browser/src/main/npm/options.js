@@ -1,51 +1,52 @@
-// Options are checked, since one that is mistyped would be passed over: { close: true } makes an open database.
-import { invalid, shown } from './error.js'
+// Validates options, because a mistyped option would otherwise be ignored: { close: true } would create a public
+// database.
+import { describe, invalid } from './error.js'
 
 const kind = (what, fits) => ({ what, fits })
 
 export const FLAG = kind('true or false', value => typeof value === 'boolean')
-export const TEXT = kind('a text', value => typeof value === 'string')
+export const TEXT = kind('a string', value => typeof value === 'string')
 export const NUMBER = kind('a number', Number.isFinite)
 export const LIST = kind('an array', Array.isArray)
 export const TIME = kind('a date or null', value => Number.isFinite(value instanceof Date ? value.getTime() : value))
 
-/** Checked by whoever uses it. */
+/** Accepts any value. The code that uses the option validates it. */
 export const ANY = kind('anything', () => true)
 
 export const OPEN = { name: TEXT, folder: TEXT, peers: LIST, signals: LIST, persist: FLAG }
 
-/** Options of MongoDB's driver that change no result. */
+/** The options of MongoDB's driver that do not affect any result. */
 const HARMLESS = [
   'allowDiskUse', 'background', 'batchSize', 'comment', 'hint', 'ignoreUndefined', 'j', 'maxTimeMS', 'noCursorTimeout',
   'readConcern', 'readPreference', 'timeoutMS', 'w', 'writeConcern', 'wtimeout'
 ]
 
 /**
- * Returns the options that are given, if all are known and of their kind; undefined and null are not given.
+ * Returns the given options. Throws if an option is unknown or has the wrong type. Undefined and null count as absent.
  *
- * @param {string} call what errors name
+ * @param {string} call the name of the function, for error messages
  * @param {{ [name: string]: { what: string, fits: (value: any) => boolean } }} known
- * @param {string[]} ignored names that are accepted and left out
+ * @param {string[]} ignored the names of options that are accepted but not returned
  */
 export function optionsOf (call, given, known, ignored = []) {
   const names = Object.keys(known).join(', ') || 'none'
   if (Object.prototype.toString.call(given ?? {}) !== '[object Object]') {
-    throw invalid(`the options of ${call} are an object, got ${shown(given)}; it has: ${names}`)
+    throw invalid(`the options of ${call} must be an object, got ${describe(given)}; valid options: ${names}`)
   }
   for (const name of Object.keys(given ?? {})) {
     if (!Object.hasOwn(known, name) && !ignored.includes(name) && given[name] !== undefined) {
-      throw invalid(`${call} has no option '${name}'; it has: ${names}`)
+      throw invalid(`${call} has no option '${name}'; valid options: ${names}`)
     }
   }
   const options = {}
   for (const [name, { what, fits }] of Object.entries(known)) {
     const value = given?.[name] ?? undefined
     if (value === undefined) continue
-    if (!fits(value)) throw invalid(`the option '${name}' of ${call} is ${what}, got ${shown(value)}`)
+    if (!fits(value)) throw invalid(`the option '${name}' of ${call} must be ${what}, got ${describe(value)}`)
     options[name] = value
   }
   return options
 }
 
-/** The same for a function that MongoDB's driver has too. */
+/** Validates the options of a function that MongoDB's driver also has, and ignores the driver's harmless options. */
 export const driverOptionsOf = (call, given, known = {}) => optionsOf(call, given, known, HARMLESS)

@@ -1,16 +1,21 @@
-// What a page calls. See README.md and index.d.ts.
+// The public API of a peer. See README.md and index.d.ts.
 import { Database } from './database.js'
-import { invalid, shown } from './error.js'
+import { describe, invalid } from './error.js'
 import { FLAG, NUMBER, TEXT, optionsOf } from './options.js'
 import { Attachment, original } from './values.js'
 
-/** Bytes that are handed to the engine at a time. */
+/** The number of attachment bytes that are passed to the engine in one call. */
 const PART_BYTES = 1 << 20
 
-/** A document is often here before a node between has fetched the bytes of its attachment. */
+/**
+ * The default time to wait for an attachment. A document often arrives before an intermediate node has fetched the
+ * bytes of its attachment.
+ */
 const ATTACHMENT_MILLIS = 10_000
 
-/** A Blob would make a text such as '[object FileList]' of all else. */
+/**
+ * Returns true for valid attachment data. A Blob would convert any other value to a string such as '[object FileList]'.
+ */
 const isData = data => typeof data === 'string' || data instanceof Blob || ArrayBuffer.isView(data) ||
   Object.prototype.toString.call(data) === '[object ArrayBuffer]'
 
@@ -18,7 +23,7 @@ export class Pleach {
   #client
   #end
 
-  /** @param {() => void} end ends the engine, as far as it is this one's */
+  /** @param {() => void} end stops the engine, if this instance runs it */
   constructor (client, end) {
     this.#client = client
     this.#end = end
@@ -30,7 +35,7 @@ export class Pleach {
 
   async createDatabase (given) {
     const options = optionsOf('createDatabase', given, { closed: FLAG, owner: TEXT })
-    if (options.owner !== undefined && !options.closed) throw invalid('only a closed database has an owner: add closed: true')
+    if (options.owner !== undefined && !options.closed) throw invalid('only a private database has an owner: add closed: true')
     return new Database(this.#client, await this.#client.call('createDatabase', options))
   }
 
@@ -48,10 +53,10 @@ export class Pleach {
     return this.#client.call('awaitInSync', { timeoutMillis: optionsOf('awaitInSync', options, { timeout: NUMBER }).timeout })
   }
 
-  /** Keeps a file; returns what a document holds of it. */
+  /** Stores a file, and returns the reference to put into a document. */
   async putAttachment (data, options) {
     const { type } = optionsOf('putAttachment', options, { type: TEXT })
-    if (!isData(data)) throw invalid(`putAttachment takes a file, bytes or a text, got ${shown(data)}`)
+    if (!isData(data)) throw invalid(`putAttachment takes a file, bytes or a string, got ${describe(data)}`)
     const blob = data instanceof Blob ? data : new Blob([data])
     const observation = this.#client.name()
     const call = (name, args, begun) => this.#client.call(name, { ...args, observation }, begun)
@@ -67,12 +72,12 @@ export class Pleach {
     }
   }
 
-  /** Returns the bytes as a Blob; those that are not here come from peers. */
+  /** Returns the bytes as a Blob. Bytes that are not stored locally are fetched from peers. */
   async getAttachment (given, options) {
     const { timeout = ATTACHMENT_MILLIS } = optionsOf('getAttachment', options, { timeout: NUMBER })
     const end = performance.now() + timeout
     const attachment = original(given)
-    if (!(attachment instanceof Attachment)) throw invalid(`getAttachment takes an attachment of a document, got ${shown(attachment)}`)
+    if (!(attachment instanceof Attachment)) throw invalid(`getAttachment takes an attachment of a document, got ${describe(attachment)}`)
     return new Promise((resolve, reject) => {
       const stop = this.#client.observe('readAttachment', { attachment }, () => {
         const parts = []

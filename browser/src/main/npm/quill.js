@@ -1,23 +1,24 @@
-// An editor of Quill 2 whose text is one in a document, so that several people can write in it at once.
+// Binds a Quill 2 editor to a text in a document, so that several users can edit the text at the same time.
 
 /**
- * Binds a text to an editor, whose contents it replaces. Pictures and other embeds cannot be part of
- * a text, so they are taken out.
+ * Binds a collaborative text to an editor, and replaces the editor's contents. Images and other embeds cannot be part
+ * of a text, so they are removed.
  *
- * @param {import('./index.js').Text} text what collection.text(id, path) returns
- * @param {object} quill the editor; with the option history: { userOnly: true }, undo leaves alone what others typed
- * @param {(error: Error) => void} failed told of what cannot be read or stored; it is tried again with the next
- *   letter, but what this device may not write is taken back
- * @returns {() => void} ends it
+ * @param {import('./index.js').Text} text the result of collection.text(id, path)
+ * @param {object} quill the editor. With the option history: { userOnly: true }, undo does not revert the edits of
+ *   other users.
+ * @param {(error: Error) => void} failed receives read and write errors. A failed write is retried with the next
+ *   keystroke, but an edit that this device is not allowed to write is reverted.
+ * @returns {() => void} a function that removes the binding
  */
 export function bindQuill (text, quill, failed = reportError) {
   const Delta = quill.constructor.import('delta')
   const plain = delta => delta.ops.map(op => op.insert).join('')
-  // The contents of an editor end with a line break; a text may lack it until somebody types.
+  // The contents of an editor end with a line break. The stored text may lack it until a user types.
   const lacking = delta => plain(delta).endsWith('\n') ? new Delta() : new Delta().retain(delta.length()).insert('\n')
   const isEnabled = quill.isEnabled()
-  let seen // what is stored, as it was told last
-  let typed // what the editor has besides: it shows seen.compose(typed)
+  let seen // the stored text, as last received
+  let typed // the unsaved edits: the editor displays seen.compose(typed)
   let isTyped = false
   let isBusy = false
   let isOurs = false
@@ -27,17 +28,17 @@ export function bindQuill (text, quill, failed = reportError) {
     try { work() } finally { isOurs = false }
   }
 
-  /** Takes over what others typed; the editor keeps its selection at the same letters. */
-  const hear = spans => {
+  /** Applies the edits of other users. The editor's selection stays on the same characters. */
+  const applyRemote = spans => {
     const before = seen.compose(typed)
     const now = new Delta(spans)
     typed = isTyped ? seen.diff(now).transform(typed, true) : lacking(now)
     seen = now
-    const news = before.diff(seen.compose(typed))
-    if (news.ops.length > 0) change(() => quill.updateContents(news, 'api'))
+    const changes = before.diff(seen.compose(typed))
+    if (changes.ops.length > 0) change(() => quill.updateContents(changes, 'api'))
   }
 
-  /** Stores what was typed. If others were faster, it is moved to where it belongs in their text. */
+  /** Stores the local edits. If other users changed the text first, the edits are rebased onto their text. */
   const send = async () => {
     if (isBusy) return
     isBusy = true
@@ -53,12 +54,12 @@ export function bindQuill (text, quill, failed = reportError) {
           if (spans) seen = seen.compose(sent)
           else [typed, isTyped] = [sent.compose(typed), true]
         }
-        hear(spans ?? await text.spans())
+        applyRemote(spans ?? await text.spans())
       }
     } catch (e) {
-      if (e.kind === 'NotAllowed') { // it would look as if it were saved
+      if (e.kind === 'NotAllowed') { // reverts the edit, which would otherwise appear to be saved
         isTyped = false
-        hear(await text.spans().catch(() => seen.ops))
+        applyRemote(await text.spans().catch(() => seen.ops))
       }
       failed(e)
     } finally {
@@ -81,7 +82,7 @@ export function bindQuill (text, quill, failed = reportError) {
 
   quill.disable()
   const stop = text.observe((_, spans) => {
-    if (seen) return isBusy || hear(spans) // who is busy hears of it with the answer
+    if (seen) return isBusy || applyRemote(spans) // a running send receives the change with its result
     seen = new Delta(spans)
     typed = lacking(seen)
     quill.setContents(seen.compose(typed), 'api')

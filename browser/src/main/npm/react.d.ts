@@ -1,7 +1,7 @@
 import type { Find } from './index.js'
 
 /**
- * The documents of a query; the component renders again when they change. Undefined until the first result, and
- * without a query. A failure is thrown, for an error boundary.
+ * Returns the documents of a query, and re-renders the component when they change. Returns undefined until the first
+ * result arrives, and if there is no query. Throws a failure, so that an error boundary can catch it.
  */
 export function useFind<T> (find: Find<T> | null | undefined): T[] | undefined

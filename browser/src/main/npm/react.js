@@ -1,15 +1,15 @@
-// For React 18 and later: the result of a query in a component.
+// Provides the result of a query to a component, for React 18 and later.
 import { useMemo, useSyncExternalStore } from 'react'
 
 function storeOf (find) {
   let state = {}
   return {
     subscribe (changed) {
-      const tell = now => {
+      const update = now => {
         state = now
         changed()
       }
-      return find.observe(result => tell({ result }), error => tell({ error }))
+      return find.observe(result => update({ result }), error => update({ error }))
     },
     get () {
       if (state.error) throw state.error
@@ -21,9 +21,9 @@ function storeOf (find) {
 const NONE = { subscribe: () => () => {}, get: () => undefined }
 
 /**
- * Returns the documents of a query, and renders again when they change; undefined until the first
- * result. A document that has not changed is the same object as before. Equal queries share what is
- * observed, so the query may be written where it is used; null and undefined observe nothing.
+ * Returns the documents of a query, and re-renders the component when they change. Returns undefined until the first
+ * result arrives. An unchanged document is the same object as before. Equal queries reuse the observation, so the query
+ * may be written inline. Null and undefined observe nothing.
  */
 export function useFind (find) {
   const store = useMemo(() => find ? storeOf(find) : NONE, [find && String(find)])

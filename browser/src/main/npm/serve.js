@@ -1,40 +1,40 @@
-// Answers clients by an engine, wherever that runs.
+// Serves the calls of clients with an engine, in a web worker or in Node.
 import { openEngine } from './engine.js'
 
-/** Those of PageStore.FILES. */
+/** The file names, as in PageStore.FILES. */
 export const FILES = ['manifest-0', 'manifest-1', 'log', 'segments']
 
-/** As OpfsFile says it. */
-const FULL = 'the browser gives this site no more room'
+/** The message for an exhausted quota, which must equal the one in OpfsFile. */
+const QUOTA_EXCEEDED = 'this site has used up its browser storage quota'
 
 /**
- * Opens an engine and serves it on a line.
+ * Opens an engine, and serves calls that arrive on a message channel.
  *
- * @param {object} line a BroadcastChannel, or what has its functions
- * @param {string} name what an error calls the data
- * @param {string | BufferSource} code the address or the bytes of pleach.wasm
+ * @param {object} channel a BroadcastChannel, or an object with the same methods
+ * @param {string} name the name of the data, for error messages
+ * @param {string | BufferSource} code the URL or the bytes of pleach.wasm
  * @param {() => Promise<{ keys: object, data: object[] }>} openFiles
- * @param {(client: string, ended: () => void) => void} awaitEnd tells when a client has gone
+ * @param {(client: string, ended: () => void) => void} awaitEnd calls `ended` when the client is closed
  * @returns {Promise<{ online: () => void, seen: () => void, close: () => void }>}
  */
-export async function serve ({ line, name, code, openFiles, signals, connections, awaitEnd }) {
+export async function serve ({ channel, name, code, openFiles, signals, connections, awaitEnd }) {
   const engine = crypto.randomUUID()
   const clients = new Map()
-  const tell = (observation, result) => {
-    line.postMessage({ to: observation.slice(0, observation.indexOf(' ')), observation, result })
+  const sendEvent = (observation, result) => {
+    channel.postMessage({ to: observation.slice(0, observation.indexOf(' ')), observation, result })
   }
   let java
   try {
-    java = await openEngine(code, await openFiles(), signals, connections, tell)
+    java = await openEngine(code, await openFiles(), signals, connections, sendEvent)
   } catch (e) {
-    const isFull = e.name === 'QuotaExceededError' || e.message.endsWith(FULL)
-    const why = isFull ? `${FULL}: make room on this device and try again` : e.message
-    line.postMessage({ failed: { kind: isFull ? 'Store' : e.kind ?? e.name, message: `cannot open '${name}': ${why}` } })
+    const isFull = e.name === 'QuotaExceededError' || e.message.endsWith(QUOTA_EXCEEDED)
+    const reason = isFull ? `${QUOTA_EXCEEDED}: free up space on this device and try again` : e.message
+    channel.postMessage({ failed: { kind: isFull ? 'Store' : e.kind ?? e.name, message: `cannot open '${name}': ${reason}` } })
     throw e
   }
 
-  /** What a client observed ends with it. */
-  const welcome = client => {
+  /** Registers a client, so that its observations are stopped when the client is closed. */
+  const register = client => {
     if (clients.has(client)) return
     clients.set(client, new Set())
     awaitEnd(client, () => {
@@ -45,18 +45,18 @@ export async function serve ({ line, name, code, openFiles, signals, connections
     })
   }
 
-  line.onmessage = ({ data }) => {
-    if (data.hello) line.postMessage({ engine })
+  channel.onmessage = ({ data }) => {
+    if (data.hello) channel.postMessage({ engine })
     if (data.seen) java.seen()
     if (data.call === undefined || data.engine !== engine) return
-    welcome(data.from)
+    register(data.from)
     if (data.observation) clients.get(data.from).add(data.observation)
-    line.postMessage({ to: data.from, id: data.id, isTaken: true }) // before anything is done
+    channel.postMessage({ to: data.from, id: data.id, isTaken: true }) // acknowledges the call before it runs
     java.call(data.call, data.args).then(
       answer => ({ answer }),
       e => ({ failure: { kind: e.kind ?? e.name, message: e.message } })
-    ).then(result => line.postMessage({ to: data.from, id: data.id, ...result }))
+    ).then(result => channel.postMessage({ to: data.from, id: data.id, ...result }))
   }
-  line.postMessage({ engine })
+  channel.postMessage({ engine })
   return java
 }

@@ -2,13 +2,13 @@ import { isBeforeCollection } from './error.js'
 
 const textOf = spans => spans.map(span => span.insert).join('')
 
-/** Returns where a place in a text is after changes, which go from the text's end to its beginning. */
+/** Maps a position in a text through changes, which are ordered from the end of the text to its beginning. */
 export function follow (at, changes) {
   return changes.reduce((now, { at: from, deleted, inserted }) =>
     now <= from ? now : Math.max(now, from + deleted.length) + inserted.length - deleted.length, at)
 }
 
-/** A text in a document that several people edit. Places count as in JavaScript's strings. */
+/** A collaborative text in a document. Positions count UTF-16 code units, as in JavaScript strings. */
 export class Text {
   #client
   #place
@@ -22,10 +22,10 @@ export class Text {
   async read () { return textOf(await this.spans()) }
   spans () { return this.#call('spans') }
 
-  /** Applies what somebody typed over what they saw; returns the text with what others typed. */
+  /** Merges the edits that a user made to the text `seen`. Returns the text including the edits of other users. */
   async merge (seen, text) { return (await this.mergeChanges(seen, text)).text }
 
-  /** As merge, also with the changes that turn what was typed into what is there. */
+  /** Merges like `merge`, and also returns the changes that turn the user's text into the merged text. */
   mergeChanges (seen, text) { return this.#call('mergeText', { seen, text }) }
 
   insert (at, text) { return this.edit([{ retain: at }, { insert: text }]) }
@@ -33,15 +33,17 @@ export class Text {
   mark (at, count, attributes) { return this.edit([{ retain: at }, { retain: count, attributes }]) }
 
   /**
-   * Makes the edits of a Delta; returns the spans afterwards. If the text is not the one that was
-   * seen any more it stays, and the result is null.
+   * Applies the edits of a Delta, and returns the resulting spans. If the text no longer equals `seen`, changes nothing
+   * and returns null.
    */
   edit (edits, seen) { return this.#call('editText', { edits, seen }) }
 
   cursor (at) { return this.#call('cursor', { at }) }
   indexOf (cursor) { return this.#call('indexOf', { cursor }) }
 
-  /** Calls with the text and its spans now and after each change; returns a function that ends it. */
+  /**
+   * Calls `next` with the text and its spans now and after each change. Returns a function that stops the observation.
+   */
   observe (next, failed = reportError) {
     const listen = () => spans => next(textOf(spans), spans)
     return this.#client.observe('observeText', this.#place, listen, failed, isBeforeCollection)

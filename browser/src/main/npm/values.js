@@ -1,19 +1,19 @@
-// Between JavaScript's values and the texts that the engine reads and writes: JSON, and for what JSON
-// lacks MongoDB's Extended JSON.
-import { invalid, shown } from './error.js'
+// Converts between JavaScript values and the strings that the engine reads and writes. The format is JSON, with
+// MongoDB's Extended JSON for the types that JSON lacks.
+import { describe, invalid } from './error.js'
 
-const WHOLE_MAX = BigInt(Number.MAX_SAFE_INTEGER)
+const SAFE_INTEGER_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 
-// The field $class is what remains of a class in a copy, such as structuredClone makes.
+// The field $class identifies the class of a value in a copy without a prototype, such as one made by structuredClone.
 
-/** An ObjectId, as files of MongoDB have them. */
+/** A MongoDB ObjectId. */
 export class ObjectId {
   $class = 'ObjectId'
   constructor (hex) { this.hex = hex }
   toString () { return this.hex }
 }
 
-/** A number with all its decimal digits, such as an amount of money. */
+/** An exact decimal number, such as an amount of money. */
 export class Decimal {
   $class = 'Decimal'
   constructor (text) { this.text = String(text) }
@@ -27,7 +27,7 @@ export class Uuid {
   toString () { return this.text }
 }
 
-/** What a document holds of a photo or another file. */
+/** The reference in a document to a photo or another file. */
 export class Attachment {
   $class = 'Attachment'
   constructor ({ chunk, key, length, type }) {
@@ -40,12 +40,15 @@ export class Attachment {
 
 const CLASSES = { ObjectId, Decimal, Uuid, Attachment }
 
-/** Returns a value, or what it is a copy of. */
+/** Restores the class of a copied value. Returns any other value unchanged. */
 export const original = value => Object.hasOwn(CLASSES, value?.$class ?? '')
   ? Object.assign(Object.create(CLASSES[value.$class].prototype), value)
   : value
 
-/** True of a form, an element, an error and the like: what they hold is not in their fields, so JSON has none of it. */
+/**
+ * Returns true for objects such as forms, DOM elements and errors, whose contents are not in their fields and would be
+ * lost in JSON.
+ */
 function isOpaque (value) {
   const prototype = Object.getPrototypeOf(value)
   if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null) return false
@@ -56,7 +59,7 @@ function isOpaque (value) {
 
 function checkText (key, text) {
   if (text.isWellFormed?.() === false) {
-    throw invalid(`'${key.toWellFormed()}' has half of a character, as when an emoji is cut in two: toWellFormed() mends the text`)
+    throw invalid(`'${key.toWellFormed()}' contains an unpaired surrogate, as when an emoji is cut in two: toWellFormed() repairs the string`)
   }
 }
 
@@ -70,17 +73,17 @@ function base64 (bytes) {
 }
 
 const fromBase64 = text =>
-  Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), letter => letter.charCodeAt(0))
+  Uint8Array.fromBase64?.(text) ?? Uint8Array.from(atob(text), character => character.charCodeAt(0))
 
 function typed (key, given) {
   const value = original(given)
   checkText(key, key)
   if (typeof value === 'string') checkText(key, value)
   if (typeof value === 'bigint') return { $numberLong: String(value) }
-  // JSON would write large ones as whole numbers, of which the engine takes 64 bits.
+  // JSON would write large numbers as integers, and the engine supports only 64-bit integers.
   if (typeof value === 'number' && !(Math.abs(value) < 2 ** 63)) return { $numberDouble: String(value) }
   if (typeof value === 'function' || typeof value === 'symbol' || value instanceof Promise) {
-    throw invalid(`'${key}' is ${shown(value)}, and no value that can be stored`)
+    throw invalid(`'${key}' is ${describe(value)}, which cannot be stored`)
   }
   if (value === null || typeof value !== 'object') return value
   if (value instanceof Date) {
@@ -102,15 +105,15 @@ function typed (key, given) {
   if (value instanceof Set) return [...value]
   if (value instanceof Map) return Object.fromEntries(value)
   if (isOpaque(value)) {
-    const remedy = typeof value.entries === 'function' ? 'Object.fromEntries(it)' : 'what you need of it, such as its value'
-    throw invalid(`${/^\d*$/.test(key) ? 'a value' : `'${key}'`} is ${shown(value)}, whose contents are not in its fields: take ${remedy}`)
+    const remedy = typeof value.entries === 'function' ? 'Object.fromEntries(it)' : 'the part that you need, such as its value'
+    throw invalid(`${/^\d*$/.test(key) ? 'a value' : `'${key}'`} is ${describe(value)}, whose contents are not in its fields: use ${remedy}`)
   }
   return value
 }
 
-/** The text of a value; fields that are undefined are left out. */
+/** Serializes a value. Undefined fields are omitted. */
 export function write (value) {
-  // A date has become a text when the replacer is given it, so it looks at where the value came from.
+  // The replacer receives a date already converted to a string, so it reads the original value from the holder.
   return JSON.stringify(value, function (key, now) {
     const own = typed(key, this[key])
     return own === this[key] ? now : own
@@ -121,8 +124,8 @@ const READERS = {
   $date: value => new Date(value.$numberLong === undefined ? value : Number(value.$numberLong)),
   $bytes: fromBase64,
   $numberLong: value => {
-    const whole = BigInt(value)
-    return whole <= WHOLE_MAX && whole >= -WHOLE_MAX ? Number(whole) : whole
+    const integer = BigInt(value)
+    return integer <= SAFE_INTEGER_MAX && integer >= -SAFE_INTEGER_MAX ? Number(integer) : integer
   },
   $numberDecimal: value => new Decimal(value),
   $numberDouble: Number,
@@ -139,17 +142,17 @@ function revive (key, value) {
   try {
     return READERS[name](value[name])
   } catch {
-    return value // others may write what is none of these types
+    return value // other peers may write objects that are not valid values of these types
   }
 }
 
-/** Texts of JSON, which may contain anything, or numbers. */
-const TEXTS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
+/** Matches JSON strings, which may contain any characters, and numbers. */
+const STRINGS_AND_NUMBERS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g
 
-/** The value of a text. Whole numbers that a number cannot hold become a bigint. */
+/** Parses a value. Integers that a number cannot represent exactly become a bigint. */
 export function read (text) {
   const exact = /\d{16}/.test(text)
-    ? text.replace(TEXTS_AND_NUMBERS, part => /^-?\d{16,}$/.test(part) ? `{"$numberLong":"${part}"}` : part)
+    ? text.replace(STRINGS_AND_NUMBERS, part => /^-?\d{16,}$/.test(part) ? `{"$numberLong":"${part}"}` : part)
     : text
   return exact.includes('"$') ? JSON.parse(exact, revive) : JSON.parse(exact)
 }
@@ -164,14 +167,14 @@ function pathOfUndefined (value, path) {
   }
 }
 
-/** Returns a filter that says what it means: without its undefined fields it would match more. */
+/** Validates a filter. Undefined fields are rejected, because the filter would match more documents without them. */
 export function filterOf (filter) {
   if (filter === null || typeof filter !== 'object' || Array.isArray(filter) || filter instanceof Promise) {
-    throw invalid(`a filter is an object, { _id: 'hedge' } for one document or {} for all; got ${shown(filter)}`)
+    throw invalid(`a filter must be an object, such as { _id: 'hedge' } for one document or {} for all; got ${describe(filter)}`)
   }
   const path = pathOfUndefined(filter, '')
   if (path !== undefined) {
-    throw invalid(`'${path}' is undefined in a filter: leave it out if any value will do; null finds documents without it`)
+    throw invalid(`'${path}' is undefined in a filter: omit the field to match any value, or use null to find documents without it`)
   }
   return filter
 }

@@ -1,13 +1,13 @@
-// WebRTC for the engine. Browsers give its connections to windows alone, and the engine runs in a
-// worker: the window makes them, and both sides pass on in order what happens.
+// Provides WebRTC to the engine. Browsers offer WebRTC connections only in windows, and the engine runs in a worker.
+// The window therefore creates the connections, and both sides forward calls and events in order.
 
 const LABEL = 'pleach'
 const PROTOCOL = 'pleach/1'
 const DRAIN_MILLIS = 10
 
-/** One connection, in the window. */
+/** The window's side of one connection. */
 class Connection {
-  #tell
+  #emit
   #pc
   #channel
   #isOpen = false
@@ -15,34 +15,34 @@ class Connection {
   #sent = 0
   #draining = false
 
-  constructor (tell, { configuration, offers }) {
-    this.#tell = tell
+  constructor (emit, { configuration, offers }) {
+    this.#emit = emit
     this.#pc = new RTCPeerConnection(configuration)
     this.#pc.onicecandidate = ({ candidate }) => {
-      if (candidate?.candidate) tell('candidate', candidate.sdpMid ?? '', candidate.sdpMLineIndex ?? 0, candidate.candidate)
+      if (candidate?.candidate) emit('candidate', candidate.sdpMid ?? '', candidate.sdpMLineIndex ?? 0, candidate.candidate)
     }
     this.#pc.onconnectionstatechange = () => {
       const state = this.#pc.connectionState
-      if (state === 'connected') tell('connected')
-      else if (state === 'disconnected' || state === 'failed') tell('disconnected')
-      else if (state === 'closed') tell('ended', 'the connection has closed')
+      if (state === 'connected') emit('connected')
+      else if (state === 'disconnected' || state === 'failed') emit('disconnected')
+      else if (state === 'closed') emit('ended', 'the connection has closed')
     }
-    if (offers) this.#take(this.#pc.createDataChannel(LABEL, { ordered: true, protocol: PROTOCOL }), true)
-    else this.#pc.ondatachannel = ({ channel }) => this.#take(channel, false)
+    if (offers) this.#adopt(this.#pc.createDataChannel(LABEL, { ordered: true, protocol: PROTOCOL }), true)
+    else this.#pc.ondatachannel = ({ channel }) => this.#adopt(channel, false)
   }
 
-  #take (channel, offers) {
+  #adopt (channel, offers) {
     if (this.#channel || channel.label !== LABEL || channel.protocol !== PROTOCOL) {
-      this.#tell('ended', `a channel '${channel.label}' came that is none of ours`)
+      this.#emit('ended', `received an unexpected channel '${channel.label}'`)
       return
     }
     this.#channel = channel
     channel.binaryType = 'arraybuffer'
     channel.onmessage = ({ data }) => {
       this.#reportOpen()
-      this.#tell('message', data)
+      this.#emit('message', data)
     }
-    channel.onclose = () => this.#tell('ended', 'the channel has closed')
+    channel.onclose = () => this.#emit('ended', 'the channel has closed')
     // Chromium announces the other side's channel as open slightly before the channel can send, and
     // drops messages in between. The answering side therefore waits for the first message, which
     // the offering side sends as soon as its own channel is open.
@@ -52,7 +52,7 @@ class Connection {
   #reportOpen () {
     if (this.#isOpen) return
     this.#isOpen = true
-    this.#tell('open')
+    this.#emit('open')
   }
 
   async offer (restart) {
@@ -69,7 +69,7 @@ class Connection {
   async accept (sdp) { await this.#pc.setRemoteDescription({ type: 'answer', sdp }) }
 
   async candidate (sdpMid, sdpMLineIndex, candidate) {
-    await this.#pc.addIceCandidate({ sdpMid, sdpMLineIndex, candidate }).catch(() => {}) // of a kind that this browser lacks
+    await this.#pc.addIceCandidate({ sdpMid, sdpMLineIndex, candidate }).catch(() => {}) // ignores unsupported kinds
   }
 
   async send (message) {
@@ -79,99 +79,99 @@ class Connection {
     this.#drain()
   }
 
-  /** Says how many bytes have left; a channel does not say so by itself. */
+  /** Polls and reports the number of bytes that have been sent, because a channel does not report it. */
   #drain () {
     if (this.#draining) return
     this.#draining = true
     setTimeout(() => {
       this.#draining = false
       const left = this.#sent - this.#channel.bufferedAmount
-      if (left !== this.#left) this.#tell('left', this.#left = left)
+      if (left !== this.#left) this.#emit('left', this.#left = left)
       if (left < this.#sent && this.#channel.readyState === 'open') this.#drain()
     }, DRAIN_MILLIS)
   }
 
   async close () {
-    this.#tell = () => {}
+    this.#emit = () => {}
     this.#pc.close()
   }
 }
 
-/** Makes the connections that a worker asks for. */
+/** Creates the connections that a worker requests. */
 export function serveConnections (worker) {
   const connections = new Map()
   worker.addEventListener('message', async ({ data }) => {
     if (data.webrtc === undefined) return
     const { webrtc: id, call, args, reply } = data
-    const tell = (...event) => worker.postMessage({ webrtc: id, event }, event.filter(one => one instanceof ArrayBuffer))
+    const emit = (...event) => worker.postMessage({ webrtc: id, event }, event.filter(one => one instanceof ArrayBuffer))
     try {
       if (call === 'connect') {
-        connections.set(id, new Connection(tell, ...args))
+        connections.set(id, new Connection(emit, ...args))
         return
       }
       const result = await connections.get(id)?.[call](...args)
-      if (reply) tell('done', reply, result)
+      if (reply) emit('done', reply, result)
       if (call === 'close') connections.delete(id)
     } catch (e) {
-      tell('ended', e.message)
+      emit('ended', e.message)
     }
   })
 }
 
-/** The same connections as the engine sees them, in the worker. */
+/** Returns the worker's side of the connections, which the engine uses. */
 export function connectionsOf (scope) {
   const connections = new Map()
   let last = 0
   scope.addEventListener('message', ({ data }) => {
-    if (data.webrtc !== undefined) connections.get(data.webrtc)?.heard(...data.event)
+    if (data.webrtc !== undefined) connections.get(data.webrtc)?.dispatch(...data.event)
   })
   return {
-    /** The browser would take many seconds to find that they are dead. */
+    /** Ends all connections. The browser would take many seconds to detect that they are dead. */
     endAll () {
-      for (const connection of connections.values()) connection.heard('ended', 'this device has left the network')
+      for (const connection of connections.values()) connection.dispatch('ended', 'this device has left the network')
     },
-    connect (configuration, offers, told) {
+    connect (configuration, offers, onEvent) {
       const id = ++last
       const waiting = new Map()
       let sent = 0
       let left = 0
       let isOpen = false
-      const ask = (call, ...args) => scope.postMessage({ webrtc: id, call, args })
-      const askBack = (done, call, ...args) => {
+      const request = (call, ...args) => scope.postMessage({ webrtc: id, call, args })
+      const requestWithReply = (done, call, ...args) => {
         waiting.set(++last, done)
         scope.postMessage({ webrtc: id, call, args, reply: last })
       }
       connections.set(id, {
-        heard (event, first, second, third) {
+        dispatch (event, first, second, third) {
           if (event === 'done') {
             waiting.get(first)(second ?? '')
             waiting.delete(first)
           } else if (event === 'left') {
             left = first
           } else if (event === 'message') {
-            told(event, '', 0, '', first)
+            onEvent(event, '', 0, '', first)
           } else {
             isOpen = event === 'open' || (isOpen && event !== 'ended')
-            told(event, first ?? '', second ?? 0, third ?? '', null)
+            onEvent(event, first ?? '', second ?? 0, third ?? '', null)
           }
         }
       })
-      ask('connect', { configuration: JSON.parse(configuration), offers })
+      request('connect', { configuration: JSON.parse(configuration), offers })
       return {
-        offer: (restart, done) => askBack(done, 'offer', restart),
-        answer: (sdp, done) => askBack(done, 'answer', sdp),
-        accept: (sdp, done) => askBack(done, 'accept', sdp),
-        candidate: (mid, line, text) => ask('candidate', mid, line, text),
+        offer: (restart, done) => requestWithReply(done, 'offer', restart),
+        answer: (sdp, done) => requestWithReply(done, 'answer', sdp),
+        accept: (sdp, done) => requestWithReply(done, 'accept', sdp),
+        candidate: (mid, line, text) => request('candidate', mid, line, text),
         send (message) {
           if (!isOpen) return false
           sent += message.byteLength
-          ask('send', message)
+          request('send', message)
           return true
         },
         buffered: () => sent - left,
         close () {
           connections.delete(id)
-          ask('close')
+          request('close')
         }
       }
     }

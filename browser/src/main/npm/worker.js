@@ -1,5 +1,5 @@
-// The worker behind every tab of a site. Files of the site can be open in one worker alone, so the
-// first one runs the engine for all tabs, and when its tab closes the next one goes on.
+// The worker that each tab of a site starts. Only one worker can open the site's files, so the first worker runs the
+// engine for all tabs. When its tab is closed, the next worker takes over.
 import { FILES, serve } from './serve.js'
 import { connectionsOf } from './webrtc.js'
 
@@ -8,7 +8,7 @@ const ASLEEP_MILLIS = 5000
 const RETRY_MILLIS = 50
 const TRIES_MAX = 200
 
-/** A worker that has ended may lose its lock a moment before its files. */
+/** Opens a file, with retries. A terminated worker may release its lock slightly before it releases its files. */
 async function access (file) {
   for (let tries = 1; ; tries++) {
     try {
@@ -28,8 +28,11 @@ async function openFiles (name) {
   return { keys: await open('keys'), data: await Promise.all(FILES.map(open)) }
 }
 
-/** Tells the engine when the device is back: connections of before may be dead, and nobody says so. */
-function tellOfNetworks (online) {
+/**
+ * Notifies the engine when the device is online again or wakes up. Existing connections may then be dead without any
+ * event.
+ */
+function watchNetwork (online) {
   let last = Date.now()
   setInterval(() => {
     if (Date.now() - last > ASLEEP_MILLIS) online()
@@ -42,11 +45,11 @@ const connections = connectionsOf(self)
 
 self.addEventListener('message', ({ data }) => {
   const { name, signals } = data.open
-  const line = new BroadcastChannel(`pleach:${name}`)
-  // Never given back: the browser takes it when the tab has gone.
+  const channel = new BroadcastChannel(`pleach:${name}`)
+  // The lock is never released explicitly. The browser releases it when the tab is closed.
   navigator.locks.request(`pleach:engine:${name}`, async () => {
     const engine = await serve({
-      line,
+      channel,
       name,
       code: new URL('./pleach.wasm', import.meta.url).href,
       openFiles: () => openFiles(name),
@@ -54,10 +57,10 @@ self.addEventListener('message', ({ data }) => {
       connections,
       awaitEnd: (client, ended) => navigator.locks.request(`pleach:tab:${client}`, ended)
     }).catch(e => {
-      self.close() // gives the files back, for the next one that tries
+      self.close() // releases the files for the next worker
       throw e
     })
-    tellOfNetworks(() => {
+    watchNetwork(() => {
       connections.endAll()
       engine.online()
     })
