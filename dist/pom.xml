@@ -12,24 +12,24 @@
 
   <artifactId>pleach-dist</artifactId>
   <name>Pleach to install</name>
-  <description>Packs the node with a Java runtime: archives, a container image and a Debian package.</description>
+  <description>Packages the node with a Java runtime: archives, a container image and a Debian package.</description>
 
   <properties>
-    <!-- for this repository alone -->
+    <!-- This module is not published. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- also beside a profile that chooses other tests -->
+    <!-- Runs these tests even if a profile selects other tests. -->
     <pleach.test.groups>dist</pleach.test.groups>
-    <!-- Folders of JDKs for other systems, with commas between them. -->
+    <!-- A comma-separated list of the folders of JDKs for other platforms. -->
     <pleach.jdks/>
     <!-- The contact in the Debian package. The default is a placeholder; set a real one for a release. -->
     <pleach.maintainer>Pleach maintainers &lt;maintainers@example.org&gt;</pleach.maintainer>
   </properties>
 
   <dependencies>
-    <!-- is built before; its jars are read as files -->
+    <!-- The node must be built first. Its jars are read as files. -->
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-node</artifactId>
@@ -47,7 +47,7 @@
       <artifactId>commons-compress</artifactId>
       <version>${commons-compress.version}</version>
     </dependency>
-    <!-- without most of what talks to registries -->
+    <!-- Excludes most of the dependencies for registry access. -->
     <dependency>
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-core</artifactId>
@@ -87,14 +87,14 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- one version, where Jib's libraries name two -->
+    <!-- Pins one version, because Jib's libraries require two different ones. -->
     <dependency>
       <groupId>org.apache.httpcomponents</groupId>
       <artifactId>httpcore</artifactId>
       <version>${httpcore.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- without what it needs as a plugin of Maven -->
+    <!-- Excludes the dependencies that jdeb needs only as a Maven plugin. -->
     <dependency>
       <groupId>org.vafer</groupId>
       <artifactId>jdeb</artifactId>
@@ -135,14 +135,14 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Before the tests, which start what it makes. -->
+            <!-- Runs before the tests, which start the packaged node. -->
             <id>pack</id>
             <phase>process-classes</phase>
             <goals>
               <goal>exec</goal>
             </goals>
             <configuration>
-              <!-- -Dexec.skip is for the engine of web pages -->
+              <!-- -Dexec.skip applies only to the WebAssembly build. -->
               <skip>false</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>

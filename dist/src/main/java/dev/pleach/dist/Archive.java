@@ -12,7 +12,10 @@ import java.util.zip.ZipOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/** An installation as one file that its system unpacks without further tools. */
+/**
+ * Writes an installation as a ZIP or tar archive, which the target system can unpack without
+ * additional tools.
+ */
 final class Archive {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -43,7 +46,10 @@ final class Archive {
     }
   }
 
-  /** Files have the time of the build, by which the JVM knows that kept classes are of another. */
+  /**
+   * Writes a tar archive. The files get the build time, so that the JVM can detect a class data
+   * archive from another build.
+   */
   private static void tar(Installation installation, String top, OutputStream out)
       throws IOException {
     try (TarArchiveOutputStream tar =

@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The classes that a node loads when it starts, for {@code pleach --keep-classes}. Only the list is
- * packed: what the JVM makes of it is large, and holds only for the folder in which it was made.
+ * Records the classes that a node loads at startup, for {@code pleach --keep-classes}. Only this
+ * list is packaged. The class data archive that the JVM creates from the list is large, and is
+ * valid only in the folder in which it was created.
  */
 final class ClassList {
   private ClassList() {}
 
-  /** Returns its file; the first call runs a node for a moment. */
+  /** Returns the file with the list. The first call briefly runs a node. */
   static Path of(Sources sources) throws IOException {
     Path list = sources.work().resolve("classes.txt");
     if (Files.exists(list)) {
@@ -22,7 +23,7 @@ final class ClassList {
     }
     List<String> command = new ArrayList<>();
     command.add(Jdk.OWN.resolve("bin/java").toString());
-    // As jvm.sh has it: the list names no class of a signed jar otherwise.
+    // The same option as in jvm.sh. Without it, the list would contain no class of a signed jar.
     try (DirectoryStream<Path> signed =
         Files.newDirectoryStream(sources.nodeTarget().resolve("lib"), "bcprov-*.jar")) {
       signed.forEach(jar -> command.add("-Xbootclasspath/a:" + jar));

@@ -30,7 +30,9 @@ import org.vafer.jdeb.shaded.commons.compress.archivers.tar.TarArchiveEntry;
 import org.vafer.jdeb.shaded.commons.compress.archivers.tar.TarConstants;
 import org.vafer.jdeb.utils.MapVariableResolver;
 
-/** An installation for Linux as a package for Debian and Ubuntu, with the scripts in src/debian. */
+/**
+ * Writes a Linux installation as a package for Debian and Ubuntu, with the scripts in src/debian.
+ */
 final class DebianPackage {
   private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d+)");
   private static final String DOCUMENTS = "usr/share/doc/pleach/";
@@ -54,7 +56,7 @@ final class DebianPackage {
    */
   static Path write(Sources sources, Installation installation, String maintainer)
       throws IOException, PackagingException {
-    // So a snapshot is older than its release.
+    // The tilde makes a snapshot sort before its release.
     String version = sources.version().replace('-', '~');
     String architecture = installation.platform().architecture();
     Path deb = sources.target().resolve("pleach_" + version + "_" + architecture + ".deb");
@@ -80,7 +82,7 @@ final class DebianPackage {
     return deb;
   }
 
-  /** The newest version of glibc whose symbols a library of the runtime asks for. */
+  /** Returns the newest glibc version whose symbols a library of the runtime requires. */
   static String glibc(Installation installation) throws IOException {
     int minor = 0;
     for (Map.Entry<String, Path> file : installation.files().entrySet()) {

@@ -21,7 +21,7 @@ final class Dpkg {
   /** Returns the installed packages that contain any of the files. */
   static Set<String> packagesOf(Collection<Path> files) throws IOException {
     List<String> command = new ArrayList<>(List.of("dpkg-query", "-S"));
-    // The package may know a file below /lib that is below /usr/lib.
+    // A package may list a file under /lib that is actually under /usr/lib.
     files.forEach(file -> command.add("*" + file.toString().replaceFirst("^/usr", "")));
     return Programs.output(command)
         .lines()

@@ -19,14 +19,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
-/** An installation for this machine's Linux as a file for {@code docker load} and Podman. */
+/**
+ * Writes a Linux installation as a container image file for {@code docker load} and Podman. The
+ * image uses the system libraries of the build machine.
+ */
 final class Image {
   private static final String USER = "10001:10001";
   private static final String ROOT = "0:0";
   private static final String DATA = "/var/lib/pleach";
   private static final String SETTINGS = "/etc/pleach/pleach.properties";
 
-  /** The default data directory is the volume, whichever command is run. */
+  /** The environment, which makes the volume the default data directory of every command. */
   private static final Map<String, String> ENVIRONMENT =
       Map.of("PATH", "/opt/pleach/bin:/bin", "LANG", "C.UTF-8", "XDG_DATA_HOME", "/var/lib");
 
@@ -86,7 +89,7 @@ final class Image {
       Path file = Files.writeString(made.resolve(text.getKey()), text.getValue());
       add(layer, file, "/etc/" + text.getKey(), 0644);
     }
-    // SQLite and WebRTC unpack their libraries there.
+    // SQLite and WebRTC unpack their native libraries into /tmp.
     add(layer, made, "/tmp", 0777);
     add(layer, made, DATA, 0700, USER);
     return layer.build();

@@ -14,15 +14,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What the image needs below the node, taken from the Debian or Ubuntu that builds it and so from
- * no registry: a shell for the launcher, the libraries that it and the runtime link to, a locale.
+ * Collects the base files of the container image: a shell for the launcher, the libraries that the
+ * shell and the runtime link to, and a locale. The files come from the Debian or Ubuntu build
+ * machine, so no registry is needed.
  */
 final class ImageBase {
   private static final Pattern LINKED = Pattern.compile("(?m)^\\s*(?:\\S+ => )?(/\\S+) \\(0x");
   private static final Path SHELL = Path.of("/bin/sh");
   private static final Path LOCALES = Path.of("/usr/lib/locale");
 
-  /** Before 2.34 glibc loads these itself, to look up names. */
+  /** The libraries that glibc before 2.34 loads at run time to resolve names. */
   private static final List<String> RESOLVERS =
       List.of("libnss_files.so.2", "libnss_dns.so.2", "libresolv.so.2");
 
@@ -111,8 +112,8 @@ final class ImageBase {
     Jars.extract(Jars.nativeWebRtc(sources), entry, webRtc);
     if (Programs.output(List.of("ldd", webRtc.toString())).contains("not found")) {
       System.out.println(
-          "WebRTC cannot be added to the image: this machine lacks the system libraries that"
-              + " docs/WEBRTC.md names");
+          "WebRTC cannot be added to the image: this machine lacks the system libraries"
+              + " listed in docs/WEBRTC.md");
     } else {
       programs.add(webRtc);
     }

@@ -7,7 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A folder with all that runs on one system: archive, image and package each hold it. */
+/**
+ * A folder with all files that run on one platform. The archive, the image and the package each
+ * contain this folder.
+ */
 record Installation(Platform platform, Path folder) {
   static Installation make(Sources sources, Jdk jdk) throws IOException {
     Platform platform = jdk.platform();
@@ -30,7 +33,7 @@ record Installation(Platform platform, Path folder) {
     copy(sources.root().resolve("LICENSE"), folder);
     Licenses.collect(sources, folder);
     RuntimeSource.write(jdk, folder.resolve(Licenses.FOLDER).resolve("runtime"));
-    // All pages, since those for operators link to the others.
+    // Copies all pages, because the pages for operators link to the other pages.
     try (Stream<Path> files = Files.walk(sources.root().resolve("docs"))) {
       for (Path page : files.filter(Files::isRegularFile).toList()) {
         copy(page, folder.resolve(sources.root().relativize(page).getParent()));
@@ -39,7 +42,7 @@ record Installation(Platform platform, Path folder) {
     return new Installation(platform, folder);
   }
 
-  /** Its files, by their names below the folder. */
+  /** Returns the files, by their paths relative to the folder. */
   SortedMap<String, Path> files() throws IOException {
     SortedMap<String, Path> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(folder)) {
@@ -49,7 +52,10 @@ record Installation(Platform platform, Path folder) {
     return files;
   }
 
-  /** The permissions of a file, by its name: the system that builds may have none. */
+  /**
+   * Returns the permissions of a file. They are derived from its name, because the build system may
+   * not support permissions.
+   */
   static int mode(String name) {
     return name.matches("(runtime/)?bin/.*|runtime/lib/(jspawnhelper|jexec)") ? 0755 : 0644;
   }

@@ -21,12 +21,13 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The node's jars for one system: without the native libraries of the others, and not compressed,
- * since an archive packs a whole jar much better than a jar packs each class.
+ * Repackages the node's jars for one platform. The jars omit the native libraries of other
+ * platforms. They are not compressed, because an archive compresses a complete jar much better than
+ * a jar compresses each class.
  *
  * <p>The native WebRTC jar is left out, because it contains FFmpeg and OpenH264, whose licence and
- * patent terms the distributions cannot meet. The class path names the places where an operator can
- * add that jar.
+ * patent terms the distributions cannot meet. The class path lists the locations where an operator
+ * can add that jar.
  */
 final class Jars {
   private static final String NODE = "pleach-node.jar";
@@ -38,7 +39,7 @@ final class Jars {
 
   private Jars() {}
 
-  /** Writes them into {@code lib} of the folder, and RocksDB's library into its runtime. */
+  /** Writes the jars into {@code lib} of the folder, and RocksDB's library into {@code runtime}. */
   static void copy(Sources sources, Platform platform, Path folder) throws IOException {
     Path node = sources.nodeTarget().resolve(NODE);
     List<String> names = new ArrayList<>();
@@ -85,7 +86,10 @@ final class Jars {
     return platform.isWindows() ? List.of(name) : List.of(name, OPERATOR_FOLDER + "/" + name);
   }
 
-  /** Reads the manifest, because the folder may still have the jars of earlier builds. */
+  /**
+   * Returns the node's jars. Reads the manifest, because the folder may still contain the jars of
+   * earlier builds.
+   */
   private static List<Path> classPath(Sources sources) throws IOException {
     String entries = manifest(sources).getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
     return Stream.of(entries.split(" ", -1)).map(sources.nodeTarget()::resolve).toList();

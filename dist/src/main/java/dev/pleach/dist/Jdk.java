@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Properties;
 import java.util.spi.ToolProvider;
 
-/** A JDK of any system, from whose modules this JDK's {@code jlink} makes a runtime. */
+/** A JDK for any platform, from whose modules the running JDK's {@code jlink} creates a runtime. */
 record Jdk(Path home, Platform platform) {
   /**
-   * What the node's classes name, and what is only looked up: elliptic curves for TLS, encodings of
-   * files, the order of letters by language, Kerberos and names in certificates for PostgreSQL.
+   * The modules that the node's classes refer to, and the modules that are only looked up at run
+   * time: elliptic curves for TLS, file encodings, collation rules, and Kerberos and certificate
+   * names for PostgreSQL.
    */
   static final List<String> MODULES =
       List.of(
@@ -33,40 +34,51 @@ record Jdk(Path home, Platform platform) {
           "jdk.net",
           "jdk.unsupported");
 
-  /** Names of months, currencies and zones in other languages than the English of a node. */
+  /**
+   * The resources with the names of months, currencies and time zones in languages other than
+   * English, which a node does not use.
+   */
   private static final String NAMES_BY_LANGUAGE =
       "regex:/jdk.localedata/sun/(text|util)/resources/cldr/ext/[A-Za-z]+_(?!en[_.]).*";
 
   static final Path OWN = Path.of(System.getProperty("java.home"));
 
   /**
-   * Reads what kind of JDK this folder is.
+   * Reads the version and the platform of the JDK in a folder.
    *
-   * @throws IllegalArgumentException with the reason, if no runtime can be made of it here
+   * @throws IllegalArgumentException with the reason, if the running JDK cannot create a runtime
+   *     from that JDK
    */
   static Jdk at(Path folder) throws IOException {
     Path bundled = folder.resolve("Contents/Home");
     Path home = Files.isDirectory(bundled) ? bundled : folder;
     if (!Files.isRegularFile(home.resolve("release"))) {
-      throw new IllegalArgumentException(folder + " is no JDK: it has no file 'release'");
+      throw new IllegalArgumentException(folder + " is not a JDK: it has no file 'release'");
     }
     Properties release = release(home);
     String version = release.getProperty("JAVA_VERSION", "").replaceFirst("\\D.*", "");
     int needed = Runtime.version().feature();
     if (!version.equals(String.valueOf(needed))) {
       throw new IllegalArgumentException(
-          folder + " is Java " + version + "; take Java " + needed + ", like the JDK that builds");
+          folder
+              + " is Java "
+              + version
+              + "; use Java "
+              + needed
+              + ", like the JDK that runs the build");
     }
-    // From Java 24 on, a JDK may come without them, and then links only its own runtime.
+    // Since Java 24, a JDK may have no jmods folder. Such a JDK can link only its own runtime.
     if (!Files.isDirectory(home.resolve("jmods")) && !(home.equals(OWN) && needed >= 24)) {
-      throw new IllegalArgumentException(folder + " has no folder 'jmods'; take a JDK with one");
+      throw new IllegalArgumentException(
+          folder + " has no folder 'jmods'; use a JDK that has this folder");
     }
     String system = release.getProperty("OS_NAME", "");
     if (release.getProperty("LIBC", "").equals("musl")) {
       system += " with musl";
     }
     String processor = release.getProperty("OS_ARCH", "");
-    String refusal = folder + " is for " + system + " on " + processor + ", which has no archive";
+    String refusal =
+        folder + " is for " + system + " on " + processor + ", which is not a supported platform";
     return new Jdk(
         home,
         Platform.of(system, processor).orElseThrow(() -> new IllegalArgumentException(refusal)));
@@ -79,7 +91,10 @@ record Jdk(Path home, Platform platform) {
     return release;
   }
 
-  /** Makes the runtime; it is not compressed, so that it starts faster and packs better. */
+  /**
+   * Creates the runtime. The runtime is not compressed, so that it starts faster and compresses
+   * better in an archive.
+   */
   void link(Path runtime) {
     List<String> arguments = new ArrayList<>();
     if (!home.equals(OWN)) {
@@ -92,7 +107,8 @@ record Jdk(Path home, Platform platform) {
     arguments.addAll(List.of("--output", runtime.toString()));
     ToolProvider jlink = ToolProvider.findFirst("jlink").orElseThrow();
     if (jlink.run(System.out, System.err, arguments.toArray(String[]::new)) != 0) {
-      throw new IllegalStateException("jlink made no runtime of " + home + ", see above");
+      throw new IllegalStateException(
+          "jlink failed to create a runtime from " + home + ", see above");
     }
   }
 }

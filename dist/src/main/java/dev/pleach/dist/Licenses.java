@@ -85,7 +85,10 @@ final class Licenses {
     }
   }
 
-  /** Pleach's own jars are searched too, because they can embed third-party code. */
+  /**
+   * Extracts the licence texts of a jar. Pleach's own jars are searched too, because they can embed
+   * third-party code.
+   */
   private static void extractTexts(Path jar, Path folder) throws IOException {
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       for (ZipEntry entry : Collections.list(zip.entries())) {
@@ -102,7 +105,7 @@ final class Licenses {
     }
   }
 
-  /** A notice alone is not a licence text. */
+  /** Returns true if a folder contains a licence text. A notice alone is not a licence text. */
   private static boolean hasLicense(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return false;

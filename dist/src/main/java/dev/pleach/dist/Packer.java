@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes the files to install in {@code dist/target}, and says in a line each what it left out. */
+/**
+ * Builds the distribution files in {@code dist/target}, and prints one line for each kind of file
+ * that it skipped.
+ */
 public final class Packer {
   private final Sources sources;
   private final String maintainer;
@@ -30,8 +33,9 @@ public final class Packer {
   }
 
   /**
-   * Takes the root of the source tree, the version and the maintainer of the Debian package. The
-   * system property {@code pleach.jdks} names JDKs of other systems, with commas between them.
+   * Runs the packer. The arguments are the root of the source tree, the version, and the maintainer
+   * of the Debian package. The system property {@code pleach.jdks} is a comma-separated list of
+   * JDKs for other platforms.
    */
   public static void main(String[] arguments) throws Exception {
     Sources sources = new Sources(Path.of(arguments[0]).toRealPath(), arguments[1]);
@@ -40,7 +44,8 @@ public final class Packer {
       Jdk own = Jdk.at(Jdk.OWN);
       jdks.put(own.platform(), own);
     } catch (IllegalArgumentException e) {
-      System.out.println("nothing is made of the JDK that builds: " + e.getMessage());
+      System.out.println(
+          "no distribution is built from the JDK that runs the build: " + e.getMessage());
     }
     for (String folder : System.getProperty("pleach.jdks", "").split(",", -1)) {
       if (!folder.isBlank()) {
@@ -83,7 +88,8 @@ public final class Packer {
           String.join(", ", missing), Runtime.version().feature());
     }
     if (!hasImage) {
-      System.out.println("no container image: build on Debian or Ubuntu, whose libraries it takes");
+      System.out.println(
+          "no container image: build on Debian or Ubuntu, whose libraries the image uses");
     }
   }
 
@@ -98,7 +104,8 @@ public final class Packer {
   }
 
   /**
-   * An archive of an earlier build, for a system that is left out now, would pass for a new one.
+   * Deletes the output of earlier builds. An old archive for a platform that is now skipped would
+   * be mistaken for a new one.
    */
   private void deleteEarlier() throws IOException {
     try (DirectoryStream<Path> earlier =

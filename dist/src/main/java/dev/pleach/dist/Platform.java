@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A system for which RocksDB, SQLite and WebRTC all have a native library. */
+/**
+ * An operating system and processor for which RocksDB, SQLite and WebRTC all have a native library.
+ */
 enum Platform {
   LINUX_X86_64("librocksdbjni-linux64.so", "Linux/x86_64"),
   LINUX_AARCH64("librocksdbjni-linux-aarch64.so", "Linux/aarch64"),
@@ -20,7 +22,10 @@ enum Platform {
     this.sqliteFolder = sqliteFolder;
   }
 
-  /** Takes the names of Java's system properties, and those of a JDK's file {@code release}. */
+  /**
+   * Returns the platform for an operating system and a processor. Accepts the names from Java's
+   * system properties, and those from a JDK's {@code release} file.
+   */
   static Optional<Platform> of(String system, String processor) {
     String name =
         system.replaceFirst("^(Darwin|Mac.*)$", "macos").replaceFirst("^Windows.*", "windows")
@@ -29,12 +34,15 @@ enum Platform {
     return Arrays.stream(values()).filter(each -> each.label().equalsIgnoreCase(name)).findFirst();
   }
 
-  /** That of this machine. */
+  /** Returns the platform of this machine. */
   static Optional<Platform> here() {
     return of(System.getProperty("os.name"), System.getProperty("os.arch"));
   }
 
-  /** Such as {@code linux-x86_64}: in the names of archives, and of WebRTC's jars. */
+  /**
+   * Returns the label that the names of archives and of WebRTC's jars use, such as {@code
+   * linux-x86_64}.
+   */
   String label() {
     return name().toLowerCase(Locale.ROOT).replaceFirst("_", "-");
   }
@@ -47,7 +55,7 @@ enum Platform {
     return this == WINDOWS_X86_64;
   }
 
-  /** The processor, as Debian and container images name it. */
+  /** Returns the processor name that Debian and container images use. */
   String architecture() {
     return label().endsWith("aarch64") ? "arm64" : "amd64";
   }
@@ -56,7 +64,7 @@ enum Platform {
     return rocksDbInJar;
   }
 
-  /** The place in a runtime where RocksDB finds its library without unpacking it. */
+  /** Returns the path in a runtime at which RocksDB finds its library without unpacking it. */
   String rocksDbInRuntime() {
     if (isWindows()) {
       return "bin/rocksdbjni.dll";
@@ -64,7 +72,7 @@ enum Platform {
     return isLinux() ? "lib/librocksdbjni.so" : "lib/librocksdbjni.dylib";
   }
 
-  /** Whether this system does without that entry of a jar. */
+  /** Returns true if this platform does not need the given jar entry. */
   boolean leavesOut(String entry) {
     String sqlite = "org/sqlite/native/";
     return entry.startsWith("librocksdbjni")

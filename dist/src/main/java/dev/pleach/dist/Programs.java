@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Runs programs of the machine that builds. */
+/** Runs programs on the build machine. */
 final class Programs {
   private Programs() {}
 

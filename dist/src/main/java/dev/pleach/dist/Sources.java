@@ -2,9 +2,9 @@ package dev.pleach.dist;
 
 import java.nio.file.Path;
 
-/** The source tree after the node was built, and the version that it is. */
+/** The source tree after the node was built, and its version. */
 record Sources(Path root, String version) {
-  /** A file below this module's {@code src}. */
+  /** Returns a file below this module's {@code src}. */
   Path file(String name) {
     return root.resolve("dist/src").resolve(name);
   }
@@ -13,12 +13,12 @@ record Sources(Path root, String version) {
     return root.resolve("node/target");
   }
 
-  /** Where the files to install go. */
+  /** Returns the output folder for the distribution files. */
   Path target() {
     return root.resolve("dist/target");
   }
 
-  /** Where they are put together. */
+  /** Returns the folder in which the distribution files are assembled. */
   Path work() {
     return target().resolve("work");
   }

@@ -1,4 +1,4 @@
-/** Packs the node for operators. {@link dev.pleach.dist.Packer} is what the build runs. */
+/** Packages the node for operators. The build runs {@link dev.pleach.dist.Packer}. */
 @NullMarked
 package dev.pleach.dist;
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of this system, in a folder with a space, called through a link, without Java. */
+/**
+ * Tests the archive for this platform. The archive is unpacked into a folder with a space in its
+ * name, and is run through a symbolic link without an installed Java.
+ */
 @Tag("dist")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ArchiveTest {
@@ -27,7 +30,7 @@ class ArchiveTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    Built.skipUnless(!Built.here().isWindows(), "the tests know only the launcher for sh");
+    Built.skipUnless(!Built.here().isWindows(), "the tests support only the launcher for sh");
     Built.skipUnlessPackedHere();
     Path archive = Built.one("pleach-*-" + Built.here().label() + ".tar.gz");
     home = Files.createDirectory(folder.resolve("my programs"));
@@ -54,7 +57,8 @@ class ArchiveTest {
     try (Node node = start(telling)) {
       node.hasWhatWasWritten();
     }
-    // Java 17 keeps only those of the boot class path if the folder has a space in its name.
+    // If the folder's name contains a space, Java 17 archives only the classes on the boot class
+    // path.
     assertThat(Files.readAllLines(loaded))
         .filteredOn(line -> line.contains(" java.lang.Object "))
         .singleElement(STRING)

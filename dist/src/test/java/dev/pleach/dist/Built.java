@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/** What the packer has made, and the programs of this machine that tests unpack it with. */
+/**
+ * Finds the files that the packer has built, and runs the programs that tests need to unpack them.
+ */
 final class Built {
   static final Path TARGET = Path.of(System.getProperty("pleach.root"), "dist/target");
   static final Sources SOURCES = new Sources(Path.of(System.getProperty("pleach.root")), "");
@@ -46,7 +48,7 @@ final class Built {
   }
 
   static Platform here() {
-    skipUnless(Platform.here().isPresent(), "nothing is packed for this system");
+    skipUnless(Platform.here().isPresent(), "no distribution is built for this platform");
     return Platform.here().orElseThrow();
   }
 
@@ -74,15 +76,15 @@ final class Built {
         .findFirst();
   }
 
-  /** Skips the test otherwise, with one line that says why. */
+  /** Skips the test unless the condition is true, and prints one line with the reason. */
   static void skipUnless(boolean isPossible, String why) {
     if (!isPossible) {
-      System.out.println("not started: " + why);
+      System.out.println("skipped: " + why);
       throw new TestAbortedException(why);
     }
   }
 
-  /** Runs a program that must succeed, and returns all that it printed. */
+  /** Runs a program that must succeed, and returns its output. */
   static String run(Object... command) throws IOException {
     return run(new ProcessBuilder(Stream.of(command).map(String::valueOf).toList()));
   }

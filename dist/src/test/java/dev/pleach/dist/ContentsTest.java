@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What can be known of the archives without starting them, also of those for other systems. */
+/**
+ * Tests the contents of the archives without running them, including the archives for other
+ * platforms.
+ */
 @Tag("dist")
 class ContentsTest {
   private static final long ARCHIVE_BYTES_MAX = 60_000_000;
@@ -92,7 +95,7 @@ class ContentsTest {
     try (DirectoryStream<Path> jars =
         Files.newDirectoryStream(SOURCES.nodeTarget().resolve("lib"), "pleach-*.jar")) {
       for (Path jar : jars) {
-        // With its descriptor jdeps would ask for all that the module requires.
+        // With the module descriptor, jdeps would need all modules that the module requires.
         Path plain = Files.copy(jar, folder.resolve(jar.getFileName()));
         try (FileSystem zip = FileSystems.newFileSystem(plain)) {
           Files.deleteIfExists(zip.getPath("module-info.class"));
@@ -113,11 +116,11 @@ class ContentsTest {
 
   @Test
   void aJdk_isKnownByItsFileRelease_orRefusedWithTheRemedy() throws IOException {
-    assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("no JDK");
+    assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("not a JDK");
     Path home = Files.createDirectories(folder.resolve("Contents/Home"));
     String release = "JAVA_VERSION=\"%s.0.1\"\nOS_NAME=\"Darwin\"\nOS_ARCH=\"aarch64\"\n";
     Files.writeString(home.resolve("release"), release.formatted(11));
-    assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("is Java 11; take Java");
+    assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("is Java 11; use Java");
     Files.writeString(home.resolve("release"), release.formatted(Runtime.version().feature()));
     assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("'jmods'");
     Files.createDirectory(home.resolve("jmods"));

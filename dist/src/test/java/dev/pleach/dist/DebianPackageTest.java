@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The package of this system, unpacked into a folder that stands for the root. */
+/**
+ * Tests the Debian package for this platform, unpacked into a folder that acts as the root
+ * directory.
+ */
 @Tag("dist")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DebianPackageTest {
@@ -66,7 +69,7 @@ class DebianPackageTest {
             .group(1);
     Files.writeString(
         Files.createDirectory(scratch.resolve("pleach.service.d")).resolve("via.conf"), dropIn);
-    // It reads the other units of this machine too.
+    // systemd-analyze also reads the other units of this machine.
     assertThat(Built.run("systemd-analyze", "verify", "--man=no", file)).doesNotContain("pleach");
   }
 

@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image, run as a container engine does: its files alone, its user, as process 1. */
+/**
+ * Tests the container image by running it like a container engine: with only its own files, as its
+ * user, and as process 1.
+ */
 @Tag("dist")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ImageTest {
-  /** Mounts end with the namespace that they are made in. */
+  /** The script that enters the image. Its mounts disappear together with their namespace. */
   private static final String ENTER =
       """
       root=$1 user=$2 chroot=$3 mount=$4

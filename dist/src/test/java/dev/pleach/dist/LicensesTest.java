@@ -17,9 +17,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests that a distribution contains the licence texts of its libraries and the source reference of
+ * its runtime.
+ */
 @Tag("dist")
 class LicensesTest {
-  /** The text that each component of RocksDB's library needs, by a part of its symbol names. */
+  /**
+   * The licence file that each component of RocksDB's library needs, keyed by a part of the
+   * component's symbol names.
+   */
   private static final Map<String, String> ROCKSDB_COMPONENTS =
       Map.of(
           "snappy", "LICENSE.snappy",

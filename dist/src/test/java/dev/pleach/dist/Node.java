@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A running node of something that was packed. */
+/** Runs a node from a built distribution, for tests. */
 final class Node implements AutoCloseable {
-  /** How the pleach command is run there. */
+  /** Creates the process for the {@code pleach} command of a distribution. */
   interface Launcher {
     ProcessBuilder with(List<String> arguments) throws IOException;
   }
@@ -25,7 +25,7 @@ final class Node implements AutoCloseable {
   private final Process process;
   private final String http;
 
-  /** Starts it on loopback, whatever its settings say. */
+  /** Starts the node on the loopback interface, regardless of its settings. */
   Node(Launcher launcher, List<String> start, Path log) throws IOException {
     this.launcher = launcher;
     List<String> arguments = new ArrayList<>(start);
@@ -34,12 +34,12 @@ final class Node implements AutoCloseable {
     String greeting = process.inputReader(UTF_8).readLine();
     if (greeting == null || !greeting.startsWith("{")) {
       close();
-      throw new AssertionError("the node said " + greeting + " and " + Files.readString(log));
+      throw new AssertionError("the node printed " + greeting + " and " + Files.readString(log));
     }
     http = new ObjectMapper().readTree(greeting).required("http").asText();
   }
 
-  /** A launcher in a folder, on a machine without Java and without a locale. */
+  /** Returns a launcher whose environment has neither Java nor a locale. */
   static Launcher withoutJava(Path launcher, Path scratch) throws IOException {
     Path tools = Files.createDirectories(scratch.resolve("tools"));
     for (String name : List.of("readlink", "locale", "find", "rm", "mv", "sync")) {
@@ -76,7 +76,7 @@ final class Node implements AutoCloseable {
     assertThat(client("doc", "find", "todos")).contains("water the hedge");
   }
 
-  /** The process that the launcher began as. */
+  /** Returns the process that the launcher was started as. */
   ProcessHandle handle() {
     return process.toHandle();
   }
