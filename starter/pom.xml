@@ -12,7 +12,7 @@
 
   <artifactId>pleach</artifactId>
   <name>Pleach</name>
-  <description>All that Pleach.open(folder) needs: documents in SQLite, keys in files, peers over libp2p.</description>
+  <description>The default adapters for Pleach.open(folder): SQLite for documents, files for keys, and libp2p for networking.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

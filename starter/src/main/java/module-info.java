@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** All that {@code Pleach.open(folder)} needs: SQLite, keys in files, libp2p. */
+/** Provides all adapters that {@code Pleach.open(folder)} needs: SQLite, key files and libp2p. */
 @NullMarked
 module dev.pleach {
   requires static transitive org.jspecify;

@@ -24,26 +24,35 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Documents in SQLite, keys in files, peers over libp2p. Found by {@link java.util.ServiceLoader};
- * programs call {@link dev.pleach.docdb.Pleach#open(Path)}.
+ * Creates the default adapters: SQLite for documents, files for keys, and libp2p for connections to
+ * peers. {@link java.util.ServiceLoader} finds this class. Applications call {@link
+ * dev.pleach.docdb.Pleach#open(Path)} instead of using it directly.
  */
 public final class DeviceStarter implements Starter {
   private static final String LISTEN = "pleach.listen";
 
-  /** Ports below those that systems hand out by themselves: 32768 and up on Linux. */
+  /**
+   * The start of the port range. The range lies below the ephemeral ports, which start at 32768 on
+   * Linux.
+   */
   private static final int PORT_MIN = 20_000;
 
   private static final int PORTS = 12_000;
 
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates a starter. Called by {@link java.util.ServiceLoader}. */
   public DeviceStarter() {}
 
-  /** A folder in which a node has kept its documents opens with them, in RocksDB. */
+  /**
+   * Opens the store in a folder. Uses SQLite, unless a node has stored its documents in the folder
+   * with RocksDB.
+   */
   @Override
   public Store store(Path folder) {
     if (Files.isRegularFile(folder)) {
       throw new StoreException(
-          folder + " is a file: name a folder; a copy of a store goes into it as pleach.db");
+          folder
+              + " is a file: specify a folder; to open a copy of a store, put it into the"
+              + " folder as pleach.db");
     }
     boolean isOfNode =
         Files.exists(folder.resolve("store").resolve("CURRENT"))
@@ -70,9 +79,10 @@ public final class DeviceStarter implements Starter {
   }
 
   /**
-   * Returns the addresses in the system property {@code pleach.listen}, with commas between them,
-   * or else all IPv4 interfaces. The port follows from the key, so that links which were handed out
-   * lead here after a restart too; while another program has that port, any will do.
+   * Returns the comma-separated addresses in the system property {@code pleach.listen}, or
+   * otherwise an address on all IPv4 interfaces. The port is derived from the key, so that existing
+   * invite links still work after a restart. If another program is using that port, any free port
+   * is used.
    */
   @Override
   public List<PeerAddress> listen(SigningKey peerKey) {

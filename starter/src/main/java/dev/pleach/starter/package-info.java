@@ -1,4 +1,4 @@
-/** The adapters of {@link dev.pleach.docdb.Pleach#open(java.nio.file.Path)}. */
+/** Provides the default adapters of {@link dev.pleach.docdb.Pleach#open(java.nio.file.Path)}. */
 @NullMarked
 package dev.pleach.starter;
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Devices that are told nothing of the network, in a network namespace that nothing leaves. */
+/**
+ * Tests that devices without any network configuration discover each other, inside an isolated
+ * network namespace.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 class DefaultNetworkTest {
@@ -51,7 +54,8 @@ class DefaultNetworkTest {
     Process process = start(command);
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-    assumeTrue(said.contains("network is up"), "it needs root and ip (Debian: iproute2): " + said);
+    assumeTrue(
+        said.contains("network is up"), "the test needs root and ip (Debian: iproute2): " + said);
     assertThat(process.waitFor()).as(said).isZero();
   }
 
@@ -59,7 +63,7 @@ class DefaultNetworkTest {
     try {
       return new ProcessBuilder(command).redirectErrorStream(true).start();
     } catch (IOException e) {
-      return abort("it needs network namespaces: " + e.getMessage());
+      return abort("the test needs network namespaces: " + e.getMessage());
     }
   }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@link Pleach#open(Path)} makes, keeps and refuses. */
+/** Tests what {@link Pleach#open(Path)} creates, persists and rejects. */
 @Timeout(120)
 @Tag("integration")
 @net.jqwik.api.Tag("integration")

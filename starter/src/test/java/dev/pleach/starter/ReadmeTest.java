@@ -20,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two examples in the README are the ones below, word by word; here they meet. */
+/**
+ * Tests the two examples of the README, which the code below contains verbatim, by syncing them
+ * with each other.
+ */
 class ReadmeTest {
   private static final long SECONDS_MAX = 60;
 
