@@ -1,0 +1,123 @@
+package dev.pleach.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.port.CorruptDataException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the cause that subscribers receive with each kind of change. */
+class ChangeCauseTest {
+  private final SubscribedReplica sender = new SubscribedReplica(1);
+  private final SubscribedReplica device = new SubscribedReplica(2);
+
+  @Test
+  void subscriber_localEdit_receivesCommitted() {
+    device.setTitle("a", "one").join();
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED);
+    assertThat(device.changesOf("a").get(0).isLocal()).isTrue();
+  }
+
+  @Test
+  void subscriber_blocksFromPeer_receivesCommitted() {
+    sender.setTitle("a", "one").join();
+
+    device.receive(sender, "a");
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED);
+    assertThat(device.changesOf("a").get(0).isLocal()).isFalse();
+  }
+
+  @Test
+  void subscriber_lastPartOfTransactionArrives_receivesReleasedForTheWaitingDocument() {
+    sender.commitTransaction("a", "b");
+    device.receive(sender, "a");
+    assertThat(device.changes).isEmpty();
+
+    device.receive(sender, "b");
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED);
+    assertThat(device.causesOf("b")).containsExactly(ChangeCause.COMMITTED);
+  }
+
+  @Test
+  void subscriber_waitingDocumentIsEdited_receivesReleasedBeforeCommitted() {
+    sender.commitTransaction("a", "b");
+    device.receive(sender, "a");
+
+    device.setTitle("a", "local").join();
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED, ChangeCause.COMMITTED);
+  }
+
+  @Test
+  void subscriber_documentIsErased_receivesErased() {
+    device.setTitle("a", "one").join();
+
+    device.await(
+        device
+            .replica
+            .erasures()
+            .erase(OneReplica.ID, OneReplica.SCOPE, List.of(Histories.name("a"))));
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED, ChangeCause.ERASED);
+    DocumentChange erasure = device.changesOf("a").get(1);
+    assertThat(erasure.before().exists()).isTrue();
+    assertThat(erasure.after().exists()).isFalse();
+    assertThat(erasure.heads().isEmpty()).isTrue();
+  }
+
+  @Test
+  void subscriber_historyIsPurged_receivesErasedAndThenReplaced() {
+    device.setTitle("a", "one").join();
+    Erasures erasures = device.replica.erasures();
+
+    device.await(
+        erasures.forgetHistory(
+            OneReplica.ID, OneReplica.SCOPE, List.of(SubscribedReplica.titleEdit("a", "two"))));
+
+    List<DocumentChange> changes =
+        device.changes.stream().filter(change -> change.cause() != ChangeCause.COMMITTED).toList();
+    assertThat(changes)
+        .extracting(DocumentChange::cause)
+        .containsExactly(ChangeCause.ERASED, ChangeCause.REPLACED);
+    assertThat(changes.get(0).document()).isEqualTo(SubscribedReplica.id("a"));
+    assertThat(changes.get(1).document())
+        .isEqualTo(erasures.current(Histories.name("a")).documentId());
+    assertThat(changes.get(1).before().toValue()).isEqualTo(changes.get(0).before().toValue());
+  }
+
+  @Test
+  void subscriber_peerSuppliesCorruptBlock_receivesRepaired() {
+    sender.setTitle("a", "one").join();
+    device.receive(sender, "a");
+    DocumentId id = SubscribedReplica.id("a");
+    device.store.damage(device.changesOf("a").get(0).added().get(0).cid());
+    device
+        .replica
+        .engine
+        .localStore()
+        .damage()
+        .suspect(id, new CorruptDataException("the test has corrupted a block"));
+    device.scheduler.turn();
+
+    device.receive(sender, "a");
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED, ChangeCause.REPAIRED);
+    assertThat(device.store.damaged()).isEmpty();
+  }
+
+  @Test
+  void subscriber_failedEditReachedTheStore_receivesReevaluated() {
+    device.failAfterWriting(batch -> !batch.blocks().isEmpty());
+    assertThat(device.setTitle("a", "one")).isCompletedExceptionally();
+    assertThat(device.changes).isEmpty();
+
+    device.scheduler.pass(SubscribedReplica.RECOVERY_DELAY);
+
+    assertThat(device.causesOf("a")).containsExactly(ChangeCause.REEVALUATED);
+    assertThat(device.changesOf("a").get(0).after().exists()).isTrue();
+  }
+}
