@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** A store in a PostgreSQL database. */
+/** Provides a store that keeps its data in a PostgreSQL database. */
 @NullMarked
 module dev.pleach.adapter.jdbc {
   requires static transitive org.jspecify;

@@ -2,7 +2,7 @@ package dev.pleach.adapter.jdbc;
 
 import dev.pleach.port.StoreException;
 
-/** The server has been away for longer than a call waits for it. */
+/** Signals that the server has been unreachable for longer than the reconnect timeout. */
 final class AwayException extends StoreException {
   private static final long serialVersionUID = 1;
 

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a batch changes, each row once, as one statement wants it. */
+/**
+ * The row changes of one batch, grouped by table. Each row appears only once, as a single upsert
+ * statement requires.
+ */
 final class Changes {
   private final NavigableMap<byte[], Optional<byte[]>> heads = rows();
   private final NavigableMap<byte[], Optional<byte[]>> indexes = rows();
@@ -59,9 +62,9 @@ final class Changes {
   }
 
   /**
-   * Writes all in one transaction and one round trip.
+   * Writes all changes in one transaction and one round trip.
    *
-   * @param number by which this transaction is known from then on
+   * @param number the id that identifies this transaction in the database afterwards
    */
   void write(Connection session, Layout layout, UUID number) throws SQLException {
     Script script = new Script(layout);
@@ -72,7 +75,7 @@ final class Changes {
     script.run(session, number);
   }
 
-  /** Statements and their parameters. */
+  /** Collects SQL statements and their parameters, and executes them as one transaction. */
   private static final class Script {
     private final Layout layout;
     private final StringBuilder sql = new StringBuilder("BEGIN;");
@@ -103,7 +106,10 @@ final class Changes {
       delete(table, deleted);
     }
 
-    /** A signature that is there stays; bytes that were damaged are mended. */
+    /**
+     * Adds the statements that write and delete blocks. An existing signature is retained, and
+     * corrupt block bytes are overwritten.
+     */
     void putBlocks(NavigableMap<byte[], Optional<SignedBlock>> rows) {
       List<byte[]> keys = new ArrayList<>();
       List<byte @Nullable []> signatures = new ArrayList<>();

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connections to the server, set up as the store needs them. Some are kept for the next reader. */
+/**
+ * Opens and configures connections to the server, pools idle connections for readers, and detects
+ * server outages.
+ */
 final class Connections {
   static final long PATIENCE_SECONDS = 60;
 
@@ -21,16 +24,20 @@ final class Connections {
   private static final int IDLE_MAX = 8;
   private static final long PAUSE_MILLIS = 100;
 
-  /** For a server that answers, but is busy. */
+  /**
+   * The timeout of a liveness check. The timeout is long enough for a server that is reachable but
+   * busy.
+   */
   private static final int ANSWER_SECONDS = 5;
 
-  /** For whoever asks how things stand. */
+  /** The timeout of a liveness check that answers a status query. */
   private static final int STATUS_SECONDS = 2;
 
   /**
-   * What the store asks of a session, whatever the server's defaults are. Every statement finds its
-   * rows by their keys, so the planner need not guess from statistics, which a young table lacks. A
-   * visitor may take its time. A machine that went dark gives its lock back within half a minute.
+   * The session settings that the store requires, regardless of the server's defaults. Every
+   * statement finds its rows by key, so the planner need not estimate from statistics, which a new
+   * table lacks. The timeouts are disabled because a scan visitor may run for a long time. The TCP
+   * keepalives release the lock of an unreachable machine within half a minute.
    */
   private static final String SETTINGS =
       "SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES"
@@ -44,7 +51,7 @@ final class Connections {
           + " UNION ALL SELECT set_config('synchronous_commit', 'on', false)"
           + " WHERE current_setting('synchronous_commit') = 'off'";
 
-  /** Something that is tried until the server answers. */
+  /** An operation that is retried until the server responds. */
   interface Attempt<T> {
     T run() throws SQLException;
   }
@@ -55,7 +62,7 @@ final class Connections {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Optional<Outage> outage = Optional.empty();
 
-  /** When it answered last after it had been away. */
+  /** The time at which the most recent outage ended. */
   private volatile long backNanos = System.nanoTime();
 
   Connections(Attempt<Connection> source, long patienceSeconds) {
@@ -63,7 +70,9 @@ final class Connections {
     this.patienceSeconds = patienceSeconds;
   }
 
-  /** Returns how long calls wait for a server that went away, from when it went. */
+  /**
+   * Returns how long calls wait for an unreachable server, measured from the start of the outage.
+   */
   long patienceSeconds() {
     return patienceSeconds;
   }
@@ -78,7 +87,7 @@ final class Connections {
     }
   }
 
-  /** Returns a fresh connection. */
+  /** Opens and configures a new connection. */
   Connection connect() throws SQLException {
     Connection connection = source.run();
     try (Statement statement = connection.createStatement()) {
@@ -91,7 +100,10 @@ final class Connections {
     }
   }
 
-  /** Returns a connection for one reader, which gives it back or discards it. */
+  /**
+   * Returns a connection for the exclusive use of one reader. The reader must release or discard
+   * the connection.
+   */
   Connection take() throws SQLException {
     Connection known = idle.poll();
     return known != null
@@ -103,7 +115,10 @@ final class Connections {
             });
   }
 
-  /** Takes back a connection over which the server has just answered. */
+  /**
+   * Returns a connection to the pool. The server must have just responded on this connection, so
+   * any current outage ends.
+   */
   void giveBack(Connection connection) {
     if (idle.size() < IDLE_MAX) {
       idle.push(connection);
@@ -125,10 +140,12 @@ final class Connections {
   }
 
   /**
-   * Returns what an attempt returns. While the server is away it waits, and then tries again.
+   * Runs an attempt and returns its result. While the server is unreachable, this method waits and
+   * then retries.
    *
-   * @throws AwayException once the server has been away for as long as patience lasts
-   * @throws SQLException the last one, if the server answers and the attempt fails for as long
+   * @throws AwayException if the server has been unreachable for the whole reconnect timeout
+   * @throws SQLException the last failure, if the server responds but the attempt keeps failing for
+   *     the whole reconnect timeout
    */
   <T> T patiently(Attempt<T> attempt) throws SQLException {
     long began = System.nanoTime();
@@ -158,13 +175,14 @@ final class Connections {
   }
 
   /**
-   * Looks for the server, on a thread that ends once it answers, unless that is done already.
+   * Records an outage and starts a thread that reconnects until the server responds. Does nothing
+   * if an outage is already in progress.
    *
-   * @param sinceNanos when the call began of which nothing came
+   * @param sinceNanos the start time of the call that got no response
    */
   synchronized void lost(SQLException cause, long sinceNanos) {
     if (outage.isEmpty() && !isClosed()) {
-      discardIdle(); // they are dead as well
+      discardIdle(); // the idle connections are broken too
       Outage begun = new Outage(sinceNanos, cause);
       Thread seeker = new Thread(() -> seek(begun), "pleach-postgres");
       seeker.setDaemon(true);
@@ -176,7 +194,7 @@ final class Connections {
   private void seek(Outage begun) {
     boolean isSaid = false;
     if (System.nanoTime() - backNanos < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
-      pause(); // it answers, and yet somebody's attempts fail
+      pause(); // the server responds, but a caller's attempts keep failing
     }
     while (!begun.isOver()) {
       try {
@@ -184,7 +202,7 @@ final class Connections {
         break;
       } catch (SQLException e) {
         begun.explain(e);
-      } catch (RuntimeException e) { // of somebody's pool
+      } catch (RuntimeException e) { // thrown by the application's connection pool
         begun.explain(new SQLException(e.toString(), e));
       }
       if (!isSaid) {
@@ -193,9 +211,9 @@ final class Connections {
       }
       pause();
     }
-    end(); // again, for one that was not noted yet when the server answered
+    end(); // again, in case the outage was recorded only after the server responded
     if (isSaid && !isClosed()) {
-      LOG.warn("PostgreSQL answers again");
+      LOG.warn("PostgreSQL is reachable again");
     }
   }
 
@@ -203,17 +221,23 @@ final class Connections {
     boolean unused = isClosedWithin(PAUSE_MILLIS);
   }
 
-  /** For the store's own threads. */
+  /**
+   * Waits up to the given time for {@link #close}, and returns true if this object is closed. Only
+   * the store's own threads may call this method.
+   */
   boolean isClosedWithin(long millis) {
     try {
       return closed.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      LOG.debug("nobody interrupts this thread", e);
+      LOG.debug("unexpected interrupt of an internal thread", e);
       return isClosed();
     }
   }
 
-  /** Returns what is wrong if the server is away; where nobody knows, it is asked. */
+  /**
+   * Returns a description of the outage if the server is unreachable. If no outage is recorded,
+   * this method probes the server first.
+   */
   Optional<String> trouble() {
     if (outage.isEmpty()) {
       Connection kept = idle.poll();
@@ -221,13 +245,16 @@ final class Connections {
         giveBack(kept);
       } else {
         Optional.ofNullable(kept).ifPresent(Connections::discard);
-        lost(new SQLException("it does not answer"), System.nanoTime());
+        lost(new SQLException("the server does not respond"), System.nanoTime());
       }
     }
     return outage.filter(now -> !now.isOverWithin(STATUS_SECONDS)).map(Outage::message);
   }
 
-  /** Returns true if the server still answers: what failed, failed there, not on the way. */
+  /**
+   * Returns true if the server still responds. In that case an earlier failure came from the
+   * server, not from the network.
+   */
   static boolean isAlive(Connection connection) {
     return isAlive(connection, ANSWER_SECONDS);
   }
@@ -244,7 +271,7 @@ final class Connections {
     try {
       connection.close();
     } catch (SQLException e) {
-      // It is gone already.
+      // The connection is already closed.
     }
   }
 
@@ -254,7 +281,7 @@ final class Connections {
     }
   }
 
-  /** Lets nobody wait any longer, and closes what is not in use. */
+  /** Wakes all waiting callers and closes the idle connections. */
   void close() {
     closed.countDown();
     end();

@@ -12,7 +12,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The blocks. */
+/** Reads blocks from the {@code blocks} table. */
 record JdbcBlocks(Reader reader) implements BlockStore {
   @Override
   public Optional<SignedBlock> get(Cid cid) {

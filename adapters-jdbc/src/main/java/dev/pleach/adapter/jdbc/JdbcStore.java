@@ -17,26 +17,36 @@ import java.util.concurrent.CompletionStage;
 import javax.sql.DataSource;
 
 /**
- * A store in a schema of a PostgreSQL database, version 11 or newer. Several processes keep their
- * data in one database, each in a schema of its own, which one store at a time may hold.
+ * Stores data in one schema of a PostgreSQL database, version 11 or newer. Several processes can
+ * share a database if each uses its own schema. Only one store at a time can have a schema open.
  *
- * <p>A commit returns once the server has forced it to disk.
+ * <p>A commit returns after the server has forced the commit to disk.
  *
- * <p><b>When the connection is lost</b>, as by a restart of the server, calls wait for it, up to a
- * minute after it went; from then on they fail at once, until it answers again. Then all goes on by
- * itself. {@link #trouble} says meanwhile how it stands.
+ * <p><b>When the connection is lost</b>, for example because the server restarts, calls wait for
+ * the server for up to a minute from the start of the outage. After that, calls fail immediately
+ * until the server responds again. The store then resumes automatically. During the outage, {@link
+ * #trouble} describes the problem.
  *
- * <p>Of a transaction whose end nobody heard the database itself tells what became of it: each
- * writes a number drawn for it alone into the table {@code store}, and whoever holds the lock on
- * the schema again knows that the former session has ended. If the number is there, the commit is
- * acknowledged, or if its caller waits no longer, it is there all the same; if that of the
- * transaction before is there, nothing of it was written, and heads are compared anew. If neither
- * is there, another process was here, or the server has lost what it had acknowledged: from then on
- * every commit throws, as it does after any other failure of the server, until the store is opened
- * again. A scan that is cut off throws, since its moment is gone.
+ * <p>If the response to a transaction is lost, the store determines the outcome from the database.
+ * Each transaction writes a unique random id into the table {@code store}. After the store has
+ * reacquired the lock on the schema, the previous session is known to have ended, and the store
+ * reads that id:
  *
- * <p>The lock belongs to a session of the server: a pooler between the two must keep sessions apart
- * (in PgBouncer {@code pool_mode = session}). Layout of the tables: {@link Layout}.
+ * <ul>
+ *   <li>If the table has the id of the in-doubt transaction, the commit is acknowledged. If the
+ *       caller has stopped waiting, the commit is still stored.
+ *   <li>If the table has the id of the preceding transaction, nothing was written, and the store
+ *       compares the heads again.
+ *   <li>If the table has neither id, another process has used the schema, or the server has lost
+ *       acknowledged commits. Every commit then throws until the store is reopened, as after any
+ *       other server failure.
+ * </ul>
+ *
+ * <p>A scan that loses its connection throws, because its snapshot no longer exists.
+ *
+ * <p>The lock belongs to a server session, so a connection pooler between the store and the server
+ * must give each client its own session (in PgBouncer, {@code pool_mode = session}). {@link Layout}
+ * describes the tables.
  */
 public final class JdbcStore implements Store {
   private final Connections connections;
@@ -52,12 +62,12 @@ public final class JdbcStore implements Store {
   }
 
   /**
-   * Opens the store in a schema, making it if it is not there.
+   * Opens the store in a schema, and creates the schema if necessary.
    *
-   * @param database gives connections to PostgreSQL; the store changes their settings and keeps
-   *     some of them open, so that a pool has no use here
-   * @param schema 1 to 63 lower-case letters, digits and underscores, no digit first
-   * @throws StoreInUseException if another store, of this process or another, holds the schema
+   * @param database the source of connections to PostgreSQL. The store changes the settings of the
+   *     connections and keeps some of them open, so a connection pool brings no benefit
+   * @param schema 1 to 63 lower-case letters, digits and underscores, not starting with a digit
+   * @throws StoreInUseException if another store, in this process or another, has the schema open
    * @throws StoreException if the database cannot be used; the message names the remedy
    */
   public static JdbcStore open(DataSource database, String schema) {
@@ -65,23 +75,24 @@ public final class JdbcStore implements Store {
   }
 
   /**
-   * As {@link #open(DataSource, String)}, with the user and the password that the URL, the
-   * environment variable {@code PGPASSWORD} or the file {@code ~/.pgpass} names.
+   * Opens the store like {@link #open(DataSource, String)}, but connects to a URL. The user and the
+   * password come from the URL, the environment variable {@code PGPASSWORD} or the file {@code
+   * ~/.pgpass}.
    *
-   * @param url such as {@code jdbc:postgresql://localhost/pleach?user=alice}
+   * @param url a JDBC URL such as {@code jdbc:postgresql://localhost/pleach?user=alice}
    */
   public static JdbcStore open(String url, String schema) {
     return open(new ServerUrl(url, Optional.empty()), schema, Connections.PATIENCE_SECONDS);
   }
 
-  /** Opens a store that waits as long for a server that went away. */
+  /** Opens a store that waits up to the given time for an unreachable server. */
   static JdbcStore open(
       Connections.Attempt<Connection> source, String schema, long patienceSeconds) {
     return new JdbcStore(
         new Connections(source, patienceSeconds), new Layout(schema), Optional.empty());
   }
 
-  /** Opens a store once no other holds the schema. */
+  /** Waits until no other store has the schema open, and then opens the store. */
   static JdbcStore await(Connections.Attempt<Connection> source, String schema, Standby standby) {
     Connections connections = new Connections(source, Connections.PATIENCE_SECONDS);
     return new JdbcStore(connections, new Layout(schema), Optional.of(standby));
@@ -118,8 +129,9 @@ public final class JdbcStore implements Store {
   }
 
   /**
-   * Completes only for a store that {@link JdbcStoreProvider} has opened as a standby: when the
-   * connection that holds its lock is lost, or a write fails.
+   * Returns a stage that completes when the store relinquishes its schema. Only a store that {@link
+   * JdbcStoreProvider} opened as a standby does so, when the connection that holds its lock is lost
+   * or a write fails.
    */
   @Override
   public CompletionStage<String> givenUp() {
@@ -127,23 +139,27 @@ public final class JdbcStore implements Store {
   }
 
   /**
-   * Runs {@code VACUUM}: the room of deleted rows is used again, and given back where it lies at
-   * the end of a table. Their bytes may stay in the server's files until they are overwritten.
+   * Runs {@code VACUUM}. The space of deleted rows becomes reusable, and is returned to the
+   * operating system if the space is at the end of a table. The bytes of deleted rows may remain in
+   * the server's files until they are overwritten.
    */
   @Override
   public void compact() {
     reader.vacuum();
   }
 
-  /** Returns what the tables and their indexes take; empty while the server is away. */
+  /**
+   * Returns the disk space used by the tables and their indexes, or empty while the server is
+   * unreachable.
+   */
   @Override
   public OptionalLong bytes() {
     return trouble().isPresent() ? OptionalLong.empty() : OptionalLong.of(reader.bytes());
   }
 
   /**
-   * Waits for the running commit, a second at most: then it is cut off and throws. Reads that run
-   * go on to their end.
+   * Closes the store. Waits at most one second for a running commit; after that the commit is
+   * aborted and throws. Running reads continue until they finish.
    */
   @Override
   public void close() {

@@ -5,15 +5,17 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreProvider;
 
 /**
- * Stores in PostgreSQL, by the name {@code postgres}. Settings: {@code url} (needed), such as
- * {@code jdbc:postgresql://localhost/pleach}; {@code schema}, one for each node, {@code pleach} by
- * default; {@code user}. The password comes from the environment variable {@code PGPASSWORD} or the
- * file {@code ~/.pgpass}, where other users of the machine do not see it.
+ * Opens PostgreSQL stores under the provider name {@code postgres}. The settings are {@code url}
+ * (required), such as {@code jdbc:postgresql://localhost/pleach}; {@code schema}, which must differ
+ * for each node and defaults to {@code pleach}; and {@code user}. The password comes from the
+ * environment variable {@code PGPASSWORD} or the file {@code ~/.pgpass}, where other users of the
+ * machine cannot see it.
  *
- * <p>With {@code standby=true} several stores take turns at one schema: {@link #open} waits until
- * no other holds it and the server answers, or throws once its thread is interrupted. The store
- * keeps the schema until it closes, {@linkplain Store#givenUp gives up}, or the server has not
- * heard of it for {@code silenceSeconds}, 10 by default.
+ * <p>With {@code standby=true}, several stores share one schema, and one of them is active at a
+ * time. {@link #open} then waits until no other store has the schema open and the server responds,
+ * or throws if the thread is interrupted. The store retains the schema until the store closes or
+ * {@linkplain Store#givenUp relinquishes the schema}, or until the server has received nothing from
+ * the store for {@code silenceSeconds}, 10 by default.
  */
 public final class JdbcStoreProvider implements StoreProvider {
   private static final String URL = "url";

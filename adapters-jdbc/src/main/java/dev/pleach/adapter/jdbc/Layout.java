@@ -6,17 +6,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The tables of a schema. All keys are {@code bytea}, which PostgreSQL orders as unsigned bytes.
+ * Defines the names and the SQL of the tables in a schema. All keys are {@code bytea}, which
+ * PostgreSQL orders as unsigned bytes.
  *
- * <table>
- * <caption>Tables</caption>
+ * <table> <caption>Tables</caption>
  * <tr><th>table</th><th>key</th><th>value</th></tr>
- * <tr><td>{@code store}</td><td>one row alone</td><td>{@code format}: 1; {@code last_commit}: the
- * number that the last transaction drew</td></tr>
- * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block</td><td>{@code signature}, null if there
- * is none; {@code value}: the block</td></tr>
- * <tr><td>{@code heads}</td><td>document id</td><td>digests of the heads, ascending, 32 bytes each, at
- * least one</td></tr>
+ * <tr><td>{@code store}</td><td>none: the table has a single row</td><td>{@code format}: 1; {@code
+ * last_commit}: the random id of the last transaction</td></tr>
+ * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block</td><td>{@code signature}, null if
+ * there is none; {@code value}: the block</td></tr>
+ * <tr><td>{@code heads}</td><td>document id</td><td>digests of the heads, ascending, 32 bytes each,
+ * at least one</td></tr>
  * <tr><td>{@code indexes}</td><td>name of the index ++ {@code 00} ++ key of the row</td>
  * <td>value</td></tr>
  * <tr><td>{@code states}</td><td>name, UTF-8</td><td>value</td></tr>
@@ -33,7 +33,9 @@ final class Layout {
   private static final int DIGEST_BYTES = 32;
   private static final Pattern NAME = Pattern.compile("[a-z_][a-z0-9_]{0,62}");
 
-  /** Greater than every key: ids have 32 bytes, and no name begins with FF. */
+  /**
+   * An upper bound that is greater than every key: ids have 32 bytes, and no name begins with FF.
+   */
   private static final byte[] END = new byte[DIGEST_BYTES + 1];
 
   static {
@@ -47,7 +49,8 @@ final class Layout {
       throw new IllegalArgumentException(
           "the schema '"
               + name
-              + "' needs 1 to 63 lower-case letters, digits and underscores, no digit first");
+              + "' must have 1 to 63 lower-case letters, digits and underscores, and must not"
+              + " start with a digit");
     }
     this.name = name;
   }
@@ -57,24 +60,30 @@ final class Layout {
     return name;
   }
 
-  /** Returns the name of a table as it stands in SQL. */
+  /** Returns the schema-qualified SQL name of a table. */
   String table(String table) {
     return '"' + name + "\"." + table;
   }
 
-  /** Returns a query that says what is there. */
+  /**
+   * Returns a query that reports whether fsync is on and whether the schema and the table {@code
+   * store} exist.
+   */
   String look() {
     return ("SELECT current_setting('fsync') = 'on' AS is_durable, to_regnamespace('\"%s\"') IS NOT"
             + " NULL AS has_schema, to_regclass('%s') IS NOT NULL AS has_store")
         .formatted(name, table("store"));
   }
 
-  /** Returns the names of all tables as they stand in SQL. */
+  /** Returns the schema-qualified SQL names of all tables. */
   List<String> tables() {
     return Stream.of(BLOCKS, HEADS, INDEXES, STATES, "store").map(this::table).toList();
   }
 
-  /** Returns the statements that make the schema, if it is not there, and its tables. */
+  /**
+   * Returns the statements that create the tables, and also the schema if the schema does not
+   * exist.
+   */
   String create(boolean hasSchema) {
     StringBuilder sql = new StringBuilder("BEGIN;");
     if (!hasSchema) {
@@ -98,7 +107,7 @@ final class Layout {
         .toString();
   }
 
-  /** Returns the least key that is greater than all that begin with a prefix. */
+  /** Returns the smallest key that is greater than every key with the given prefix. */
   static byte[] after(byte[] prefix) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == (byte) 0xFF) {

@@ -6,7 +6,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A time without the server, from the call that found it gone until it answers again. */
+/**
+ * A period during which the server is unreachable, from the first failed call until the server
+ * responds again.
+ */
 final class Outage {
   private final long beganNanos;
   private final Instant since;
@@ -14,9 +17,9 @@ final class Outage {
   private volatile String reason;
 
   /**
-   * Begins.
+   * Starts an outage.
    *
-   * @param beganNanos since when nothing has come of the server, by {@link System#nanoTime}
+   * @param beganNanos the {@link System#nanoTime} since which the server has not responded
    */
   Outage(long beganNanos, SQLException cause) {
     this.beganNanos = beganNanos;
@@ -25,11 +28,12 @@ final class Outage {
     this.reason = reason(cause);
   }
 
+  /** Returns the first sentence of an exception's message. */
   private static String reason(SQLException cause) {
-    return String.valueOf(cause.getMessage()).replaceFirst("(?s)\\.(\\s.*)?$", ""); // a sentence
+    return String.valueOf(cause.getMessage()).replaceFirst("(?s)\\.(\\s.*)?$", "");
   }
 
-  /** Says what the latest attempt to reach the server came to. */
+  /** Updates the reason with the failure of the latest attempt to reach the server. */
   void explain(SQLException cause) {
     reason = reason(cause);
   }
@@ -42,7 +46,11 @@ final class Outage {
     return over.getCount() == 0;
   }
 
-  /** Returns true once it is over, or false if it lasts for so long. An interrupt stays set. */
+  /**
+   * Waits for the outage to end. Returns true if the outage ends, or false once the outage has
+   * lasted for the given time. An interrupt does not end the wait, and the interrupt status is
+   * preserved.
+   */
   boolean isOverWithin(long seconds) {
     long end = beganNanos + TimeUnit.SECONDS.toNanos(seconds);
     boolean isInterrupted = false;
@@ -51,7 +59,7 @@ final class Outage {
         try {
           return over.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-          isInterrupted = true; // what was asked for is done all the same
+          isInterrupted = true; // the caller's operation still completes
         }
       }
     } finally {
@@ -61,10 +69,10 @@ final class Outage {
     }
   }
 
-  /** Says since when, why, and what helps. */
+  /** Returns a message with the start time, the cause and the remedy. */
   String message() {
-    return ("PostgreSQL has been out of reach since %s (%s): see that the server runs; once it"
-            + " answers, all goes on by itself")
+    return ("PostgreSQL has been unreachable since %s (%s): check that the server is"
+            + " running; the store resumes automatically when the server responds")
         .formatted(since, reason);
   }
 }

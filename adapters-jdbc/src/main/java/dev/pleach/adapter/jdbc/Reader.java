@@ -13,13 +13,14 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * Reads by key. Each call has a connection to itself, so a visitor may call the store in the middle
- * of its scan. A connection that is lost before anything was handed out is replaced.
+ * Reads rows by key or by key range. Each call uses its own connection, so a visitor may call the
+ * store during a scan. If the connection is lost before any row has been delivered, the call is
+ * retried on another connection.
  */
 final class Reader implements StoreTables.Records<String> {
   private static final int TRIES = 3;
 
-  /** Rows that come in one round trip. */
+  /** The number of rows that are fetched in one round trip. */
   private static final int PAGE_ROWS = 64;
 
   private final Connections connections;
@@ -30,17 +31,19 @@ final class Reader implements StoreTables.Records<String> {
     this.layout = layout;
   }
 
-  /** Something that is read over one connection. */
+  /** A read operation that runs on one connection. */
   private interface Query<T> {
     T run(Connection connection) throws SQLException;
 
-    /** Returns false once something was handed out. */
+    /**
+     * Returns true if the query can be retried, which is the case until a row has been delivered.
+     */
     default boolean mayRepeat() {
       return true;
     }
   }
 
-  /** Makes a value of a row. */
+  /** Converts a result row to a value. */
   interface Row<T> {
     T of(ResultSet row) throws SQLException;
   }
@@ -50,7 +53,10 @@ final class Reader implements StoreTables.Records<String> {
     return get(table, "value", key, what, row -> row.getBytes(1));
   }
 
-  /** Returns what the columns of a row hold that has a key. */
+  /**
+   * Reads the given columns of the row with the given key, or returns empty if there is no such
+   * row.
+   */
   <T> Optional<T> get(
       String table, String columns, byte[] key, Supplier<String> what, Row<T> value) {
     String sql = "SELECT " + columns + " FROM " + layout.table(table) + " WHERE key = ?";
@@ -97,7 +103,7 @@ final class Reader implements StoreTables.Records<String> {
     run(what, new Scan(sql + order, row -> visitor.test(row.getBytes(1), row.getBytes(2)), bounds));
   }
 
-  /** Returns the room that the tables take, with their indexes. */
+  /** Returns the disk space used by the tables and their indexes. */
   long bytes() {
     String sql = "SELECT sum(pg_total_relation_size(name::regclass)) FROM unnest(?) AS name";
     return run(
@@ -113,12 +119,15 @@ final class Reader implements StoreTables.Records<String> {
         });
   }
 
-  /** Has the server clear the tables of deleted rows, which holds up no reader and no writer. */
+  /**
+   * Runs {@code VACUUM} to remove deleted rows from the tables. This blocks neither readers nor
+   * writers.
+   */
   void vacuum() {
     String sql = "VACUUM " + String.join(", ", layout.tables());
     boolean unused =
         run(
-            () -> "what is to be vacuumed",
+            () -> "the tables to vacuum",
             connection -> {
               try (Statement statement = connection.createStatement()) {
                 return statement.execute(sql);
@@ -126,7 +135,7 @@ final class Reader implements StoreTables.Records<String> {
             });
   }
 
-  /** Visits all rows of one moment in any order. */
+  /** Visits all rows of one snapshot, in unspecified order. */
   void scanAll(String table, String columns, Supplier<String> what, Row<Boolean> visitor) {
     run(
         what,
@@ -134,8 +143,9 @@ final class Reader implements StoreTables.Records<String> {
   }
 
   /**
-   * Visits rows of one moment. Most scans are short, and come whole in one round trip. Others need
-   * a cursor, which sees the moment at which it was opened, and lives in a transaction.
+   * A query that visits the rows of one snapshot. Most scans are short and are fetched completely
+   * in one round trip. Longer scans need a cursor, which runs in a transaction and sees the
+   * snapshot from the time it was opened.
    */
   private static final class Scan implements Query<Boolean> {
     private final String sql;
@@ -157,7 +167,7 @@ final class Reader implements StoreTables.Records<String> {
               ResultSet.TYPE_SCROLL_INSENSITIVE,
               ResultSet.CONCUR_READ_ONLY)) {
         try (ResultSet rows = rows(statement)) {
-          if (!rows.absolute(PAGE_ROWS)) { // there are fewer, so these are all
+          if (!rows.absolute(PAGE_ROWS)) { // fewer rows than one page, so the result is complete
             rows.beforeFirst();
             visit(rows);
             return true;

@@ -6,7 +6,10 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.Properties;
 
-/** Where a server is, as users write it, and who connects. What stands in the URL goes first. */
+/**
+ * Opens connections from a user-supplied JDBC URL and an optional user name. Parameters in the URL
+ * take precedence.
+ */
 final class ServerUrl implements Connections.Attempt<Connection> {
   private static final String SCHEME = "jdbc:postgresql:";
 
@@ -14,13 +17,13 @@ final class ServerUrl implements Connections.Attempt<Connection> {
   private final Properties properties = new Properties();
 
   /**
-   * Takes the password from the environment variable {@code PGPASSWORD}; without it the driver
-   * looks into {@code ~/.pgpass}.
+   * Creates a connection source that takes the password from the environment variable {@code
+   * PGPASSWORD}. If the variable is not set, the driver reads {@code ~/.pgpass}.
    */
   ServerUrl(String url, Optional<String> user) {
     if (!url.startsWith(SCHEME)) {
       throw new IllegalArgumentException(
-          "the url of a database begins with "
+          "the database url must begin with "
               + SCHEME
               + ", as in jdbc:postgresql://localhost/pleach");
     }
@@ -30,8 +33,8 @@ final class ServerUrl implements Connections.Attempt<Connection> {
         .ifPresent(password -> properties.setProperty("password", password));
     properties.setProperty("ApplicationName", "pleach");
     properties.setProperty("connectTimeout", "10");
-    properties.setProperty("socketTimeout", "60"); // a network that swallows everything ends too
-    properties.setProperty("targetServerType", "primary"); // a standby shows yesterday
+    properties.setProperty("socketTimeout", "60"); // in case the network drops all packets
+    properties.setProperty("targetServerType", "primary"); // a standby server returns stale data
   }
 
   @Override

@@ -9,26 +9,29 @@ import java.sql.Statement;
 import java.util.UUID;
 
 /**
- * A connection that holds the lock on a schema. Whoever has it knows that every former holder's
- * session has ended, and with it its transactions.
+ * A connection that holds the advisory lock on a schema. Holding the lock proves that the session
+ * of every previous holder has ended, together with its transactions.
  *
- * @param lastCommit the number of the last transaction, when the lock was taken
+ * @param lastCommit the id of the last committed transaction at the time the lock was acquired
  */
 record Session(Connection connection, UUID lastCommit) {
-  /** What the server says if a lock is not free in time. */
+  /** The SQL state that the server returns if a lock is not acquired within the timeout. */
   static final String IN_USE = "55P03";
 
-  /** The server may need a moment to notice that a process was killed. */
+  /**
+   * The longest wait for the lock. The server may need a moment to notice that the previous
+   * holder's process was killed.
+   */
   private static final long LOCK_WAIT_SECONDS_MAX = 5;
 
-  /** Longest wait for a server that may be away. */
+  /** The network timeout while closing, when the server may be unreachable. */
   private static final int CLOSING_MILLIS = 1_000;
 
   /**
-   * Takes the lock, and makes the tables if they are not there.
+   * Acquires the lock, and creates the tables if they do not exist.
    *
    * @throws SQLException with the state {@link #IN_USE} if another session holds the lock
-   * @throws StoreException if the database must not be used as it is
+   * @throws StoreException if the configuration or the format of the database is unsuitable
    */
   static Session open(Connections connections, Layout layout) throws SQLException {
     Connection connection = connections.connect();
@@ -41,14 +44,14 @@ record Session(Connection connection, UUID lastCommit) {
     }
   }
 
-  /** Returns the session of a connection that has taken the lock. */
+  /** Creates the session for a connection that has already acquired the lock. */
   static Session locked(Connection connection, Layout layout) throws SQLException {
-    setLockWait(connection, 0); // for ever, as for what an administrator does with a table
+    setLockWait(connection, 0); // no timeout, e.g. while an administrator locks a table
     prepare(connection, layout);
     return new Session(connection, lastCommit(connection, layout));
   }
 
-  /** Takes the lock if it is free. */
+  /** Acquires the lock if the lock is free, and returns true on success. */
   static boolean tryLock(Connection connection, Layout layout) throws SQLException {
     try (PreparedStatement statement =
         connection.prepareStatement("SELECT pg_try_advisory_lock(hashtextextended(?, 0))")) {
@@ -88,8 +91,8 @@ record Session(Connection connection, UUID lastCommit) {
       found.next();
       if (!found.getBoolean("is_durable")) {
         throw new StoreException(
-            "the PostgreSQL server runs with fsync = off, so that a loss of power takes what it has"
-                + " acknowledged: switch it on in postgresql.conf");
+            "the PostgreSQL server runs with fsync = off, so a power failure can lose"
+                + " acknowledged commits: enable fsync in postgresql.conf");
       }
       if (!found.getBoolean("has_store")) {
         boolean unused = statement.execute(layout.create(found.getBoolean("has_schema")));
@@ -112,22 +115,25 @@ record Session(Connection connection, UUID lastCommit) {
     }
   }
 
-  /** Ends the session at once, also in the middle of an answer. */
+  /** Ends the session immediately, even in the middle of a response. */
   void abort() {
     try {
       connection.abort(Runnable::run);
     } catch (SQLException e) {
-      // It has ended already.
+      // The session has already ended.
     }
   }
 
-  /** Gives the lock back, also if the connection goes back into somebody's pool. */
+  /**
+   * Releases the lock and closes the connection. The explicit unlock is needed because the
+   * connection may return to the application's pool.
+   */
   void close() {
     try (Statement statement = connection.createStatement()) {
       connection.setNetworkTimeout(Runnable::run, CLOSING_MILLIS);
       boolean unused = statement.execute("SELECT pg_advisory_unlock_all()");
     } catch (SQLException e) {
-      // The session has ended already, or ends with the connection.
+      // The session has already ended, or ends when the connection is closed.
     }
     Connections.discard(connection);
   }

@@ -10,12 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How several stores take turns at one schema: each waits for the lock, and keeps it as long as the
- * server hears of it. The server alone decides that, and ends the session with the lock; so no two
- * clocks have to agree, and whoever has lost the lock has nothing left to write over.
+ * Implements failover between several stores that share one schema. Each store waits for the lock,
+ * and retains the lock as long as the server receives traffic from that store. Only the server
+ * decides when the lock expires, and the server ends the session together with the lock. Therefore
+ * no clocks need to agree, and a store that has lost the lock has no connection left to write on.
  *
- * @param silenceSeconds after which the server ends a session that says nothing
- * @param listener is notified while another session holds the lock
+ * @param silenceSeconds the time after which the server ends a silent session
+ * @param listener notified while another session holds the lock
  */
 record Standby(int silenceSeconds, StandbyListener listener) {
   static final int SILENCE_SECONDS = 10;
@@ -26,17 +27,21 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   private static final long ASK_MILLIS = 200;
   private static final long BEAT_MILLIS = 1_000;
 
-  /** Keepalives, a second apart, with which the silence ends. */
+  /**
+   * The number of TCP keepalive probes. The probes are sent at one-second intervals at the end of
+   * the silence timeout.
+   */
   private static final int PROBES = 3;
 
-  /** Starting, stopping, out of reach, or without a free connection. */
+  /** The SQL states of a server that is starting, stopping, unreachable or out of connections. */
   private static final Set<String> AWAY =
       Set.of("08001", "08003", "08006", "53300", "57P01", "57P02", "57P03", "57P05");
 
   /**
-   * TCP tells of a machine that has vanished: keepalives while nothing is on its way, from version
-   * 12 on the user timeout while something is. From version 14 on the idle timeout also tells of a
-   * process that hangs, and sees through a proxy.
+   * The session settings that let the server detect a failed node. TCP detects a machine that has
+   * disappeared: keepalives do so while no data is in flight, and from PostgreSQL 12 on the user
+   * timeout does so while data is in flight. From PostgreSQL 14 on, the idle timeout also detects a
+   * hung process, and works through a proxy.
    */
   private static final String SETTINGS =
       "SELECT set_config(name, wanted, false) FROM pg_settings JOIN (VALUES"
@@ -48,7 +53,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   Standby {
     if (silenceSeconds < SILENCE_SECONDS_MIN || silenceSeconds > SILENCE_SECONDS_MAX) {
       throw new IllegalArgumentException(
-          "silenceSeconds is from %s to %s, got %s"
+          "silenceSeconds must be between %s and %s, got %s"
               .formatted(SILENCE_SECONDS_MIN, SILENCE_SECONDS_MAX, silenceSeconds));
     }
   }
@@ -58,10 +63,11 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   }
 
   /**
-   * Waits for the lock, however long another holds it or the server is away.
+   * Waits without a time limit for the lock, while another session holds the lock or the server is
+   * unreachable.
    *
-   * @throws SQLException if the server answers and refuses, as it does a wrong password
-   * @throws StoreException if the thread is interrupted, which it stays
+   * @throws SQLException if the server responds with an error, such as for a wrong password
+   * @throws StoreException if the thread is interrupted; the interrupt status is preserved
    */
   Session await(Connections connections, Layout layout) throws SQLException {
     boolean isSaid = false;
@@ -81,7 +87,10 @@ record Standby(int silenceSeconds, StandbyListener listener) {
     }
   }
 
-  /** Asks again and again: a wait at the server could not be interrupted, nor told from silence. */
+  /**
+   * Polls for the lock. A blocking wait on the server could not be interrupted, and could not be
+   * distinguished from an unresponsive server.
+   */
   private Session await(Connection connection, Layout layout) throws SQLException {
     try {
       set(connection, "pleach standby " + layout.name());
@@ -122,11 +131,14 @@ record Standby(int silenceSeconds, StandbyListener listener) {
       Thread.sleep(ASK_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StoreException("the wait for the schema " + layout.name() + " was ended", e);
+      throw new StoreException("the wait for the schema " + layout.name() + " was interrupted", e);
     }
   }
 
-  /** Lets the server hear of a writer, on a thread that ends with the connections. */
+  /**
+   * Starts a thread that sends heartbeats on the writer's session until the connection pool is
+   * closed.
+   */
   static void keep(Writer writer, Connections connections) {
     Runnable beats =
         () -> {

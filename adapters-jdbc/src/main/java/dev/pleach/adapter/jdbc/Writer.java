@@ -28,35 +28,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes over the one {@link Session} that holds the lock: so what it reads stays as it is until it
- * writes. One batch at a time.
+ * Commits batches one at a time on the {@link Session} that holds the schema lock. Because of the
+ * lock, the rows that this class reads cannot change before this class writes.
  */
 final class Writer {
   private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
 
   private static final String PASSWORD_REMEDY =
-      "; the password is that of the environment variable PGPASSWORD or of the file ~/.pgpass";
+      "; the password is read from the environment variable PGPASSWORD or the file" + " ~/.pgpass";
 
-  /** For what is being written when the store closes. */
+  /** The time that closing the store waits for a running commit. */
   private static final long CLOSING_SECONDS = 1;
 
   private final Connections connections;
   private final Layout layout;
 
-  /** Fair, since whoever commits on and on would keep the others out. */
+  /**
+   * The lock is fair, because a thread that commits continuously would otherwise starve the others.
+   */
   private final Lock turn = new ReentrantLock(true);
 
   private UUID lastCommit;
 
-  /** The number of the last transaction that was begun, whatever became of it. */
+  /** The id of the last transaction that was started, regardless of its outcome. */
   private UUID lastBegun;
 
-  /** Null while the connection is lost. */
+  /** The current session, or null while the connection is lost. */
   private volatile @Nullable Session session;
 
   private @Nullable StoreException failure;
 
-  /** Whether standbys wait for the lock: then a session that is lost is not opened again. */
+  /** True if standbys may be waiting for the lock. In that case a lost session is not reopened. */
   private final boolean takesTurns;
 
   private final CompletableFuture<String> givenUp = new CompletableFuture<>();
@@ -71,10 +73,10 @@ final class Writer {
   }
 
   /**
-   * Takes the lock on the schema.
+   * Acquires the lock on the schema and returns the writer.
    *
-   * @param standby if present, it waits for the lock
-   * @throws StoreInUseException if another store holds it
+   * @param standby if present, this method waits until the lock is free
+   * @throws StoreInUseException if another store holds the lock
    */
   static Writer open(Connections connections, Layout layout, Optional<Standby> standby) {
     try {
@@ -103,8 +105,8 @@ final class Writer {
     return new StoreInUseException(
         "another node holds the schema "
             + layout.name()
-            + ": give each a schema of its own, or let this one wait by the setting standby=true. If"
-            + " its machine has just died, try again in half a minute");
+            + ": give each node its own schema, or set standby=true to make this node wait."
+            + " If the other node's machine has just failed, try again in half a minute");
   }
 
   private static boolean isForWantOfPassword(SQLException e) {
@@ -133,7 +135,7 @@ final class Writer {
     long began = System.nanoTime();
     while (true) {
       Session open = session(number);
-      if (lastCommit.equals(number)) { // only its answer was lost
+      if (lastCommit.equals(number)) { // the commit succeeded, and only the response was lost
         return new CommitResult.Committed();
       }
       try {
@@ -141,12 +143,14 @@ final class Writer {
       } catch (SQLException e) {
         if (takesTurns && lastBegun.equals(number)) {
           throw new StoreException(
-              refuse(e).getMessage() + ". This change may be there: look first", e);
+              refuse(e).getMessage()
+                  + ". This change may have been committed: check before retrying",
+              e);
         }
         lose(open, e, began);
-      } catch (CorruptDataException e) { // in the heads: nothing was written
+      } catch (CorruptDataException e) { // the stored heads are corrupt; nothing was written
         throw e;
-      } catch (RuntimeException | Error e) { // out of memory, say: the session may be in the middle
+      } catch (RuntimeException | Error e) { // e.g. out of memory; a transaction may be open
         throw refuse(e);
       }
     }
@@ -169,7 +173,10 @@ final class Writer {
     return new CommitResult.Committed();
   }
 
-  /** Goes on only if it was the way to the server that failed. */
+  /**
+   * Discards a lost session so that the commit can be retried. Throws instead if the failure was
+   * not a network failure, or if failover is enabled.
+   */
   private void lose(Session lost, SQLException cause, long beganNanos) {
     if (takesTurns || Connections.isAlive(lost.connection())) {
       throw refuse(cause);
@@ -203,12 +210,13 @@ final class Writer {
   }
 
   /**
-   * Returns the session. One that was lost is opened anew, which shows what became of the last
-   * transaction: its number is in the database, or that of the one before it.
+   * Returns the session, and reopens the session if it was lost. Reopening reveals the outcome of
+   * the last transaction: the database contains either the id of that transaction or the id of the
+   * preceding one.
    *
-   * @param number of the transaction that is to be written
-   * @throws StoreException if the server is away, or neither number is there; in the second case
-   *     the store refuses everything from then on
+   * @param number the id of the transaction that is about to be written
+   * @throws StoreException if the server is unreachable, or if the database contains neither id; in
+   *     the second case the store rejects all further commits
    */
   private Session session(UUID number) {
     Session known = session;
@@ -218,15 +226,15 @@ final class Writer {
     Session opened = reopen(number);
     UUID found = opened.lastCommit();
     session = opened;
-    if (connections.isClosed()) { // whoever closed may not have seen this one
+    if (connections.isClosed()) { // the closing thread may not have seen the new session
       opened.close();
     }
     connections.checkOpen();
     if (!found.equals(lastBegun) && !found.equals(lastCommit)) {
       throw refuse(
           new StoreException(
-              "the database is not as this store left it: another process was here meanwhile, or"
-                  + " the server has lost commits"));
+              "the database is not in the state in which this store left it: another process"
+                  + " has written to it, or the server has lost commits"));
     }
     lastCommit = found;
     return opened;
@@ -237,7 +245,8 @@ final class Writer {
       return connections.patiently(() -> Session.open(connections, layout));
     } catch (AwayException e) {
       throw number.equals(lastBegun)
-          ? new AwayException(e.getMessage() + ". This change may be there then: look first")
+          ? new AwayException(
+              e.getMessage() + ". This change may have been committed: check before retrying")
           : e;
     } catch (SQLException e) {
       connections.checkOpen();
@@ -248,7 +257,7 @@ final class Writer {
     }
   }
 
-  /** Lets the server hear of the session, and gives up if that has ended. */
+  /** Sends a heartbeat on the session, and relinquishes the schema if the session has ended. */
   void beat() {
     turn.lock();
     try {
@@ -261,7 +270,7 @@ final class Writer {
     }
   }
 
-  /** See {@link JdbcStore#givenUp}. */
+  /** Returns the stage that {@link JdbcStore#givenUp} describes. */
   CompletionStage<String> givenUp() {
     return givenUp.minimalCompletionStage();
   }
@@ -270,7 +279,7 @@ final class Writer {
     String words =
         takesTurns
             ? "this node has given up the schema %s (%s), and a standby may have taken over"
-            : "the store in schema %s is read-only since a write failed (%s): mend the"
+            : "the store in schema %s is read-only because a write failed (%s): repair the"
                 + " database, then open the store again";
     String message = words.formatted(layout.name(), cause.getMessage());
     StoreException reason = new StoreException(message, cause);
@@ -279,14 +288,17 @@ final class Writer {
     if (!connections.isClosed()) {
       LOG.error("{}", message);
       if (takesTurns) {
-        connections.close(); // what it read from now on would be another node's
+        connections.close(); // later reads would return another node's data
         givenUp.complete(message);
       }
     }
     return reason;
   }
 
-  /** Waits for the running commit, but not for ever: then it is cut off, and fails. */
+  /**
+   * Closes the session. Waits a limited time for a running commit; after that the commit is aborted
+   * and fails.
+   */
   void close() {
     if (!isTurnWithin(CLOSING_SECONDS)) {
       abort();
@@ -311,7 +323,7 @@ final class Writer {
     }
   }
 
-  /** Ends the session in the middle of whatever it does; for any thread. */
+  /** Aborts the session, even during an operation. Thread-safe. */
   private void abort() {
     Session open = session;
     if (open != null) {

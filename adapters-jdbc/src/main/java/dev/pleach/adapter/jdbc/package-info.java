@@ -1,4 +1,4 @@
-/** A store in a PostgreSQL database. */
+/** Provides a store that keeps its data in a PostgreSQL database. */
 @NullMarked
 package dev.pleach.adapter.jdbc;
 

@@ -12,16 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Connections that can be cut right before or right after the server hears of a transaction, or
- * while it does not answer; and a server that can be away.
+ * Provides connections that can fail just before or just after the server receives a transaction,
+ * or that can hang without a response. Can also simulate an unreachable server.
  */
 final class CutConnections implements Connections.Attempt<Connection> {
-  /** When to cut. */
+  /** The point in a transaction at which the connection fails. */
   enum Moment {
     NEVER,
     BEFORE,
     AFTER,
-    /** Nothing comes back until the connection is ended here. */
+    /** No response arrives until the client aborts the connection. */
     WAITING
   }
 
@@ -35,13 +35,13 @@ final class CutConnections implements Connections.Attempt<Connection> {
     this.url = url;
   }
 
-  /** Cuts at the next transaction, once, and does something before anybody connects again. */
+  /** Makes the next transaction fail once, and runs an action before the store reconnects. */
   void cut(Moment moment, Runnable after) {
     next = moment;
     meanwhile = after;
   }
 
-  /** Ends all connections, and takes no new ones. */
+  /** Closes all connections and rejects new ones. */
   void leave() {
     isAway = true;
     open.forEach(Connections::discard);
@@ -65,7 +65,7 @@ final class CutConnections implements Connections.Attempt<Connection> {
         (proxy, method, arguments) -> {
           Object result = call(() -> method.invoke(real, arguments));
           if (method.getName().equals("abort")) {
-            ended.countDown(); // only now: whoever waits may ask next whether it is alive
+            ended.countDown(); // after the abort: the waiter checks liveness next
           }
           return result instanceof PreparedStatement statement
                   && String.valueOf(arguments[0]).endsWith("COMMIT")
@@ -102,7 +102,7 @@ final class CutConnections implements Connections.Attempt<Connection> {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /** A call by reflection. */
+  /** A reflective call. */
   private interface Call {
     Object run() throws ReflectiveOperationException;
   }

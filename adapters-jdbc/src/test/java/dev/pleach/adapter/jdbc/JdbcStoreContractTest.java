@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
+/** Tests {@link JdbcStore} against the store contract suite. */
 @Tag("integration")
 class JdbcStoreContractTest extends StoreTck {
   @BeforeAll

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the settings, schema locking, scans and error handling of {@link JdbcStore}. */
 @Tag("integration")
 class JdbcStoreTest {
   private static final int ROWS = 500;
@@ -174,7 +175,7 @@ class JdbcStoreTest {
         PreparedStatement damage =
             connection.prepareStatement("INSERT INTO damaged.heads VALUES (?, ?)")) {
       damage.setBytes(1, document.bytes());
-      damage.setBytes(2, new byte[64]); // twice the same head
+      damage.setBytes(2, new byte[64]); // the same head twice
       damage.executeUpdate();
       assertThatThrownBy(
               () -> store.commit(new Batch(List.of(), List.of(move), List.of(), List.of())))

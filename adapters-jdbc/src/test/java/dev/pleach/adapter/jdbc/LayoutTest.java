@@ -9,6 +9,7 @@ import dev.pleach.port.support.StoreTables;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
+/** Tests the decoding of the values in the {@code heads} table. */
 class LayoutTest {
   @Test
   void headsThatAreCutOff_areDamaged() {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a store does when the way to the server breaks, or the server itself. */
+/** Tests {@link JdbcStore} when the connection to the server or the server itself fails. */
 @Tag("integration")
 class LostConnectionTest {
   private static final int WRITERS = 4;
@@ -61,7 +61,10 @@ class LostConnectionTest {
     return number == 0 ? Frontier.EMPTY : Frontier.of(List.of(Cid.ofBlock(digest(number))));
   }
 
-  /** Moves a document from one state to the next: done twice it does not fit. */
+  /**
+   * Returns a batch that advances the heads of a document by one state. Committing the batch twice
+   * fails the head comparison.
+   */
   private static Batch move(int document, int number) {
     return new Batch(
         List.of(),
@@ -83,7 +86,7 @@ class LostConnectionTest {
     }
   }
 
-  /** Without patience a moment is as long as a minute. */
+  /** A reconnect timeout of zero makes a short outage behave like one that lasts over a minute. */
   @Test
   void serverIsAwayForLong_callsFailAtOnceAndSaySo_andAllGoesOnByItself() {
     CutConnections connections = new CutConnections(url);
@@ -110,7 +113,7 @@ class LostConnectionTest {
   }
 
   private static void isAway(String message) {
-    assertThat(message).contains("out of reach since 20", "see that the server runs");
+    assertThat(message).contains("unreachable since 20", "check that the server is running");
   }
 
   private static void awaitServer(Store store) {
@@ -125,7 +128,7 @@ class LostConnectionTest {
       connections.cut(moment, connections::leave);
       assertThatThrownBy(() -> store.commit(move(1, 0)))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("This change may be there then");
+          .hasMessageContaining("This change may have been committed");
       connections.comeBack();
       awaitServer(store);
       int written = moment == Moment.AFTER ? 1 : 0;
@@ -165,7 +168,7 @@ class LostConnectionTest {
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() -> store.commit(move(2, 0)))
             .isInstanceOf(StoreException.class)
-            .hasMessageContaining("another process was here")
+            .hasMessageContaining("another process has written to it")
             .hasMessageContaining("open the store again");
       }
       assertThat(store.heads().heads(document(1))).isEqualTo(frontier(1));
@@ -242,7 +245,10 @@ class LostConnectionTest {
     }
   }
 
-  /** A server whose process for one connection is killed ends all others and recovers. */
+  /**
+   * Kills one backend process, which makes the server end all other connections and run crash
+   * recovery.
+   */
   private void crash() throws SQLException {
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement();

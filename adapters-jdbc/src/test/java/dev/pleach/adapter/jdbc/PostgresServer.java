@@ -9,11 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** A PostgreSQL server of the tests' own, on loopback, which ends with their process. */
+/**
+ * Runs an embedded PostgreSQL server for the tests on loopback. The server stops when the test
+ * process ends.
+ */
 final class PostgresServer {
   private PostgresServer() {}
 
-  /** Starts with the first test that asks; without a server for this machine tests are skipped. */
+  /**
+   * Starts the server on first use. Tests are skipped if no server can be started on the platform.
+   */
   private static final class Shared {
     static final String URL = start();
 
@@ -21,7 +26,7 @@ final class PostgresServer {
       try {
         return start(Map.of("fsync", "on")).getJdbcUrl("postgres", "postgres");
       } catch (IOException | RuntimeException e) {
-        String reason = "no PostgreSQL server can be had on this machine: " + e;
+        String reason = "no PostgreSQL server can be started: " + e;
         System.err.println("Tests of the store in PostgreSQL are skipped: " + reason);
         return reason;
       }
@@ -38,7 +43,10 @@ final class PostgresServer {
     return Shared.URL.startsWith("jdbc:") ? Shared.URL : abort(Shared.URL);
   }
 
-  /** Opens the store of a place, which notes the server for other processes. */
+  /**
+   * Opens the store for a test directory. The server URL is recorded in the directory, so that
+   * other processes can open the same store.
+   */
   static JdbcStore open(Path place) {
     try {
       Path note = place.resolve("url");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests the standby notifications of {@link JdbcStoreProvider}. */
 @Tag("integration")
 class StandbyListenerTest {
   private final String url = PostgresServer.url();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Stores that take turns at one schema. */
+/** Tests failover between stores that share one schema. */
 @Tag("integration")
 class StandbyTest {
   private static final Standby STANDBY = new Standby(Standby.SILENCE_SECONDS);
@@ -50,7 +50,10 @@ class StandbyTest {
     return Batch.ofStates(List.of(StateRecord.put(name, new byte[] {1})));
   }
 
-  /** Returns once the server shows it as waiting. */
+  /**
+   * Opens a standby store in the background, and returns when the server lists the store as waiting
+   * for the lock.
+   */
   private Future<Store> standby(String schema) throws SQLException {
     Future<Store> opened = threads.submit(() -> open(settings(schema)));
     try (Connection connection = DriverManager.getConnection(url);
@@ -90,7 +93,7 @@ class StandbyTest {
       Future<Store> waiting = standby("ousted");
       connections.leave();
       connections.comeBack();
-      waiting.get().close(); // the lock is free again, and nothing was written meanwhile
+      waiting.get().close(); // the lock is free again, and nothing was written in between
       assertThat(first.givenUp().toCompletableFuture().get()).contains("given up", "ousted");
       assertThatThrownBy(() -> first.commit(put("late"))).hasMessageContaining("given up");
       assertThatThrownBy(() -> first.states().get("late")).isInstanceOf(StoreException.class);
@@ -105,7 +108,8 @@ class StandbyTest {
     CutConnections connections = new CutConnections(url);
     try (Store first = JdbcStore.await(connections, "doubt", STANDBY)) {
       connections.cut(CutConnections.Moment.AFTER, () -> {});
-      assertThatThrownBy(() -> first.commit(put("unheard"))).hasMessageContaining("may be there");
+      assertThatThrownBy(() -> first.commit(put("unheard")))
+          .hasMessageContaining("may have been committed");
       assertThat(first.givenUp().toCompletableFuture()).isDone();
     }
     try (Store next = open(settings("doubt"))) {
@@ -113,7 +117,10 @@ class StandbyTest {
     }
   }
 
-  /** The idle store is the older one, so it would have lost its lock first. */
+  /**
+   * The idle store is opened first, so without heartbeats it would lose its lock before the silent
+   * session does.
+   */
   @Tag("long")
   @Test
   void firstFallsSilent_losesTheLock_whileOneThatIsMerelyIdleKeepsIt() throws Exception {
@@ -158,7 +165,7 @@ class StandbyTest {
     assertThatThrownBy(() -> open(good.with("url", url.replace("user=postgres", "user=nobody"))))
         .hasMessageContaining("nobody");
     assertThatThrownBy(() -> open(good.with("silenceSeconds", "3")))
-        .hasMessageContaining("from 4 to 3600, got 3");
+        .hasMessageContaining("between 4 and 3600, got 3");
     assertThatThrownBy(() -> open(good.with("silenceSeconds", "3601")))
         .hasMessageContaining("got 3601");
     assertThatThrownBy(() -> open(good.with("silenceSeconds", "9").with("standby", "false")))
