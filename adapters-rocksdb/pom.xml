@@ -12,7 +12,7 @@
 
   <artifactId>pleach-adapters-rocksdb</artifactId>
   <name>Pleach adapters-rocksdb</name>
-  <description>The durable store, over RocksDB.</description>
+  <description>A durable store that is backed by RocksDB.</description>
 
   <properties>
     <pleach.coverage.includes>dev.pleach.adapter.rocksdb.*</pleach.coverage.includes>

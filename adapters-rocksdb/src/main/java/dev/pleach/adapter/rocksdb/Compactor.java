@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the store when it is asked to, and by itself: while there is {@link Garbage} it looks
- * each minute whether that is due. For any number of threads.
+ * Compacts the store on request and automatically. While the store contains {@link Garbage}, this
+ * class checks every minute whether a compaction is due. Thread-safe.
  */
 final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -37,7 +37,8 @@ final class Compactor {
 
   void compact() {
     if (engine.scans().isInside()) {
-      throw new IllegalStateException("a visitor cannot compact its store: do it after the scan");
+      throw new IllegalStateException(
+          "a scan visitor cannot compact its store: compact after the scan");
     }
     synchronized (oneAtATime) {
       var unused = engine.inside(this::rewrite);
@@ -61,7 +62,10 @@ final class Compactor {
     }
   }
 
-  /** The store was opened, or written. */
+  /**
+   * Schedules a check if the store contains garbage. Called after the store is opened and after
+   * each commit.
+   */
   void watch() {
     if (!isLooking && !writer.garbage().isNone()) {
       lookAfter(Garbage.SOON);
@@ -86,19 +90,19 @@ final class Compactor {
       watch();
     } catch (StoreException e) {
       if (!isClosed) {
-        LOG.warn("{}; it is tried again in an hour", e.getMessage());
+        LOG.warn("{}; retrying in an hour", e.getMessage());
         lookAfter(AFTER_FAILURE);
       }
     }
   }
 
-  /** Nothing is done by itself from now on. */
+  /** Disables automatic compaction. */
   synchronized void stopLooking() {
     isStopped = true;
     look.cancel();
   }
 
-  /** Cuts short what runs; the record stays for the next start. Repeating does nothing. */
+  /** Cancels a running compaction. The garbage record remains for the next start. Idempotent. */
   synchronized void close() {
     if (!isClosed) {
       isClosed = true;

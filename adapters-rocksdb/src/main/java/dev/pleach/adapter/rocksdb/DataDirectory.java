@@ -11,14 +11,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Makes the store's directories, for their owner only. */
+/** Creates the store's directories with owner-only permissions. */
 final class DataDirectory {
   private DataDirectory() {}
 
   /**
-   * Returns {@code DIRECTORY/store}, made if it was not there.
+   * Returns {@code DIRECTORY/store}, and creates the directory if necessary.
    *
-   * @throws StoreException naming the path if it cannot be made, or is no directory of its own
+   * @throws StoreException with the path in its message, if the directory cannot be created or the
+   *     path is a file or a symbolic link
    */
   static Path prepare(Path directory) {
     Path store = directory.resolve("store");
@@ -34,7 +35,7 @@ final class DataDirectory {
       throw new StoreException(
           "data directory "
               + directory
-              + " cannot be made or used: "
+              + " cannot be created or used: "
               + (e instanceof AccessDeniedException ? "no permission for " : "")
               + e.getMessage(),
           e);
@@ -44,28 +45,31 @@ final class DataDirectory {
   private static void make(Path directory) throws IOException {
     if (Files.isSymbolicLink(directory)) {
       throw new StoreException(
-          directory + " is a symbolic link, which is not followed: name the directory itself");
+          directory + " is a symbolic link, which is not followed: specify the target directory");
     }
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-        throw new StoreException(directory + " is not a directory: name another one");
+        throw new StoreException(directory + " is not a directory: specify another path");
       }
       return;
     }
     Files.createDirectories(directory, ownerOnly(directory, "rwx------"));
   }
 
-  /** Makes the names in a directory survive a loss of power. */
+  /** Forces the entries of a directory to disk, so that they survive a power failure. */
   static void force(Path directory) throws IOException {
     if (ownerOnly(directory, "rwx------").length == 0) {
-      return; // Windows cannot open a directory, and orders its renames itself
+      return; // Windows cannot open a directory, and keeps renames in order itself
     }
     try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
       names.force(true);
     }
   }
 
-  /** Returns the permissions that a file is to be made with, where the file system has such. */
+  /**
+   * Returns the given permissions as file attributes, or no attributes if the file system has no
+   * POSIX permissions.
+   */
   static FileAttribute<?>[] ownerOnly(Path directory, String permissions) {
     if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       return new FileAttribute<?>[0];

@@ -13,16 +13,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Holds a data directory for one store, by a lock on {@code DIRECTORY/store.lock}. The file stays;
- * the lock ends with the process at the latest.
+ * Reserves a data directory for one store by locking {@code DIRECTORY/store.lock}. The file is
+ * never deleted. The lock is released at the latest when the process ends.
  *
- * <p>The engine has a lock of its own, but says only in the words of the system's language why it
- * did not get it.
+ * <p>RocksDB has its own lock, but reports the reason for a failed lock only as a localized system
+ * message.
  */
 final class DirectoryLock implements AutoCloseable {
   /**
-   * What this process holds. Systems know locks by process: who opened the file a second time and
-   * closed it would free the first one's.
+   * The directories that this process has locked. File locks belong to the process, so opening and
+   * closing the lock file a second time would release the first lock.
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -35,12 +35,12 @@ final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Takes the lock of a directory that is there.
+   * Locks an existing directory.
    *
-   * @throws StoreInUseException if another store has it
+   * @throws StoreInUseException if another store holds the lock
    */
   static DirectoryLock take(Path directory) {
-    boolean isInterrupted = Thread.interrupted(); // it would close the file
+    boolean isInterrupted = Thread.interrupted(); // an interrupt would close the channel
     try {
       Path real = directory.toRealPath();
       if (!HELD.add(real)) {
@@ -75,7 +75,7 @@ final class DirectoryLock implements AutoCloseable {
         return file;
       }
     } catch (OverlappingFileLockException e) {
-      // Held by another copy of this class in the same process.
+      // Another copy of this class in the same process holds the lock.
     } catch (IOException e) {
       file.close();
       throw e;
@@ -88,7 +88,8 @@ final class DirectoryLock implements AutoCloseable {
     return new StoreInUseException(
         "data directory "
             + directory
-            + " is in use by another process or store: stop that one or name another directory");
+            + " is in use by another process or store: stop that process or store, or specify"
+            + " another directory");
   }
 
   @Override

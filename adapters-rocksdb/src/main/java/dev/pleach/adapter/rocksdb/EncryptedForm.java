@@ -20,34 +20,37 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Records encrypted by ChaCha20-Poly1305 (RFC 8439), which is fast on young JVMs too.
+ * Encrypts records with ChaCha20-Poly1305 (RFC 8439), which is fast even before the JVM has warmed
+ * up.
  *
- * <p>A value is stored as salt(8) nonce(12) ciphertext tag(16), bound to its family and stored key.
- * The key of a salt is HMAC-SHA-256 of "value" and the salt under the store's key, so that random
- * nonces stay unique however much is written. Heads, and rows that hold ids, hashes and numbers
- * alone, are stored as they are: their keys say the same, and there are six of them to a commit.
+ * <p>A value is stored as salt(8) nonce(12) ciphertext tag(16), with its column family and stored
+ * key as associated data. The encryption key for a salt is the HMAC-SHA-256 of "value" and the salt
+ * under the store key. Changing the salt keeps random nonces unique however much is written. Heads,
+ * and rows that contain only ids, hashes and numbers, are not encrypted: their keys reveal the same
+ * information, and each commit writes six of them.
  *
- * <p>Keys are ids, hashes and numbers, whose order readers need, and lie as they are. Only the
- * names of state records and the keys of views are made of users' data. Of those the hidden part
- * becomes HMAC-SHA-256 of "key", the family and the whole key, and the value sealed is length of
- * the key(2) key value.
+ * <p>Record keys consist of ids, hashes and numbers, and readers need their order, so keys are not
+ * encrypted. Only the names of state records and the keys of views contain user data. In those
+ * keys, the part with user data is replaced by the HMAC-SHA-256 of "key", the column family and the
+ * complete key. The encrypted value of such a record is key length(2) key value.
  */
 final class EncryptedForm implements RecordForm {
   private static final int SALT_BYTES = 8;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
 
-  /** Far from the 2^32 at which two random nonces of one key might meet. */
+  /** Far below the 2^32 values at which two random nonces under one key might collide. */
   private static final int VALUES_PER_KEY_MAX = 1 << 28;
 
   /**
-   * Indexes whose keys hold users' data, behind so many bytes of ids (docs/spec/store-format.md).
+   * The indexes whose keys contain user data, mapped to the number of id bytes that precede the
+   * user data (docs/spec/store-format.md).
    */
   private static final Map<String, Integer> IDS_BEFORE_DATA = Map.of("view", 16, "viewed", 16 + 32);
 
   /**
-   * Indexes without users' data, or where it is encrypted already; whatever is not named here is
-   * encrypted.
+   * The indexes that contain no user data, or only data that is already encrypted. All other
+   * indexes are encrypted.
    */
   private static final Set<String> OPEN_INDEXES =
       Set.of(
@@ -80,7 +83,7 @@ final class EncryptedForm implements RecordForm {
     this.format = FORMAT + HexFormat.of().formatHex(named, 0, 8);
   }
 
-  /** True of the format record of a store that is encrypted, whatever its key. */
+  /** Returns true if the format record belongs to an encrypted store, regardless of the key. */
   static boolean isFormat(String format) {
     return format.startsWith(FORMAT);
   }
@@ -103,7 +106,7 @@ final class EncryptedForm implements RecordForm {
     return ids == null ? OptionalInt.empty() : OptionalInt.of(index.length() + 1 + ids);
   }
 
-  /** True if what lies under a key is stored as it is. */
+  /** Returns true if the value under a key is stored without encryption. */
   private static boolean isOpen(Family family, byte[] key) {
     return switch (family) {
       case DEFAULT, HEADS -> true;
@@ -141,11 +144,11 @@ final class EncryptedForm implements RecordForm {
     }
     Optional<byte[]> opened = open(family, storedKey, storedValue);
     if (opened.isEmpty() && family == Family.BLOCKS) {
-      return new Row(storedKey, new byte[0]); // a damaged block, as its reader will say
+      return new Row(storedKey, new byte[0]); // the caller will report this block as corrupt
     }
     byte[] whole =
         opened.orElseThrow(
-            () -> new CorruptDataException("a record of " + family + " is damaged, or forged"));
+            () -> new CorruptDataException("a record of " + family + " is corrupt or forged"));
     if (hiddenFrom(family, storedKey).isEmpty()) {
       return new Row(storedKey, whole);
     }
@@ -155,7 +158,10 @@ final class EncryptedForm implements RecordForm {
         Arrays.copyOfRange(whole, valueAt, whole.length));
   }
 
-  /** One cipher seals for all: making one takes as long as a small value. */
+  /**
+   * Encrypts a value. All calls share one cipher, because creating a cipher takes as long as
+   * encrypting a small value.
+   */
   private synchronized byte[] seal(Family family, byte[] storedKey, byte[] plain) {
     if (left == 0) {
       salt = chance.nextLong();
@@ -183,7 +189,7 @@ final class EncryptedForm implements RecordForm {
       return Optional.empty();
     }
     try {
-      Cipher opening = cipher(); // one of its own: none takes the same nonce twice
+      Cipher opening = cipher(); // a new cipher, because a cipher rejects a repeated nonce
       IvParameterSpec nonce = new IvParameterSpec(sealed, SALT_BYTES, NONCE_BYTES);
       opening.init(Cipher.DECRYPT_MODE, key(ByteBuffer.wrap(sealed).getLong()), nonce);
       opening.updateAAD(family.bytes());
@@ -196,7 +202,10 @@ final class EncryptedForm implements RecordForm {
     }
   }
 
-  /** There are as many as times that the store was opened, or a few more. */
+  /**
+   * Returns the cached encryption key for a salt. There is one salt for each time the store was
+   * opened, or a few more.
+   */
   private SecretKeySpec key(long ofSalt) {
     return keys.computeIfAbsent(
         ofSalt,
@@ -214,7 +223,7 @@ final class EncryptedForm implements RecordForm {
     try {
       return Cipher.getInstance("ChaCha20-Poly1305");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java offers no ChaCha20-Poly1305", e);
+      throw new IllegalStateException("this Java runtime does not provide ChaCha20-Poly1305", e);
     }
   }
 

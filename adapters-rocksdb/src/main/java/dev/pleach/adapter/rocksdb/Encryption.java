@@ -21,17 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes an encrypted store of one that is not, when it is first opened with a key; called by who
- * holds the directory.
+ * Converts an unencrypted store to an encrypted store when the store is first opened with a key.
+ * The caller must hold the directory lock.
  *
- * <p>All records are copied into {@code DIRECTORY/store.encrypting}. That it is whole is said by
- * its new name, {@code store.encrypted}; from then on it takes the place of the old files, however
- * often that is cut off. Before, they are untouched.
+ * <p>All records are copied into {@code DIRECTORY/store.encrypting}. Renaming that directory to
+ * {@code store.encrypted} marks the copy as complete. The old files are not touched before the
+ * rename. After the rename, the copy replaces the old files, however often the replacement is
+ * interrupted.
  */
 final class Encryption {
   private static final Logger LOG = LoggerFactory.getLogger(Encryption.class);
 
-  /** What is gathered for one write. */
+  /** The number of bytes that are collected for one write. */
   private static final int BATCH_BYTES = 4 << 20;
 
   private final RocksStoreOptions options;
@@ -48,7 +49,10 @@ final class Encryption {
     this.whole = directory.resolve("store.encrypted");
   }
 
-  /** Ends what was begun, and begins if there is a key and a store without. */
+  /**
+   * Finishes an interrupted migration, and starts a migration if the options contain a key and the
+   * store is unencrypted.
+   */
   void runIfDue() {
     try {
       replace();
@@ -66,11 +70,11 @@ final class Encryption {
     }
   }
 
-  /** Puts the encrypted files in the place of the others if they are whole. */
+  /** Replaces the old files with the encrypted files if the encrypted copy is complete. */
   private void replace() throws IOException {
     Path encrypted = whole.resolve(files.getFileName());
     if (Files.isDirectory(encrypted, LinkOption.NOFOLLOW_LINKS)) {
-      Files.deleteIfExists(Witness.file(directory)); // it counts the writes of the others
+      Files.deleteIfExists(Witness.file(directory)); // it refers to the old files
       delete(files);
       Files.move(encrypted, files, StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.force(directory);
@@ -111,7 +115,7 @@ final class Encryption {
       }
     } catch (CorruptDataException e) {
       throw new CorruptDataException(
-          "the store in " + directory + " cannot be encrypted, and is as it was: " + e.getMessage(),
+          "the store in " + directory + " cannot be encrypted, and is unchanged: " + e.getMessage(),
           e);
     } finally {
       from.close(false);
@@ -149,12 +153,13 @@ final class Encryption {
 
   private static StoreException notWritten(RocksDBException e) {
     return new StoreException(
-        "the store cannot be encrypted, which takes its room once more, and is as it was: "
+        "the store cannot be encrypted, and is unchanged; encryption needs disk space"
+            + " for a second copy: "
             + e.getMessage(),
         e);
   }
 
-  /** Deletes a directory with all that is in it, if it is there. */
+  /** Deletes a directory recursively, if the directory exists. */
   static void delete(Path tree) throws IOException {
     if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
       return;

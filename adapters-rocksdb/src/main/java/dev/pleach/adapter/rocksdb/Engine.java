@@ -31,18 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The native database with all its native parts. Every call passes the {@link Gate}, because
- * touching a closed database crashes the process.
+ * Wraps the native RocksDB database and owns its native resources. Every call passes through the
+ * {@link Gate}, because using a closed database crashes the process.
  */
 final class Engine implements StoreTables.Records<Family> {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
-  /** Fewer dropped blocks than this are worth writing so many bytes of tables anew, each. */
+  /**
+   * Below this number of dropped blocks, each dropped block justifies rewriting {@link
+   * #BYTES_PER_DROPPED} bytes of table files.
+   */
   private static final int DROPPED_MIN = 1_024;
 
   private static final long BYTES_PER_DROPPED = 4 << 10;
 
-  /** Tables of up to this size, in all, are written anew within half a second. */
+  /** Table files of up to this total size are rewritten within half a second. */
   private static final long SMALL_BYTES = 64 << 20;
 
   private static final int SNAPSHOT_TRIES = 3;
@@ -80,7 +83,7 @@ final class Engine implements StoreTables.Records<Family> {
     this.rewriter = new Rewriter(database, handles, scans, natives);
   }
 
-  /** Opens a data directory; whatever fails, nothing native is left behind. */
+  /** Opens a data directory. No native resource leaks if opening fails. */
   static Engine open(RocksStoreOptions options) {
     Path files = DataDirectory.prepare(options.directory());
     loadLibrary();
@@ -95,7 +98,7 @@ final class Engine implements StoreTables.Records<Family> {
     return openHeld(options, files, lock);
   }
 
-  /** Opens what a data directory holds at this moment. */
+  /** Opens a snapshot of the current contents of a data directory. */
   static Engine openSnapshot(RocksStoreOptions options) {
     loadLibrary();
     for (int left = SNAPSHOT_TRIES; ; left--) {
@@ -105,7 +108,7 @@ final class Engine implements StoreTables.Records<Family> {
               taken.directory(), options.cacheBytes(), options.writeBufferBytes(), options.key());
       try {
         return openHeld(there, taken.directory().resolve("store"), taken);
-      } catch (StoreException e) { // who writes there may have deleted a table by now
+      } catch (StoreException e) { // the writing process may have deleted a table file since
         if (left == 1) {
           throw e;
         }
@@ -113,7 +116,10 @@ final class Engine implements StoreTables.Records<Family> {
     }
   }
 
-  /** Opens a data directory that this process holds; {@code held} is closed with the engine. */
+  /**
+   * Opens a data directory that this process has exclusive use of. {@code directoryHandle} is
+   * closed together with the engine.
+   */
   static Engine openHeld(RocksStoreOptions options, Path files, AutoCloseable held) {
     Natives natives = new Natives();
     natives.add(held);
@@ -171,7 +177,10 @@ final class Engine implements StoreTables.Records<Family> {
     return handles.get(family.ordinal());
   }
 
-  /** Returns a value; {@code what} names it in the exception if it cannot be read. */
+  /**
+   * Returns the value under a key. {@code description} identifies the value in the exception if the
+   * read fails.
+   */
   @Override
   public Optional<byte[]> get(Family family, byte[] key, Supplier<String> what) {
     gate.enter();
@@ -186,7 +195,7 @@ final class Engine implements StoreTables.Records<Family> {
     }
   }
 
-  /** Returns true if there is a value, without copying it. */
+  /** Returns true if the key has a value. Does not copy the value. */
   boolean contains(Family family, byte[] key, Supplier<String> what) {
     gate.enter();
     try {
@@ -200,8 +209,8 @@ final class Engine implements StoreTables.Records<Family> {
   }
 
   /**
-   * Visits the entries of one moment whose keys begin with a prefix and are not less than {@code
-   * from}, in ascending order, until the visitor returns false.
+   * Visits, in ascending order, the entries of one snapshot whose keys begin with the prefix and
+   * are not less than {@code from}. Stops when the visitor returns false.
    */
   @Override
   public void scan(
@@ -223,8 +232,9 @@ final class Engine implements StoreTables.Records<Family> {
   }
 
   /**
-   * Visits the entries of one moment that are less than {@code before}, in descending order, until
-   * the visitor returns false or one does not begin with the prefix, which {@code before} does.
+   * Visits, in descending order, the entries of one snapshot whose keys are less than {@code
+   * before}. Stops when the visitor returns false or a key does not begin with the prefix. {@code
+   * before} must begin with the prefix.
    */
   @Override
   public void scanDown(
@@ -249,7 +259,10 @@ final class Engine implements StoreTables.Records<Family> {
         rows.entrySet().stream().allMatch(row -> visitor.test(row.getKey(), row.getValue()));
   }
 
-  /** Reads all entries whose hidden keys begin with a prefix, to have them in order. */
+  /**
+   * Reads and sorts all entries whose original keys begin with the prefix. This is needed where the
+   * stored keys are hashed and therefore unordered.
+   */
   private NavigableMap<byte[], byte[]> readHidden(
       Family family, byte[] prefix, Supplier<String> what) {
     int hidden = form.hiddenFrom(family, prefix).orElseThrow();
@@ -269,7 +282,10 @@ final class Engine implements StoreTables.Records<Family> {
     return found;
   }
 
-  /** Visits rows of a view by their keys in memory: one moment, as the snapshot has it. */
+  /**
+   * Visits the rows of a view in the order of the in-memory keys. All values are read from one
+   * snapshot.
+   */
   private void scanView(
       byte[] any,
       UnaryOperator<NavigableSet<byte[]>> order,
@@ -318,7 +334,7 @@ final class Engine implements StoreTables.Records<Family> {
         });
   }
 
-  /** A way through entries. */
+  /** An iteration direction: the operations that position and advance an iterator. */
   private record Order(Consumer<RocksIterator> begin, Consumer<RocksIterator> next) {}
 
   private static final Order UP = new Order(RocksIterator::seekToFirst, RocksIterator::next);
@@ -332,7 +348,7 @@ final class Engine implements StoreTables.Records<Family> {
       Predicate<RecordForm.Row> visitor) {
     gate.enter();
     Runnable end = scans.begin();
-    boolean isCached = Layout.isOfOneView(family, range.from()); // queries come again
+    boolean isCached = Layout.isOfOneView(family, range.from()); // queries are repeated
     try (ReadOptions how = new ReadOptions().setFillCache(isCached);
         Slice from = new Slice(range.from());
         Slice below = new Slice(range.below());
@@ -342,7 +358,7 @@ final class Engine implements StoreTables.Records<Family> {
           && visitor.test(form.read(family, iterator.key(), iterator.value()))) {
         order.next().accept(iterator);
       }
-      iterator.status(); // an iterator that met damage just ends: never take that for the end
+      iterator.status(); // an iterator also stops at corrupt data, which must not look like the end
     } catch (RocksDBException e) {
       throw Failures.onRead(what.get(), e);
     } finally {
@@ -352,8 +368,8 @@ final class Engine implements StoreTables.Records<Family> {
   }
 
   /**
-   * An iterator that ends by itself: one that has to be stopped first walks over all that was
-   * deleted behind the last row, which may be hundreds of thousands.
+   * Creates an iterator with explicit bounds. An unbounded iterator would first skip all deleted
+   * rows after the last matching row, and there may be hundreds of thousands of them.
    */
   private RocksIterator open(Family family, ReadOptions how, Range range, Slice from, Slice below) {
     how.setIterateLowerBound(from);
@@ -363,7 +379,7 @@ final class Engine implements StoreTables.Records<Family> {
     return database.newIterator(handle(family), how);
   }
 
-  /** Adds a value, or the deletion of one, to a batch. */
+  /** Adds a put to the batch, or a delete if the value is empty. */
   void put(WriteBatch batch, Family family, byte[] key, Optional<byte[]> value)
       throws RocksDBException {
     if (form.hiddenFrom(family, key).isPresent() && Layout.isOfOneView(family, key)) {
@@ -377,7 +393,7 @@ final class Engine implements StoreTables.Records<Family> {
     }
   }
 
-  /** Runs a call of several steps that must not see the engine closed between them. */
+  /** Runs a multi-step operation and prevents the engine from being closed between the steps. */
   <T> T inside(Supplier<T> steps) {
     gate.enter();
     try {
@@ -387,7 +403,10 @@ final class Engine implements StoreTables.Records<Family> {
     }
   }
 
-  /** Writes a batch and forces it to disk; called inside, by one thread at a time. */
+  /**
+   * Writes a batch and forces the batch to disk. Must be called within {@link #inside}, by one
+   * thread at a time.
+   */
   void write(WriteBatch batch) throws RocksDBException {
     hiddenKeys.writing();
     database.write(durably, batch);
@@ -395,14 +414,15 @@ final class Engine implements StoreTables.Records<Family> {
     witness.note(database.getLatestSequenceNumber());
   }
 
-  /** So many blocks were dropped, with a row each. */
+  /** Records that the given number of blocks were dropped, each with one row. */
   void noteDropped(int blocks) {
     dropped.addAndGet(blocks);
   }
 
   /**
-   * What was deleted takes room until tables are written anew, which the database does by itself
-   * where much is written. A small store would wait for that for ever.
+   * Reclaims the disk space of dropped blocks. Deleted data uses space until the table files are
+   * rewritten. RocksDB rewrites them automatically only after many writes, which a small store
+   * might never reach.
    */
   private void freeDropped() throws RocksDBException {
     long blocks = dropped.get();
@@ -422,10 +442,11 @@ final class Engine implements StoreTables.Records<Family> {
   }
 
   /**
-   * Closes; repeating does nothing.
+   * Closes the database. Idempotent.
    *
-   * @param intoTables true to write what is in the log into tables first. Their checksums find rot
-   *     that at the end of a log looks like a torn write, and the next start is faster
+   * @param intoTables true to flush the write-ahead log into table files first. The checksums of
+   *     table files detect bit rot that would look like a torn write at the end of a log, and the
+   *     next start is faster
    */
   void close(boolean intoTables) {
     if (!gate.close()) {
@@ -436,7 +457,10 @@ final class Engine implements StoreTables.Records<Family> {
         database.flush(waiting, handles);
         freeDropped();
       } catch (RocksDBException e) {
-        LOG.warn("the log of {} stays for the next start to read: {}", directory, e.getMessage());
+        LOG.warn(
+            "the write-ahead log of {} was not flushed and will be replayed at the next start: {}",
+            directory,
+            e.getMessage());
       }
     }
     natives.close();

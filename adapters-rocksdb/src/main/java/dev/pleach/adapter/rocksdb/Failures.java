@@ -12,27 +12,30 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Says in our words what the engine says in its own. */
+/** Translates RocksDB exceptions into store exceptions. */
 final class Failures {
-  /** Less than this the engine cannot begin with. */
+  /** The minimum free disk space that RocksDB needs to start. */
   private static final long ROOM_BYTES = 1 << 20;
 
   private Failures() {}
 
-  /** Says why a directory whose engine's files lie in {@code files} cannot be opened. */
+  /**
+   * Returns the exception that explains why a data directory cannot be opened. {@code files} is the
+   * directory of the RocksDB files.
+   */
   static StoreException onOpen(Path directory, Path files, RocksDBException e) {
     if (isCorruption(e)) {
       return new CorruptDataException(
-          ("the store in %s is damaged (%s): restore a backup, or move the directory away and"
-                  + " let peers fill a new one")
+          ("the store in %s is corrupt (%s): restore a backup, or move the directory away"
+                  + " and sync a new store from peers")
               .formatted(directory, e.getMessage()),
           e);
     }
     if (hasUnknownFamily(files)) {
       return new StoreException(
-          "the store in " + directory + " was written by a later version: use that one", e);
+          "the store in " + directory + " was written by a later version: use that version", e);
     }
-    String remedy = isFull(directory) ? "its disk is full, make room on it: " : "";
+    String remedy = isFull(directory) ? "its disk is full, free some space: " : "";
     return new StoreException(
         "cannot open the store in " + directory + ": " + remedy + e.getMessage(), e);
   }
@@ -57,7 +60,7 @@ final class Failures {
 
   static StoreException onRead(String what, RocksDBException e) {
     return isCorruption(e)
-        ? new CorruptDataException(what + " is damaged on disk: " + e.getMessage(), e)
+        ? new CorruptDataException(what + " is corrupt on disk: " + e.getMessage(), e)
         : new StoreException(what + " cannot be read: " + e.getMessage(), e);
   }
 

@@ -3,7 +3,7 @@ package dev.pleach.adapter.rocksdb;
 import java.nio.charset.StandardCharsets;
 import org.rocksdb.RocksDB;
 
-/** The column families; {@link Layout} says what is in each. */
+/** The RocksDB column families of the store. {@link Layout} describes their contents. */
 enum Family {
   DEFAULT(RocksDB.DEFAULT_COLUMN_FAMILY),
   BLOCKS("blocks".getBytes(StandardCharsets.US_ASCII)),

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** The record that says which {@link Layout} a store has. */
+/** Checks and writes the format record, which identifies the {@link Layout} version of a store. */
 final class Format {
   private static final String WHAT = "the format record";
 
@@ -20,7 +20,7 @@ final class Format {
     this.directory = directory;
   }
 
-  /** Writes the record into an empty store; refuses a store of another format. */
+  /** Writes the format record if the store is empty, and throws if the store has another format. */
   void check() throws RocksDBException {
     Optional<byte[]> stored = engine.get(Family.DEFAULT, Layout.FORMAT_KEY, () -> WHAT);
     if (stored.isEmpty()) {
@@ -37,7 +37,7 @@ final class Format {
       throw new StoreException(
           "the store in "
               + directory
-              + " is encrypted: open it with the key that it was made with");
+              + " is encrypted: open it with the key that it was created with");
     }
     throw new StoreException(
         ("the store in %s has format %s, this version reads %s and %s: use the version that"
@@ -54,7 +54,9 @@ final class Format {
           () -> WHAT,
           (key, value) -> {
             throw new CorruptDataException(
-                "the store in " + directory + " holds data but no format record: it is damaged");
+                "the store in "
+                    + directory
+                    + " contains data but no format record: the store is corrupt");
           });
     }
     try (WriteBatch batch = new WriteBatch()) {
@@ -63,7 +65,10 @@ final class Format {
     }
   }
 
-  /** Adds the record of a plain format to a batch, as the engine has it. */
+  /**
+   * Adds the format record for a plaintext format version to a batch, in the form that the engine's
+   * codec stores.
+   */
   static void write(Engine engine, WriteBatch batch, String format) throws RocksDBException {
     byte[] value = engine.form().format(format).getBytes(StandardCharsets.US_ASCII);
     engine.put(batch, Family.DEFAULT, Layout.FORMAT_KEY, Optional.of(value));

@@ -8,21 +8,25 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What removed documents and chunks still take in the files. It is the record {@code garbage} of
- * the default family, written in the batch that removes them: {@code sinceMillis} (8) and {@code
- * bytes} (8), big-endian; absent if there is none.
+ * An estimate of the disk space that removed documents and chunks still use. The estimate is stored
+ * as the record {@code garbage} of the default column family, in the same batch as the removal. The
+ * record contains {@code sinceMillis} (8) and {@code bytes} (8), big-endian, and is absent if there
+ * is no garbage.
  *
- * @param sinceMillis time of day at which the first of them went
- * @param bytes a guess, since nobody reads what is deleted
+ * @param sinceMillis the wall-clock time of the first removal
+ * @param bytes the estimated size; deleted data is not read, so the exact size is unknown
  */
 record Garbage(long sinceMillis, long bytes) {
   static final byte[] KEY = "garbage".getBytes(StandardCharsets.US_ASCII);
   static final Garbage NONE = new Garbage(0, 0);
 
-  /** For what is a tenth of the store or more: time for the rest of one deletion to come. */
+  /**
+   * The compaction delay if the garbage is at least a tenth of the store. The delay lets the rest
+   * of the same deletion arrive.
+   */
   static final Duration SOON = Duration.ofMinutes(1);
 
-  /** For less. */
+  /** The compaction delay if the garbage is less than a tenth of the store. */
   static final Duration LATER = Duration.ofHours(6);
 
   private static final int MUCH_PART = 10;
@@ -46,8 +50,8 @@ record Garbage(long sinceMillis, long bytes) {
   }
 
   /**
-   * Returns what a batch leaves if it removes a document or a chunk, else 0: what every edit
-   * deletes, the database clears away in its own time.
+   * Estimates the garbage of a batch that removes a document or a chunk, and returns 0 for other
+   * batches. RocksDB's background compaction removes the rows that ordinary edits delete.
    */
   static long bytesOf(Batch batch) {
     long documents = batch.headMoves().stream().filter(move -> move.next().isEmpty()).count();
@@ -69,7 +73,10 @@ record Garbage(long sinceMillis, long bytes) {
     return new Garbage(isNone() ? nowMillis : sinceMillis, bytes + more);
   }
 
-  /** True if it is to go now. A clock that was set back makes it so: early does no harm. */
+  /**
+   * Returns true if the garbage should be compacted now. Also returns true if the clock was set
+   * back, because compacting early is harmless.
+   */
   boolean isDue(long storeBytes, long nowMillis) {
     long age = nowMillis - sinceMillis;
     return bytes >= storeBytes / MUCH_PART || age < 0 || age >= LATER.toMillis();

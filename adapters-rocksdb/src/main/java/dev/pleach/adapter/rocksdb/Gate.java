@@ -4,11 +4,12 @@ import dev.pleach.port.StoreException;
 import java.util.concurrent.Semaphore;
 
 /**
- * Keeps the native database from being closed under a reader, which would crash the whole process.
- * Users enter and leave; closing waits until all have left and lets no other in.
+ * Prevents the native database from being closed while a thread uses it, which would crash the
+ * process. Threads call {@link #enter} and {@link #leave}. Closing rejects new threads and waits
+ * until all others have left.
  *
- * <p>Entering never waits, not even while another closes: so a user who calls again from inside
- * cannot lock itself out.
+ * <p>Entering never blocks, even while another thread is closing, so a reentrant call cannot
+ * deadlock.
  */
 final class Gate {
   private static final int USERS_MAX = Integer.MAX_VALUE;
@@ -21,7 +22,10 @@ final class Gate {
     this.what = what;
   }
 
-  /** Enters; whoever did must {@link #leave}. */
+  /**
+   * Starts using the database, or throws if the database is closed. After a successful call, the
+   * caller must call {@link #leave}.
+   */
   void enter() {
     if (closed || !users.tryAcquire()) {
       throw new StoreException(what + " is closed");
@@ -32,7 +36,10 @@ final class Gate {
     users.release();
   }
 
-  /** Closes, waiting for users; returns true the first time, false on every other call. */
+  /**
+   * Closes the guard and waits for all threads to leave. Returns true on the first call and false
+   * on later calls.
+   */
   boolean close() {
     synchronized (this) {
       if (closed) {

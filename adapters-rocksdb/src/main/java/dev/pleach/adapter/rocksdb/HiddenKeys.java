@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 
 /**
- * The keys of views in an encrypted store, in memory and in order, since on the disk they have
- * none. A view's are read when it is first scanned.
+ * Caches the sorted keys of the views of an encrypted store, because the hashed keys on disk have
+ * no useful order. The keys of a view are loaded when the view is first scanned.
  *
- * <p>What is held is at any moment at least what the store has: a key is added before it is written
- * and removed after it was deleted and while nobody scans. So whoever goes through the keys with
- * one snapshot of the store finds all that this has. For any number of threads; one writes at a
- * time.
+ * <p>The cached keys are always a superset of the stored keys. A key is added before it is written,
+ * and is removed only after it has been deleted and while no scan is running. A scan that iterates
+ * over the cached keys therefore finds every row of its store snapshot. Thread-safe, but only one
+ * thread may write at a time.
  */
 final class HiddenKeys {
   private static final class OfView {
@@ -35,18 +35,21 @@ final class HiddenKeys {
   private final NavigableSet<byte[]> gone = new TreeSet<>(Arrays::compareUnsigned);
   private int scans;
 
-  /** A key goes into the batch that is written next, or is deleted by it. */
+  /** Records a key that the next batch writes or deletes. */
   synchronized void add(byte[] key, boolean isPut) {
     (isPut ? put : deleted).add(key);
   }
 
-  /** The batch is about to be written. */
+  /** Adds the keys of the batch to the cache. Called just before the batch is written. */
   synchronized void writing() {
     put.forEach(gone::remove);
     put.forEach(this::note);
   }
 
-  /** It was written. A view may have begun to be read meanwhile, without it. */
+  /**
+   * Updates the cache after the batch has been written. The keys are added again, because a view
+   * may have started loading in the meantime and missed them.
+   */
   synchronized void written() {
     gone.addAll(deleted);
     writing();
@@ -78,16 +81,16 @@ final class HiddenKeys {
     return ByteBuffer.wrap(Arrays.copyOf(key, Layout.VIEW_NAME_BYTES));
   }
 
-  /** Begins a scan, which {@link #end} ends whatever comes of it. */
+  /** Registers a scan. The caller must call {@link #end} even if the scan fails. */
   synchronized void begin() {
     scans++;
   }
 
   /**
-   * Returns the keys of a view.
+   * Returns the keys of a view, and loads them on first use.
    *
-   * @param name what they begin with
-   * @param reader gives all that the store has
+   * @param name the common prefix of the keys
+   * @param reader supplies all stored keys of the view
    */
   NavigableSet<byte[]> of(byte[] name, Consumer<Consumer<byte[]>> reader) {
     ByteBuffer key = viewOf(name);

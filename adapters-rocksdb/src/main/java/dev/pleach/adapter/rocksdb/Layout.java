@@ -12,20 +12,20 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The bytes of the store. Each kind of record has a column family of its own.
+ * Defines the byte layout of the store's records. Each kind of record has its own column family.
  *
- * <table>
- * <caption>Records</caption>
+ * <table> <caption>Records</caption>
  * <tr><th>family</th><th>key</th><th>value</th></tr>
- * <tr><td>{@code default}</td><td>{@code format}</td><td>{@code 1}, or {@code 2} once
- * blocks were dropped; {@code encrypted-1} and 8 bytes that tell the key, in hexadecimal, if the
- * records are encrypted ({@link EncryptedForm}); ASCII</td></tr>
+ * <tr><td>{@code default}</td><td>{@code format}</td><td>ASCII: {@code 1}, or {@code 2} once blocks
+ * were dropped; if the records are encrypted ({@link EncryptedForm}), {@code encrypted-1} and 8
+ * bytes in hexadecimal that identify the key</td></tr>
  * <tr><td>{@code default}</td><td>{@code garbage}</td><td>see {@link Garbage}</td></tr>
- * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block, 32 bytes</td><td>{@code 00} ++ block, or
- * {@code 01} ++ signature (64 bytes) ++ block</td></tr>
- * <tr><td>{@code heads}</td><td>document id, 32 bytes</td><td>digests of the heads, ascending, 32 bytes
- * each, at least one</td></tr>
- * <tr><td>{@code indexes}</td><td>name of the index ++ {@code 00} ++ key of the row</td><td>value</td></tr>
+ * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block, 32 bytes</td><td>{@code 00} ++ block,
+ * or {@code 01} ++ signature (64 bytes) ++ block</td></tr>
+ * <tr><td>{@code heads}</td><td>document id, 32 bytes</td><td>digests of the heads, ascending, 32
+ * bytes each, at least one</td></tr>
+ * <tr><td>{@code indexes}</td><td>name of the index ++ {@code 00} ++ key of the
+ * row</td><td>value</td></tr>
  * <tr><td>{@code states}</td><td>name, UTF-8</td><td>value</td></tr>
  * </table>
  */
@@ -33,7 +33,10 @@ final class Layout {
   static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.US_ASCII);
   static final String FORMAT = "1";
 
-  /** The same, in a store that has dropped blocks: what they held lies in index rows. */
+  /**
+   * The format version of a store that has dropped blocks. The layout is unchanged, but the
+   * contents of the dropped blocks are stored in index rows.
+   */
   static final String FORMAT_WITH_DROPPED = "2";
 
   private static final int DIGEST_BYTES = 32;
@@ -42,7 +45,10 @@ final class Layout {
 
   private static final byte[] VIEWS = StoreTables.indexKey("view", new byte[0]);
 
-  /** What the keys of one view begin with: the name of the index, and the view's. */
+  /**
+   * The length of the prefix that all keys of one view share: the index name followed by the view
+   * name.
+   */
   static final int VIEW_NAME_BYTES = VIEWS.length + 16;
 
   private Layout() {}
@@ -61,13 +67,16 @@ final class Layout {
     return value;
   }
 
-  /** Returns the block of a record, its hash checked. */
+  /** Decodes the block in a record and verifies its hash. */
   static SignedBlock block(Cid cid, byte[] value) {
     StoredBlock stored = storedBlock(cid, value);
     return new SignedBlock(StoreTables.block(cid, stored.bytes()), stored.signature());
   }
 
-  /** Takes a record apart, believing nothing; one of an unknown shape has no bytes. */
+  /**
+   * Splits a record into signature and block bytes without verifying them. A malformed record
+   * yields empty block bytes.
+   */
   static StoredBlock storedBlock(Cid cid, byte[] value) {
     if (value.length > 0 && value[0] == UNSIGNED) {
       return new StoredBlock(cid, Arrays.copyOfRange(value, 1, value.length), Optional.empty());
@@ -90,7 +99,8 @@ final class Layout {
   }
 
   /**
-   * Returns the name of the index that a key in its family is of; all of it if that does not end.
+   * Returns the index name at the start of an index key, or the entire key if the name has no
+   * terminator.
    */
   static String indexName(byte[] indexKey) {
     int end = 0;
@@ -100,7 +110,7 @@ final class Layout {
     return new String(indexKey, 0, end, StandardCharsets.US_ASCII);
   }
 
-  /** Returns true if a key, or what keys begin with, names one view (docs/spec/store-format.md). */
+  /** Returns true if a key or key prefix identifies a single view (docs/spec/store-format.md). */
   static boolean isOfOneView(Family family, byte[] indexKey) {
     return family == Family.INDEXES
         && indexKey.length >= VIEW_NAME_BYTES

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What must be released, most of it memory outside the heap, in the reverse order of their making:
- * what is made later may point into what was made before.
+ * Owns resources, mostly off-heap memory, and releases them in the reverse order of their creation.
+ * The order matters because a later resource may point into an earlier one.
  */
 final class Natives implements AutoCloseable {
   private final Deque<AutoCloseable> made = new ArrayDeque<>();
@@ -15,14 +15,14 @@ final class Natives implements AutoCloseable {
     return object;
   }
 
-  /** Releases everything, whatever one of them throws. */
+  /** Releases all resources, even if some of them throw. */
   @Override
   public void close() {
     RuntimeException failure = null;
     while (!made.isEmpty()) {
       try {
         made.pop().close();
-      } catch (Exception e) { // the rest must still be released
+      } catch (Exception e) { // the remaining resources must still be released
         failure = new IllegalStateException("a resource of the store cannot be released", e);
       }
     }

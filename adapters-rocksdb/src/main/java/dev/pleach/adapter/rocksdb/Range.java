@@ -3,15 +3,15 @@ package dev.pleach.adapter.rocksdb;
 import java.util.Arrays;
 
 /**
- * Keys that follow each other.
+ * A half-open range of keys.
  *
- * @param from the first that is in
- * @param below the first that is not; empty if all that follow are in
+ * @param from the inclusive lower bound
+ * @param below the exclusive upper bound, or empty if the range has no upper bound
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 record Range(byte[] from, byte[] below) {
 
-  /** Returns the keys that begin with a prefix and are not less than {@code from}. */
+  /** Returns the range of keys that begin with the prefix and are not less than {@code from}. */
   static Range within(byte[] prefix, byte[] from) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == (byte) 0xff) {

@@ -2,9 +2,12 @@ package dev.pleach.adapter.rocksdb;
 
 import java.util.OptionalInt;
 
-/** How the records of {@link Layout} lie in the engine's files: as they are, or encrypted. */
+/**
+ * Converts the records of {@link Layout} to and from their stored form, which is either plaintext
+ * or encrypted.
+ */
 interface RecordForm {
-  /** As they are. */
+  /** Stores records unchanged. */
   RecordForm PLAIN =
       new RecordForm() {
         @Override
@@ -33,29 +36,30 @@ interface RecordForm {
         }
       };
 
-  /** A record as {@link Layout} has it. */
-  @SuppressWarnings("ArrayRecordComponent") // on the way to a reader, never compared
+  /** A decoded record in the form that {@link Layout} describes. */
+  @SuppressWarnings("ArrayRecordComponent") // only passed to a reader, never compared
   record Row(byte[] key, byte[] value) {}
 
-  /** Returns the key that a record lies under. */
+  /** Returns the key under which a record is stored. */
   byte[] storedKey(Family family, byte[] key);
 
-  /** Returns what is stored of a value. */
+  /** Returns the stored form of a value. */
   byte[] storedValue(Family family, byte[] key, byte[] value);
 
   /**
-   * Returns a record that was stored.
+   * Decodes a stored record.
    *
-   * @throws dev.pleach.port.CorruptDataException if it is not what was written under this key
+   * @throws dev.pleach.port.CorruptDataException if the record differs from the one that was
+   *     written under this key
    */
   Row read(Family family, byte[] storedKey, byte[] storedValue);
 
   /**
-   * Returns from which byte on keys that begin like this one are hidden, so that they do not lie in
-   * their order; nothing if they are not.
+   * Returns the offset from which keys with this prefix are replaced by a hash, and are therefore
+   * stored out of order. Returns empty if such keys are stored unchanged.
    */
   OptionalInt hiddenFrom(Family family, byte[] key);
 
-  /** Returns what the format record says of a store of a plain format. */
+  /** Returns the contents of the format record for the given plaintext format version. */
   String format(String plain);
 }

@@ -13,12 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges the log that a crash or a loss of power left, before the engine opens it for writing: that
- * reads up to the first record that is not whole and drops all from there on.
+ * Checks that recovery after a crash or a power failure will not lose acknowledged writes. The
+ * check runs before RocksDB opens the store for writing, because RocksDB then replays the
+ * write-ahead log up to the first invalid record and discards the rest.
  *
- * <p>Only the last record can be one that nobody was told of. It may be cut short, or have pages of
- * zeros where the disk had not come to them. So what is dropped must have nothing whole behind it,
- * and what is left must reach the {@link Witness}. Whatever is refused stays as it was.
+ * <p>Only the last record can be unacknowledged. That record may be truncated, or may contain zero
+ * pages that the disk had not yet written. Therefore no intact record may follow the first invalid
+ * one, and the recovered records must reach the sequence number in the {@link Witness}. A store
+ * that fails the check is left unchanged.
  */
 final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -32,10 +34,10 @@ final class Recovery {
   }
 
   /**
-   * Does nothing if all that was acknowledged can be recovered, as far as can be told, or somebody
-   * has deleted the witness to go on without the rest.
+   * Verifies, as far as possible, that all acknowledged writes can be recovered. The check also
+   * passes if the user has deleted the durability marker to continue without the lost writes.
    *
-   * @throws CorruptDataException if not
+   * @throws CorruptDataException if acknowledged writes are lost
    */
   void check(Witness witness) throws RocksDBException {
     boolean isNew = !Files.exists(files.resolve("CURRENT"), LinkOption.NOFOLLOW_LINKS);
@@ -47,19 +49,22 @@ final class Recovery {
       return;
     }
     String lost =
-        "the store in %s has lost what was acknowledged after record %s of %s"
+        "the store in %s has lost acknowledged writes after record %s of %s"
             .formatted(directory, left, known);
     if (acknowledged.isPresent()) {
       throw new CorruptDataException(
           lost
               + ": restore a backup, or delete "
               + witness.file()
-              + " to go on with what is left; peers give back what they have of the rest");
+              + " to continue with the remaining data; peers restore the lost data that they have");
     }
-    LOG.warn("{}, and goes on with what is left", lost);
+    LOG.warn("{}, and continues with the remaining data", lost);
   }
 
-  /** Reads the log and keeps almost nothing of it: only one family with one record is opened. */
+  /**
+   * Returns the last sequence number that the given mode recovers. This replays the write-ahead log
+   * but retains almost none of it, because only one column family with one record is opened.
+   */
   private long lastSequence(WALRecoveryMode mode) throws RocksDBException {
     try (Options options = new Options().setWalRecoveryMode(mode);
         RocksDB database = RocksDB.openReadOnly(options, files.toString())) {

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the files of the database anew without what was deleted, while others read and write.
- * Called inside the {@link Gate}, by one thread at a time.
+ * Rewrites the database files to remove deleted data, while other threads read and write. Must be
+ * called within the {@link Gate}, by one thread at a time.
  */
 final class Rewriter {
   private static final Logger LOG = LoggerFactory.getLogger(Rewriter.class);
 
-  /** Left to those who commit meanwhile. */
+  /** The disk space reserved for commits during a rewrite. */
   private static final long SPARE_BYTES = 8 << 20;
 
   private final RocksDB database;
@@ -44,22 +44,28 @@ final class Rewriter {
             .setCanceled(false);
   }
 
-  /** Ends the rewriting that runs, and every later one; for any thread, before the gate closes. */
+  /**
+   * Cancels the running rewrite and all later rewrites. Thread-safe. Must be called before the
+   * close guard is closed.
+   */
   void cancel() {
     anew.setCanceled(true);
   }
 
-  /** Moves the log into tables, and writes all tables anew. */
+  /** Flushes the write-ahead log into table files, and rewrites all table files. */
   void rewriteTables() throws RocksDBException {
     requireRoom();
-    scans.awaitRunning(); // what their snapshots see would be written again
+    scans.awaitRunning(); // rows visible to their snapshots would be retained
     flush(handles);
     for (ColumnFamilyHandle family : handles) {
       database.compactRange(family, null, null, anew);
     }
   }
 
-  /** A table that finds no room makes the database read-only. */
+  /**
+   * Throws if free disk space is insufficient. Running out of space while writing a table file
+   * would make the database read-only.
+   */
   private void requireRoom() throws RocksDBException {
     long tables = 0;
     for (ColumnFamilyHandle family : handles) {
@@ -70,22 +76,24 @@ final class Rewriter {
     long usable = files.toFile().getUsableSpace();
     if (usable < needed) {
       throw new StoreException(
-          "compacting the store in %s needs %s MB for a moment, and its disk has %s MB: make room"
+          ("compacting the store in %s temporarily needs %s MB, but its disk has %s MB"
+                  + " available: free some space")
               .formatted(files.getParent(), (needed >> 20) + 1, usable >> 20));
     }
   }
 
   /**
-   * Deletes what else knows keys of the former tables. Something was written to the default family
-   * since those went: its table has the manifest written anew ({@link Tuning}), with the first and
-   * last keys of the present tables alone.
+   * Deletes the other files that may contain keys of the old table files. The caller must have
+   * written to the default column family after the rewrite. Flushing that write makes RocksDB
+   * rewrite the manifest (see {@link Tuning}), which then has only the first and last keys of the
+   * current table files.
    */
   void dropFormerFiles() throws RocksDBException {
     flush(List.of(handles.get(Family.DEFAULT.ordinal())));
-    scans.awaitRunning(); // they hold former tables open
-    var unused = database.getSortedWalFiles(); // waits for files that are being deleted
+    scans.awaitRunning(); // running scans keep old table files open
+    var unused = database.getSortedWalFiles(); // waits for file deletions in progress
     database.disableFileDeletions();
-    database.enableFileDeletions(); // deletes all that nobody needs, at once
+    database.enableFileDeletions(); // immediately deletes all obsolete files
     list().stream()
         .filter(file -> file.getFileName().toString().startsWith("LOG"))
         .forEach(Rewriter::empty);
@@ -96,7 +104,10 @@ final class Rewriter {
     }
   }
 
-  /** Warnings of the engine may quote keys. It holds the newest file open. */
+  /**
+   * Deletes a RocksDB info log, because its warnings may quote keys. The newest info log is
+   * truncated instead, because RocksDB keeps it open.
+   */
   private static void empty(Path diary) {
     try {
       if (diary.getFileName().toString().equals("LOG")) {
@@ -105,7 +116,7 @@ final class Rewriter {
         Files.deleteIfExists(diary);
       }
     } catch (IOException e) {
-      LOG.debug("{} stays as it is: {}", diary, e.getMessage());
+      LOG.debug("{} could not be cleared: {}", diary, e.getMessage());
     }
   }
 
@@ -115,12 +126,15 @@ final class Rewriter {
     }
   }
 
-  /** Returns the length of all files; for any thread. */
+  /** Returns the total size of all files. Thread-safe. */
   long bytes() {
     return list().stream().mapToLong(file -> file.toFile().length()).sum();
   }
 
-  /** Returns what records take in tables and memory; the log holds many of them once more. */
+  /**
+   * Returns the size of the records in table files and memtables. The write-ahead log, which
+   * contains a second copy of many records, is not counted.
+   */
   long bytesOfRecords() {
     try {
       return database.getAggregatedLongProperty("rocksdb.live-sst-files-size")

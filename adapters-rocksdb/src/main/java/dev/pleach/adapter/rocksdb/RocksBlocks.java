@@ -7,7 +7,10 @@ import dev.pleach.port.StoredBlock;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The blocks; a name that no block can have is simply not here. */
+/**
+ * Reads blocks from the {@code blocks} column family. A CID that cannot refer to a block is
+ * reported as absent.
+ */
 record RocksBlocks(Engine engine) implements BlockStore {
   @Override
   public Optional<SignedBlock> get(Cid cid) {

@@ -14,7 +14,10 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The store over one {@link Engine}: reads go straight to it, commits through {@link Writer}. */
+/**
+ * Implements {@link Store} on one {@link Engine}. Reads go directly to the engine, and commits go
+ * through the {@link Writer}.
+ */
 final class RocksStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
 
@@ -26,11 +29,14 @@ final class RocksStore implements Store {
   RocksStore(Engine engine) {
     this(
         engine,
-        Scheduler.onOwnThread("pleach-compaction", e -> LOG.error("compacting failed", e)),
+        Scheduler.onOwnThread("pleach-compaction", e -> LOG.error("compaction failed", e)),
         WallClock.system());
   }
 
-  /** A store that compacts itself on a thread, when a clock says so. */
+  /**
+   * Creates a store that runs automatic compaction on the given scheduler, timed by the given
+   * clock.
+   */
   RocksStore(Engine engine, Scheduler thread, WallClock clock) {
     this.engine = engine;
     this.tables = new StoreTables<>(engine, Family.HEADS, Family.INDEXES, Family.STATES);
@@ -86,7 +92,10 @@ final class RocksStore implements Store {
     return tables;
   }
 
-  /** Not to be called by a visitor of the store's own: it waits for all reads to end. */
+  /**
+   * Closes the store after all reads have finished. A scan visitor of this store must therefore not
+   * call this method.
+   */
   @Override
   public void close() {
     compactor.close();

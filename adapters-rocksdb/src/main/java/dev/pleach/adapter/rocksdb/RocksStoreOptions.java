@@ -5,14 +5,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a store lies, and what memory it may use outside the heap.
+ * The location, off-heap memory limits and encryption key of a RocksDB store.
  *
- * @param directory the data directory; made, for its owner only, if it is not there
- * @param cacheBytes bound of the cache for data read from disk, its indexes and filters, and for
- *     what is not yet written to tables
- * @param writeBufferBytes what is gathered in memory before it goes to tables, part of {@code
- *     cacheBytes}; also the bound, times four, of the log that a start reads again
- * @param key with which everything is encrypted that reaches the disk; none if nothing is
+ * @param directory the data directory; created with owner-only permissions if it does not exist
+ * @param cacheBytes the size limit of the cache, which contains data read from disk, its indexes
+ *     and filters, and data that is not yet written to table files
+ * @param writeBufferBytes the amount of data that is buffered in memory before it is written to
+ *     table files; part of {@code cacheBytes}. The write-ahead log that is replayed at startup is
+ *     limited to four times this amount
+ * @param key the key that encrypts the data written to disk, or empty for no encryption
  */
 public record RocksStoreOptions(
     Path directory, long cacheBytes, long writeBufferBytes, Optional<StoreKey> key) {
@@ -20,7 +21,7 @@ public record RocksStoreOptions(
   private static final long CACHE_BYTES = 96 * MIB;
   private static final long WRITE_BUFFER_BYTES = 32 * MIB;
 
-  /** Checks the bounds. */
+  /** Validates the memory limits. */
   public RocksStoreOptions {
     if (writeBufferBytes < MIB || cacheBytes < 2 * writeBufferBytes) {
       throw new IllegalArgumentException(
@@ -30,20 +31,20 @@ public record RocksStoreOptions(
     }
   }
 
-  /** Options of a store that is not encrypted. */
+  /** Creates options for an unencrypted store. */
   public RocksStoreOptions(Path directory, long cacheBytes, long writeBufferBytes) {
     this(directory, cacheBytes, writeBufferBytes, Optional.empty());
   }
 
   /**
-   * Returns these options with a key. A store that was not encrypted before is when it has been
-   * opened: for that moment it takes twice its room.
+   * Returns a copy of these options with an encryption key. An existing unencrypted store is
+   * encrypted when it is opened, which temporarily doubles its disk usage.
    */
   public RocksStoreOptions withKey(StoreKey secret) {
     return new RocksStoreOptions(directory, cacheBytes, writeBufferBytes, Optional.of(secret));
   }
 
-  /** Returns the defaults: 96 MiB of cache, 32 MiB of them to gather writes. */
+  /** Returns the default options: a cache of 96 MiB, of which 32 MiB are the write buffer. */
   public static RocksStoreOptions of(Path directory) {
     return new RocksStoreOptions(directory, CACHE_BYTES, WRITE_BUFFER_BYTES);
   }

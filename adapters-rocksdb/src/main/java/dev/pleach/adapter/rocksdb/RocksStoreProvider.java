@@ -7,8 +7,9 @@ import dev.pleach.port.StoreProvider;
 import java.nio.file.Path;
 
 /**
- * Stores on RocksDB, by the name {@code rocksdb}. Settings: {@code directory} (needed), {@code
- * cacheBytes} and {@code writeBufferBytes} as in {@link RocksStoreOptions}, {@code encryptionKey}.
+ * Opens RocksDB stores under the provider name {@code rocksdb}. The settings are {@code directory}
+ * (required), {@code cacheBytes} and {@code writeBufferBytes} as in {@link RocksStoreOptions}, and
+ * {@code encryptionKey}.
  */
 public final class RocksStoreProvider implements StoreProvider {
   private static final String CACHE_BYTES = "cacheBytes";

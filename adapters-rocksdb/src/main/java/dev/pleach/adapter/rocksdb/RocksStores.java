@@ -4,20 +4,20 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoreInUseException;
 
-/** Opens durable stores. */
+/** Opens durable stores that are backed by RocksDB. */
 public final class RocksStores {
   private RocksStores() {}
 
   /**
-   * Opens the store of a data directory, making both if they are not there.
+   * Opens the store in a data directory, and creates the directory and the store if necessary.
    *
-   * <p>The files lie in {@code DIRECTORY/store}, which only one store may hold at a time. What a
-   * crashed process left is recovered: every acknowledged batch is there, and of one that was not
-   * acknowledged all or nothing.
+   * <p>The files are in {@code DIRECTORY/store}, which only one store can have open at a time.
+   * After a crash, opening recovers every acknowledged batch. An unacknowledged batch is recovered
+   * either completely or not at all.
    *
-   * @throws StoreInUseException if another process, or another store of this one, holds the
-   *     directory
-   * @throws StoreException if the directory cannot be used, the files are damaged, or they are of a
+   * @throws StoreInUseException if another process, or another store in this process, has the
+   *     directory open
+   * @throws StoreException if the directory cannot be used, or the files are corrupt or have a
    *     later format; the message names the directory and the remedy
    */
   public static Store open(RocksStoreOptions options) {
@@ -25,18 +25,18 @@ public final class RocksStores {
   }
 
   /**
-   * Opens what a data directory holds at this moment, also while another process writes there, or
-   * on a disk that is only read. The directory stays as it is: what is written to this store goes
-   * away with it.
+   * Opens a snapshot of the current contents of a data directory. This also works while another
+   * process writes to the directory, and on a read-only disk. The directory is not modified: writes
+   * to the returned store are discarded when the store is closed.
    *
-   * <p>Takes some room where the system keeps temporary files: that of the log, at most four times
-   * the write buffer.
+   * <p>The snapshot needs space in the system's temporary directory for a copy of the write-ahead
+   * log, which is at most four times the write buffer.
    *
-   * @throws StoreException if there is no store, or it cannot be read
+   * @throws StoreException if the directory contains no store, or the store cannot be read
    */
   public static Store openSnapshot(RocksStoreOptions options) {
     RocksStore store = new RocksStore(Engine.openSnapshot(options));
-    store.compactWhenAskedOnly(); // it would copy every table among the temporary files
+    store.compactWhenAskedOnly(); // compaction would copy all tables to the temp directory
     return store;
   }
 }

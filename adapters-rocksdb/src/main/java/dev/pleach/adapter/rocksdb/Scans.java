@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The scans that run. Each sees one moment, and so keeps rows and files of that moment on the disk.
- * For any number of threads.
+ * Tracks the running scans. Each scan reads from a snapshot, and so keeps the rows and files of
+ * that snapshot on disk. Thread-safe.
  */
 final class Scans {
   private final Map<CompletableFuture<Void>, Thread> running = new ConcurrentHashMap<>();
 
-  /** Begins a scan; returns what ends it. */
+  /** Registers a scan, and returns the action that unregisters the scan. */
   Runnable begin() {
     CompletableFuture<Void> over = new CompletableFuture<>();
     running.put(over, Thread.currentThread());
@@ -22,12 +22,14 @@ final class Scans {
     };
   }
 
-  /** True if the caller is a visitor. */
+  /**
+   * Returns true if the current thread is running a scan, which means that the caller is a visitor.
+   */
   boolean isInside() {
     return running.containsValue(Thread.currentThread());
   }
 
-  /** Waits for those that run now, and for none that begins later. */
+  /** Waits for the scans that are running now. Does not wait for scans that start later. */
   void awaitRunning() {
     List.copyOf(running.keySet()).forEach(CompletableFuture::join);
   }

@@ -12,22 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a data directory holds at one moment, in a temporary directory of its own, which can be
- * opened while another process writes, or where nothing may be written.
+ * A point-in-time copy of a data directory in a temporary directory. The copy can be opened while
+ * another process writes to the original, or if the original is read-only.
  *
- * <p>Tables never change, so links to them will do; the log and the lists of tables are copied. Had
- * the list changed meanwhile, a table may be missing or a part of the log be in no copy: then it is
- * made anew. The witness is copied first, since it may lag behind the log and not run ahead of it.
+ * <p>Table files are immutable, so the copy links to them. The write-ahead log and the manifests
+ * are copied. If a manifest changes during the copy, a table file or a part of the log may be
+ * missing, so the copy is repeated. The durability marker is copied first, because the marker may
+ * lag behind the log but must not be ahead of the log.
  */
 final class Snapshot implements AutoCloseable {
-  /** A list of tables changes once for some megabytes that are written. */
+  /** The maximum number of copy attempts. A manifest changes once per several megabytes written. */
   private static final int TRIES_MAX = 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(Snapshot.class);
 
   private final Path directory;
 
-  /** Runs if the process is told to end meanwhile. */
+  /** The shutdown hook that deletes the copy if the process exits while the snapshot is open. */
   private final Thread atExit = new Thread(this::deleteIfPossible, "pleach-snapshot-end");
 
   private Snapshot(Path directory) {
@@ -36,9 +37,9 @@ final class Snapshot implements AutoCloseable {
   }
 
   /**
-   * Takes one.
+   * Creates a snapshot of a data directory.
    *
-   * @throws StoreException if the directory has no store, or it cannot be read
+   * @throws StoreException if the directory contains no store, or the store cannot be read
    */
   static Snapshot of(Path original) {
     try {
@@ -54,14 +55,16 @@ final class Snapshot implements AutoCloseable {
           "the store in " + original + " cannot be read: " + e.getMessage(), e);
     }
     throw new StoreException(
-        "the store in " + original + " is written too fast to be read beside: try again later");
+        "the store in " + original + " changes too fast to take a snapshot: try again later");
   }
 
   Path directory() {
     return directory;
   }
 
-  /** Returns false if the original changed so much meanwhile that this is no moment of it. */
+  /**
+   * Copies the original directory. Returns false if concurrent changes made the copy inconsistent.
+   */
   private boolean take(Path original) throws IOException {
     Path files = original.resolve("store");
     Path copies = Files.createDirectory(directory.resolve("store"));
@@ -78,7 +81,7 @@ final class Snapshot implements AutoCloseable {
           Files.copy(file, copies.resolve(name));
         }
       }
-    } catch (NoSuchFileException e) { // deleted since it was listed
+    } catch (NoSuchFileException e) { // the file was deleted after it was listed
       return false;
     }
     return tablesKnown(files).equals(before);
@@ -90,7 +93,10 @@ final class Snapshot implements AutoCloseable {
     }
   }
 
-  /** Returns the names and lengths of the lists of tables, which only grow or get a new name. */
+  /**
+   * Returns the names and lengths of the manifests. A manifest changes only by growing or by
+   * getting a new name.
+   */
   private static List<String> tablesKnown(Path files) throws IOException {
     return list(files).stream()
         .filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
@@ -104,7 +110,7 @@ final class Snapshot implements AutoCloseable {
       Files.createSymbolicLink(link, file.toRealPath());
     } catch (NoSuchFileException e) {
       throw e;
-    } catch (IOException | UnsupportedOperationException e) { // as on Windows for most users
+    } catch (IOException | UnsupportedOperationException e) { // e.g. most users on Windows
       Files.copy(file, link);
     }
   }
@@ -113,7 +119,7 @@ final class Snapshot implements AutoCloseable {
     try {
       Encryption.delete(directory);
     } catch (IOException e) {
-      LOG.warn("{} is left behind: {}", directory, e.getMessage());
+      LOG.warn("{} could not be deleted: {}", directory, e.getMessage());
     }
   }
 
@@ -122,7 +128,7 @@ final class Snapshot implements AutoCloseable {
     try {
       boolean unused = Runtime.getRuntime().removeShutdownHook(atExit);
     } catch (IllegalStateException e) {
-      return; // the process ends, and that deletes it
+      return; // the process is exiting, and the shutdown hook deletes the copy
     }
     deleteIfPossible();
   }

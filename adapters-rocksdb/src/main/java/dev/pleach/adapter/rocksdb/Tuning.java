@@ -20,27 +20,30 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * How the engine is set up, and why.
+ * Builds the RocksDB options of the store. The options have these reasons:
  *
  * <ul>
- *   <li>Recovery stops at the first record that is not whole and drops all that follows, which
- *       {@link Recovery} has allowed before.
- *   <li>Checksums are verified on every read, table sizes on every open.
- *   <li>One cache bounds data, indexes, filters and what is not yet in tables. Indexes and filters
- *       are cut into small blocks: whole ones would push each other out where there are millions of
- *       documents, and each read would read a megabyte.
- *   <li>Tables with many deletions in one place are written anew soon: packing deletes a row for
- *       each block, and whoever scans there would walk over all of them each time.
- *   <li>The manifest is written anew with each change of tables, or it would keep the first and
- *       last keys of all tables that there ever were. It has some 200 bytes for a table.
- *   <li>Tables are merged in small steps, so that compacting needs little free room.
- *   <li>The oldest tables, which hold most, are compressed harder: a ninth less room.
- *   <li>What is not yet in tables has a filter too: a new document is looked for several times.
- *   <li>No more than a few background jobs: a peer shares its machine.
+ *   <li>Recovery stops at the first invalid record and discards the rest of the log. {@link
+ *       Recovery} has verified beforehand that this is safe.
+ *   <li>Checksums are verified on every read, and table file sizes on every open.
+ *   <li>One cache limits the memory for data, indexes, filters and memtables. Indexes and filters
+ *       are partitioned into small blocks. With millions of documents, unpartitioned ones would
+ *       evict each other, and each read would load a megabyte.
+ *   <li>Table files with many adjacent tombstones are compacted early. Packing deletes one row for
+ *       each block, and every scan of that range would otherwise skip over all the tombstones.
+ *   <li>The manifest is rewritten whenever the set of table files changes. Otherwise the manifest
+ *       would retain the first and last keys of every table file that ever existed. The manifest
+ *       has about 200 bytes per table file.
+ *   <li>Table files are compacted in small steps, so that compaction needs little free disk space.
+ *   <li>The bottommost table files, which contain most of the data, use stronger compression. This
+ *       saves a ninth of the disk space.
+ *   <li>Memtables also have a Bloom filter, because a new document is looked up several times.
+ *   <li>There are only a few background jobs, because a peer shares its machine with other
+ *       programs.
  * </ul>
  */
 final class Tuning {
-  /** What one step of merging reads, as a rule. */
+  /** The usual limit on the input size of one compaction step. */
   static final long MERGED_BYTES_MAX = 256 << 20;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
@@ -49,7 +52,10 @@ final class Tuning {
   private static final long LOG_FILE_BYTES_MAX = 1 << 20;
   private static final int LOG_FILES_MAX = 2;
 
-  /** A table is written anew if of so many rows in a row so many say that something was deleted. */
+  /**
+   * The size of a sliding window of rows. A table file is compacted if such a window contains at
+   * least {@link #DELETED_MIN} tombstones.
+   */
   private static final int ROWS_LOOKED_AT = 4_096;
 
   private static final int DELETED_MIN = 2_048;
@@ -67,7 +73,7 @@ final class Tuning {
   DBOptions database() {
     WriteBufferManager buffers =
         natives.add(new WriteBufferManager(options.writeBufferBytes(), cache));
-    Properties unnamed = new Properties(); // Java has no method for it
+    Properties unnamed = new Properties(); // the Java API has no setter for this option
     unnamed.setProperty("max_manifest_space_amp_pct", "0");
     return natives
         .add(DBOptions.getDBOptionsFromProps(unnamed))
@@ -106,7 +112,10 @@ final class Tuning {
             .toList());
   }
 
-  /** Only options of this kind take what has tables written anew where much was deleted. */
+  /**
+   * Returns options that trigger the compaction of table files with many tombstones. Only the class
+   * {@code Options} accepts the collector that does this.
+   */
   private Options clearing() {
     Options options = natives.add(new Options());
     options.setTablePropertiesCollectorFactory(

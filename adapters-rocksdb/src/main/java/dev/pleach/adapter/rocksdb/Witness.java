@@ -16,21 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers beside the engine's files how far was acknowledged, so that a log or manifest that lost
- * its end is noticed.
+ * Records the last acknowledged sequence number in a file next to the RocksDB files, so that a
+ * truncated write-ahead log or manifest is detected.
  *
- * <p>To the engine a log whose end is missing, or whose last records are unreadable because one
- * length field rotted, looks like a write that was torn before anybody was told. It drops the rest
- * in silence. So after each forced write, and before its acknowledgement, the engine's sequence
- * number is written here: it can lag behind the log, never run ahead of it, and a store that
- * recovers less than is written here has lost what was acknowledged.
+ * <p>A log may have lost its end, or its last records may be unreadable because one length field is
+ * corrupt. To RocksDB, both cases look like an unacknowledged torn write, and RocksDB silently
+ * discards the rest of the log. Therefore RocksDB's sequence number is written to the marker after
+ * each forced write and before the acknowledgement. The marker can lag behind the log but is never
+ * ahead of the log. A store that recovers less than the marker has lost acknowledged writes.
  *
- * <p>A process that dies leaves it exact. A loss of power may take back what was not forced, and a
- * force each time would make commits twice as slow: the first note is forced, and each {@value
- * #NOTES_FOR_A_FORCE}th after it.
+ * <p>After a process crash, the marker is exact. A power failure may lose marker updates that were
+ * not forced to disk. Forcing every update would make commits twice as slow, so only the first
+ * update and every {@value #NOTES_FOR_A_FORCE}th update after it are forced.
  *
- * <p>Layout of {@code DIRECTORY/store.acknowledged}, 12 bytes, big-endian: sequence number (8),
- * CRC32C of those eight bytes (4). A file of another shape witnesses nothing.
+ * <p>The file {@code DIRECTORY/store.acknowledged} has 12 bytes, big-endian: sequence number (8),
+ * CRC32C of those eight bytes (4). A malformed file is ignored.
  */
 final class Witness implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
@@ -39,7 +39,10 @@ final class Witness implements AutoCloseable {
 
   private final Path file;
 
-  /** Not a channel, which an interrupt of the committing thread would close. */
+  /**
+   * The marker file. This is not a channel, because an interrupt of the committing thread would
+   * close a channel.
+   */
   private final RandomAccessFile bytes;
 
   private long notes;
@@ -70,8 +73,9 @@ final class Witness implements AutoCloseable {
   }
 
   /**
-   * Returns the sequence number that a store must reach: 0 if the file is damaged, nothing if it
-   * was not there, because the store is new or somebody wants to go on with what is left of it.
+   * Returns the sequence number that recovery must reach, or 0 if the file is corrupt. Returns
+   * empty if the file did not exist, either because the store is new or because the user deleted
+   * the file to continue with the remaining data.
    */
   OptionalLong acknowledged() {
     byte[] read = new byte[BYTES];
@@ -84,7 +88,7 @@ final class Witness implements AutoCloseable {
       if (bytes.length() == BYTES && record.getInt(Long.BYTES) == checksum(record.getLong(0))) {
         return OptionalLong.of(record.getLong(0));
       }
-      LOG.warn("{} is damaged and is ignored", file);
+      LOG.warn("{} is corrupt and is ignored", file);
       return OptionalLong.of(0);
     } catch (IOException e) {
       throw new StoreException(file + " cannot be read: " + e.getMessage(), e);
@@ -92,8 +96,8 @@ final class Witness implements AutoCloseable {
   }
 
   /**
-   * Notes what is acknowledged from now on, for one thread at a time. A failure here weakens the
-   * check and loses nothing.
+   * Records the sequence number that is about to be acknowledged. Not thread-safe. A failure
+   * weakens the recovery check but loses no data.
    */
   void note(long sequence) {
     ByteBuffer record = ByteBuffer.allocate(BYTES);

@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the heads of a batch and writes it in one atomic, forced write, one batch at a time.
+ * Commits batches one at a time: checks the expected heads of a batch, then writes the batch
+ * atomically and forces it to disk.
  *
- * <p>After a failed write nothing is known of what reached the disk, and the system may have
- * dropped the pages that it could not write; so the store stays read-only until it is opened again,
- * and nothing is retried.
+ * <p>After a failed write, the state on disk is unknown, and the operating system may have dropped
+ * the pages that it could not write. The store therefore stays read-only until it is reopened, and
+ * no write is retried.
  */
 final class Writer {
   private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
@@ -40,7 +41,9 @@ final class Writer {
   private final HeadStore heads;
   private final WallClock clock;
 
-  /** Fair, since whoever commits on and on would keep the others out. */
+  /**
+   * The lock is fair, because a thread that commits continuously would otherwise starve the others.
+   */
   private final Lock turn = new ReentrantLock(true);
 
   private volatile @Nullable StoreException failure;
@@ -54,11 +57,14 @@ final class Writer {
     this.garbage = storedGarbage(engine);
   }
 
-  /** A record that cannot be read keeps nobody from the rest of the store. */
+  /**
+   * Reads the garbage record. An unreadable record is ignored, so that the rest of the store
+   * remains usable.
+   */
   private static Garbage storedGarbage(Engine engine) {
     try {
       return engine
-          .get(Family.DEFAULT, Garbage.KEY, () -> "the record of garbage")
+          .get(Family.DEFAULT, Garbage.KEY, () -> "the garbage record")
           .map(Garbage::read)
           .orElse(Garbage.NONE);
     } catch (StoreException e) {
@@ -67,12 +73,12 @@ final class Writer {
     }
   }
 
-  /** Returns what the batches left that were written until now. */
+  /** Returns the estimated garbage of the batches written so far. */
   Garbage garbage() {
     return garbage;
   }
 
-  /** Throws if a write has failed. */
+  /** Throws if an earlier write has failed. */
   void requireWritable() {
     StoreException failed = failure;
     if (failed != null) {
@@ -80,7 +86,10 @@ final class Writer {
     }
   }
 
-  /** Writes down that garbage is gone; what is left came after a time of day. */
+  /**
+   * Subtracts compacted garbage from the stored estimate. The remaining garbage is dated to the
+   * given start time of the compaction.
+   */
   void cleared(Garbage gone, long beganMillis) {
     turn.lock();
     try (WriteBatch records = new WriteBatch()) {
@@ -127,8 +136,8 @@ final class Writer {
   private StoreException turnReadOnly(RocksDBException e) {
     StoreException readOnly =
         new StoreException(
-            ("the store in %s is read-only since a write failed (%s): free space or mend the"
-                    + " disk, then open it again")
+            ("the store in %s is read-only because a write failed (%s): free space or repair"
+                    + " the disk, then open it again")
                 .formatted(engine.directory(), e.getMessage()),
             e);
     failure = readOnly;
@@ -165,7 +174,10 @@ final class Writer {
     return more;
   }
 
-  /** Leaves out unsigned blocks that are here, so that a signature that is there stays. */
+  /**
+   * Adds blocks to the batch. Skips unsigned blocks that are already stored, so that an existing
+   * signature is retained.
+   */
   private void addBlocks(WriteBatch records, List<SignedBlock> blocks) throws RocksDBException {
     Set<Cid> seen = new HashSet<>();
     for (SignedBlock block : blocks) {
@@ -187,11 +199,14 @@ final class Writer {
           .filter(stored -> Arrays.equals(stored, block.block().bytes()))
           .isPresent();
     } catch (CorruptDataException e) {
-      return false; // overwriting it is the repair
+      return false; // overwriting the block repairs it
     }
   }
 
-  /** Builds that look for every block under its own name must not open the store any more. */
+  /**
+   * Deletes blocks and raises the format version. Older versions, which expect every block under
+   * its own key, must no longer open the store.
+   */
   private void drop(WriteBatch records, List<Cid> dropped) throws RocksDBException {
     for (Cid cid : dropped) {
       engine.put(records, Family.BLOCKS, Layout.blockKey(cid), Optional.empty());

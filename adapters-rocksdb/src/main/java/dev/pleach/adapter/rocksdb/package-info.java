@@ -1,4 +1,4 @@
-/** The durable store, over RocksDB. */
+/** Provides a durable store that is backed by RocksDB. */
 @NullMarked
 package dev.pleach.adapter.rocksdb;
 

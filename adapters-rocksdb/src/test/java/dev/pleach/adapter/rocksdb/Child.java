@@ -11,7 +11,7 @@ import java.util.List;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/** Starts a program of the tests in a JVM of its own. */
+/** Starts a test program in a separate JVM. */
 final class Child {
   private Child() {}
 
@@ -34,7 +34,10 @@ final class Child {
     return command;
   }
 
-  /** Unpacks the native library once for all children: each would do it at its start otherwise. */
+  /**
+   * Extracts the native library once for all child processes. Otherwise each child would extract
+   * the library at startup.
+   */
   private static Path libraryDirectory() {
     Path directory = Path.of("target", "native-library").toAbsolutePath();
     Path library = directory.resolve(System.mapLibraryName("rocksdbjni"));

@@ -32,7 +32,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The words are random bytes, each in one place, so compression cannot hide them. */
+/**
+ * Tests that compaction removes deleted data from all files. The tests search the files for
+ * markers. Each marker consists of random bytes and is stored only once, so compression cannot hide
+ * it.
+ */
 @Tag("integration")
 class CompactionTest {
   private final SplittableRandom random = new SplittableRandom(1);
@@ -97,7 +101,10 @@ class CompactionTest {
     return names;
   }
 
-  /** Writes a document with a word in each kind of record; returns what removes it. */
+  /**
+   * Writes a document with a marker in each kind of record, and returns the batch that removes the
+   * document.
+   */
   private Batch plant(List<byte[]> words) {
     Stream.generate(() -> noise(32)).limit(6).forEach(words::add);
     DocumentId document = DocumentId.of(words.get(0));
@@ -123,7 +130,7 @@ class CompactionTest {
 
   private void assertGone(List<byte[]> words) throws IOException {
     for (byte[] word : words) {
-      assertThat(filesWith(word)).as("files with word %d", words.indexOf(word)).isEmpty();
+      assertThat(filesWith(word)).as("files with marker %d", words.indexOf(word)).isEmpty();
     }
   }
 

@@ -24,10 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Cuts files short and flips bits, in the files of a closed store and in what a crash leaves, and
- * opens them again: either everything that was acknowledged is there, or a typed error says what is
- * damaged. Nothing is missing in silence, nothing is invented, and the process lives. More damage:
- * {@code -Dpleach.damages=N}; other damage: {@code -Dpleach.seed=N}.
+ * Tests that the store detects corrupt files. The tests truncate files and flip bits, both in a
+ * closed store and in the files that a crash leaves, and then reopen the store. Either all
+ * acknowledged data must be present, or a store exception must report the corruption. No data may
+ * be lost silently or invented, and the process must not crash. Use {@code -Dpleach.damages=N} for
+ * more corruptions and {@code -Dpleach.seed=N} for different ones.
  */
 @Tag("integration")
 class DamageTest {
@@ -44,11 +45,11 @@ class DamageTest {
   private final SplittableRandom random = new SplittableRandom(SEED);
 
   private enum Outcome {
-    /** Everything is there. */
+    /** All data is present. */
     WHOLE,
-    /** Some reads answer with a typed error, all others rightly. */
+    /** Some reads throw a store exception, and all others return correct data. */
     PARTLY_READABLE,
-    /** A typed error on opening. */
+    /** Opening throws a store exception. */
     REFUSED
   }
 
@@ -97,7 +98,7 @@ class DamageTest {
   void logOfACrashWithAnUnacknowledgedTornTail_isWhole() {
     String log = crashed.newest(".*\\.log");
     byte[] bytes = crashed.bytes(log);
-    Image torn = crashed.cut(log, bytes.length + 9); // a header that promises more than is there
+    Image torn = crashed.cut(log, bytes.length + 9); // a header for a longer record
     byte[] tail = torn.bytes(log);
     System.arraycopy(bytes, 0, tail, bytes.length, 7);
     torn.files().put(log, tail);
@@ -193,7 +194,10 @@ class DamageTest {
     }
   }
 
-  /** Each read gives what was written or a typed error; absence would be silent loss. */
+  /**
+   * Counts the reads that throw a store exception. Every other read must return the written data,
+   * because an absent value would be silent data loss.
+   */
   private static int unreadableParts(String damage, Store store, int i) {
     SignedBlock block = STORY.block(i);
     int unreadable = 0;

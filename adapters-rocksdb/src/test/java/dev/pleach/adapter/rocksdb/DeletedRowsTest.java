@@ -19,7 +19,10 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Rows that were deleted beside those that somebody looks for: packing leaves many. */
+/**
+ * Tests that scans do not iterate over tombstones outside their prefix. Packing leaves many such
+ * tombstones.
+ */
 @Tag("integration")
 class DeletedRowsTest {
   private static final int DELETED = 5_000;
@@ -50,11 +53,11 @@ class DeletedRowsTest {
     return key.getBytes(US_ASCII);
   }
 
-  /** Returns how many deleted rows this thread walks over. */
+  /** Returns the number of tombstones that this thread skips during a scan. */
   private long walkedOver(Runnable scan) throws RocksDBException {
     try (Options options = new Options().setCreateIfMissing(true);
         RocksDB any = RocksDB.open(options, place.resolve("any").toString())) {
-      any.setPerfLevel(PerfLevel.ENABLE_COUNT); // of the thread, whatever database it reads
+      any.setPerfLevel(PerfLevel.ENABLE_COUNT); // per thread, for all databases
       any.getPerfContext().reset();
       scan.run();
       return any.getPerfContext().getInternalDeleteSkippedCount();

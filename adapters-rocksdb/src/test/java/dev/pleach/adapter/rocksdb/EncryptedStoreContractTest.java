@@ -6,6 +6,7 @@ import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
+/** Tests an encrypted RocksDB store against the store contract suite. */
 @Tag("integration")
 class EncryptedStoreContractTest extends StoreTck {
   static final StoreKey KEY = StoreKey.of(new byte[32]);

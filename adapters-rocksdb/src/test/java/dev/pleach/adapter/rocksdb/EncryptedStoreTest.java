@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What encryption adds; the contract is checked by the suite. */
+/**
+ * Tests the behaviour that is specific to an encrypted store. The contract suite tests the rest.
+ */
 @Timeout(120)
 @Tag("integration")
 class EncryptedStoreTest {
@@ -68,7 +70,7 @@ class EncryptedStoreTest {
     return seen;
   }
 
-  /** Views need the order of keys that are hidden. */
+  /** Views need ordered keys, although their stored keys are hashed. */
   @Test
   void anyScan_givesWhatAPlainStoreGives() {
     try (Store plain = plain(place.resolve("plain"));
@@ -97,7 +99,7 @@ class EncryptedStoreTest {
     }
   }
 
-  /** Few bytes, so that keys share beginnings of all lengths. */
+  /** Returns a key with few non-zero bytes, so that keys share prefixes of all lengths. */
   private static byte[] key(SplittableRandom random) {
     byte[] key = new byte[random.nextInt(60)];
     int last = random.nextInt(1, 4);
@@ -154,7 +156,7 @@ class EncryptedStoreTest {
     }
   }
 
-  /** The states in which a crash can leave the directory, one after another. */
+  /** Tests each state in which a crash can leave the directory. */
   @Test
   void encryptingIsCutOff_anywhere_nothingIsLost() throws IOException {
     Story story = new Story(0, 2_000);
@@ -171,14 +173,14 @@ class EncryptedStoreTest {
       copy(place.resolve("data"), cut);
       Path beside = cut.resolve(step == 0 ? "store.encrypting" : "store.encrypted");
       copy(done, beside);
-      if (step == 0) { // some files only
+      if (step == 0) { // the copy is incomplete
         Files.delete(beside.resolve("store").resolve("CURRENT"));
       }
-      if (step >= 2) { // some of the plain ones are gone
+      if (step >= 2) { // some of the unencrypted files are deleted
         Files.delete(cut.resolve("store.acknowledged"));
         Files.delete(cut.resolve("store").resolve("CURRENT"));
       }
-      if (step >= 3) { // the others have their place
+      if (step >= 3) { // the encrypted files have been moved into place
         Encryption.delete(cut.resolve("store"));
         copy(done.resolve("store"), cut.resolve("store"));
         Encryption.delete(beside.resolve("store"));
@@ -219,7 +221,7 @@ class EncryptedStoreTest {
     }
   }
 
-  /** What somebody put under another key is no more believed than what has rotted. */
+  /** A record that was moved to another key is rejected like a corrupt record. */
   @Test
   void recordThatWasMoved_isDamaged() {
     byte[] value = {1, 2, 3};

@@ -4,7 +4,10 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import java.nio.file.Path;
 
-/** The process that may not write any more: commits until it fails, then tries once more. */
+/**
+ * A child program that runs with a file size limit, commits until a write fails, and then tries one
+ * more commit.
+ */
 final class FullDisk {
   static final int PAYLOAD_BYTES_MAX = 20_000;
 

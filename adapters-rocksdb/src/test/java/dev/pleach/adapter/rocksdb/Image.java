@@ -12,10 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The files of a data directory at one moment, by path; to be damaged and written out again. */
+/**
+ * An in-memory copy of the files of a data directory, by path, which tests corrupt and write out
+ * again.
+ */
 record Image(TreeMap<String, byte[]> files) {
   /**
-   * Reads a directory, of an open store too: what is there is what a killed process would leave.
+   * Reads a directory. If the store is open, the result equals the files that a killed process
+   * would leave.
    */
   static Image of(Path directory) throws IOException {
     TreeMap<String, byte[]> files = new TreeMap<>();
@@ -31,7 +35,9 @@ record Image(TreeMap<String, byte[]> files) {
     return List.copyOf(files.keySet());
   }
 
-  /** Returns the last file, in the order of names and so of numbers, that matches. */
+  /**
+   * Returns the matching file with the greatest name, which is the file with the highest number.
+   */
   String newest(String pattern) {
     return files.descendingKeySet().stream()
         .filter(name -> name.matches(pattern))
@@ -66,7 +72,9 @@ record Image(TreeMap<String, byte[]> files) {
     return with(name, bytes);
   }
 
-  /** Returns what is left where the disk never came to a part of a file. */
+  /**
+   * Returns a copy with a range of a file set to zero, as if the disk had never written that range.
+   */
   Image zeroed(String name, int from, int to) {
     byte[] bytes = bytes(name);
     Arrays.fill(bytes, from, to, (byte) 0);
@@ -92,7 +100,9 @@ record Image(TreeMap<String, byte[]> files) {
     }
   }
 
-  /** Deletes what was written out, so that thousands of damages need no disk. */
+  /**
+   * Deletes a directory that was written out, so that thousands of test cases do not fill the disk.
+   */
   static void delete(Path directory) {
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a writing process at random moments. More kills: {@code -Dpleach.kills=N}; the moments of a
- * failure: {@code -Dpleach.seed=N}, as far as a kill can be repeated.
+ * Tests recovery after a writing process is killed at random times. Use {@code -Dpleach.kills=N}
+ * for more kills. Use {@code -Dpleach.seed=N} to repeat the kill times of a failed run, as far as a
+ * kill is repeatable.
  */
 @Tag("long")
 class KillTest {
@@ -43,18 +44,21 @@ class KillTest {
         for (int i = 0; i < stories.size(); i++) {
           int count = stories.get(i).count(store);
           assertThat(count)
-              .as("kill %d of seed %d: updates of story %d", kill, SEED, i)
+              .as("kill %d of seed %d: updates of sequence %d", kill, SEED, i)
               .isBetween(acknowledged[i], acknowledged[i] + 1);
           acknowledged[i] = count;
           stories.get(i).assertHolds(store, count);
           blocks += count;
         }
-        assertThat(Story.blockCount(store)).as("blocks that nobody wrote").isEqualTo(blocks);
+        assertThat(Story.blockCount(store)).as("total number of blocks").isEqualTo(blocks);
       }
     }
   }
 
-  /** Notes for each story how many updates were acknowledged before the process died. */
+  /**
+   * Records for each update sequence how many updates were acknowledged before the process was
+   * killed.
+   */
   private void writeUntilKilled(int lines, int[] acknowledged)
       throws IOException, InterruptedException {
     Process victim = Child.start(KillVictim.class, directory.toString());
@@ -62,7 +66,7 @@ class KillTest {
       for (int i = 0; i < lines; i++) {
         note(acknowledged, String.valueOf(out.readLine()));
       }
-      victim.toHandle().destroyForcibly(); // unlike the process's own, leaves the pipe readable
+      victim.toHandle().destroyForcibly(); // this variant keeps the pipe readable
       for (String rest = out.readLine(); rest != null; rest = out.readLine()) {
         note(acknowledged, rest);
       }
@@ -70,10 +74,12 @@ class KillTest {
       victim.destroyForcibly();
     }
     assertThat(victim.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(victim.exitValue()).as("killed, not ended by itself").isEqualTo(128 + 9);
+    assertThat(victim.exitValue()).as("exit code of a killed process").isEqualTo(128 + 9);
   }
 
-  /** Reads {@code story update.}; a line cut short by the kill says nothing. */
+  /**
+   * Parses a line of the form {@code sequence update.}, and ignores a line that the kill truncated.
+   */
   private static void note(int[] acknowledged, String line) {
     if (line.matches("\\d \\d+\\.")) {
       int story = line.charAt(0) - '0';

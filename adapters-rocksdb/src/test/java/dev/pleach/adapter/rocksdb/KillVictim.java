@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The process that is killed: several threads commit their stories and print each acknowledgement.
+ * A child program that runs until it is killed. Several threads each commit an update sequence and
+ * print every acknowledgement.
  */
 final class KillVictim {
   static final int STORIES = 4;
@@ -28,7 +29,7 @@ final class KillVictim {
     Story story = new Story(number, PAYLOAD_BYTES_MAX);
     for (int i = story.count(store); true; i++) {
       story.commit(store, i);
-      System.out.println(number + " " + i + "."); // flushes
+      System.out.println(number + " " + i + "."); // println flushes
     }
   }
 }

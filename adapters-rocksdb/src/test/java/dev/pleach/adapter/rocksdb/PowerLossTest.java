@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a loss of power leaves of the log: any pages of the commit that was under way may never have
- * reached the disk and read as zeros, and the witness may be an old one. Of what was acknowledged
- * all is there, or the store is refused and left as it was.
+ * Tests recovery from the write-ahead log after a power failure. Any pages of the commit in
+ * progress may not have reached the disk and then read as zeros, and the durability marker may be
+ * out of date. Either all acknowledged data must be present, or opening must fail and leave the
+ * store unchanged.
  */
 @Tag("integration")
 class PowerLossTest {
@@ -27,13 +28,13 @@ class PowerLossTest {
   private static final int UPDATES = 8;
   private static final String WITNESS = "store.acknowledged";
 
-  /** Of up to three blocks of the log, 32 KiB each. */
+  /** Each update spans up to three log blocks of 32 KiB each. */
   private static final Story STORY = new Story(3, 100_000);
 
   @TempDir private static Path place;
   private static int numbered;
 
-  /** The files after each number of updates, while the store was open. */
+  /** The files of the open store, indexed by the number of updates. */
   private static final List<Image> IMAGES = new ArrayList<>();
 
   private static String log = "";
@@ -51,7 +52,10 @@ class PowerLossTest {
     log = IMAGES.get(UPDATES).newest(".*\\.log");
   }
 
-  /** Returns what is on disk while the last update is under way, with the witness of before. */
+  /**
+   * Returns the files while the last update is in progress, with the durability marker from before
+   * that update.
+   */
   private static Image underWay(int updates) {
     return IMAGES.get(updates).with(WITNESS, IMAGES.get(updates - 1).bytes(WITNESS));
   }
@@ -60,7 +64,10 @@ class PowerLossTest {
     return IMAGES.get(updates).bytes(log).length;
   }
 
-  /** Returns where the pages of an update begin and where the last one ends. */
+  /**
+   * Returns the log offsets at which the pages of an update begin, followed by the end of the last
+   * page.
+   */
   private static List<Integer> pages(int update) {
     List<Integer> bounds = new ArrayList<>(List.of(logBytes(update)));
     int end = logBytes(update + 1);
@@ -108,7 +115,10 @@ class PowerLossTest {
     }
   }
 
-  /** Here the witness is of no help: what follows in the log proves that all before was forced. */
+  /**
+   * The durability marker does not help here. The later records in the log prove that all earlier
+   * records were forced to disk.
+   */
   @Test
   void pageOfAnEarlierCommitMissing_isRefusedWhateverTheWitness() {
     for (int update = 0; update < UPDATES - 3; update++) {
@@ -128,8 +138,8 @@ class PowerLossTest {
   }
 
   /**
-   * Opens, writes on and loses its power again, as often as told: what was dropped must never come
-   * back.
+   * Opens the store, commits and simulates another power failure, the given number of times.
+   * Discarded records must never reappear.
    */
   private static void assertHolds(Image image, int updates, int starts) {
     Image left = image;
@@ -145,7 +155,10 @@ class PowerLossTest {
     }
   }
 
-  /** What is refused stays as it was, and the remedy gives back all before the damage. */
+  /**
+   * Asserts that opening fails and changes nothing, and that the remedy recovers all updates before
+   * the corruption.
+   */
   private static void assertRefused(Image image, int left) {
     Path directory = place.resolve("refused-" + numbered++);
     image.writeTo(directory);

@@ -5,6 +5,7 @@ import dev.pleach.testkit.tck.StoreTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
+/** Tests the RocksDB store against the store contract suite. */
 @Tag("integration")
 class RocksStoreContractTest extends StoreTck {
   @Override

@@ -28,7 +28,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** What is this store's own; its contract is checked by the suite. */
+/** Tests the behaviour that is specific to the RocksDB store. The contract suite tests the rest. */
 @Timeout(120)
 @Tag("integration")
 class RocksStoreTest {
@@ -170,7 +170,7 @@ class RocksStoreTest {
     void on(RocksDB database) throws RocksDBException;
   }
 
-  /** Changes the files behind the store's back. */
+  /** Modifies the database directly, bypassing the store. */
   private void change(Change change) throws RocksDBException {
     Natives natives = new Natives();
     try {

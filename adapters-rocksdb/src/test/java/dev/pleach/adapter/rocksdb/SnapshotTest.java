@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that is opened beside who writes it. */
+/** Tests snapshots of a data directory, including one that another store is writing to. */
 @Timeout(120)
 @Tag("integration")
 class SnapshotTest {

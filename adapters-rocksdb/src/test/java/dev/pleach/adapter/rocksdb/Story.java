@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * One document's updates, the same in every process: update i is a block, its heads, an index row
- * and a count, all in one batch. So whoever opens a store can tell what must be there and what
- * cannot be.
+ * Generates a deterministic sequence of updates to one document. Update i is one batch with a
+ * block, the new heads, an index row and an update count. The sequence is the same in every
+ * process, so a test that opens a store can determine what must be present and what must be absent.
  */
 final class Story {
   private final SigningKey key;
@@ -44,7 +44,9 @@ final class Story {
     this.document = DocumentId.of(Digest.sha256(seed).bytes());
   }
 
-  /** A small store: little memory, so that tables are written and merged all the time. */
+  /**
+   * Returns options with little memory, so that table files are flushed and compacted constantly.
+   */
   static RocksStoreOptions smallStore(Path directory) {
     return new RocksStoreOptions(directory, 4 << 20, 1 << 20);
   }
@@ -80,12 +82,15 @@ final class Story {
     assertThat(store.commit(update(i))).isEqualTo(new CommitResult.Committed());
   }
 
-  /** Returns how many updates a store holds by its own count. */
+  /** Returns the update count that is recorded in a store. */
   int count(Store store) {
     return store.states().get(name).map(bytes -> ByteBuffer.wrap(bytes).getInt()).orElse(0);
   }
 
-  /** Checks that exactly the updates below a count are there, each whole. */
+  /**
+   * Asserts that the store contains exactly the first {@code count} updates, and that each is
+   * complete.
+   */
   void assertHolds(Store store, int count) {
     assertThat(count(store)).as(name).isEqualTo(count);
     assertThat(store.heads().heads(document)).isEqualTo(heads(count));
