@@ -52,7 +52,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The libraries of seven usual systems go into this jar: 4 MB, where all twenty take 12. -->
+            <!-- This jar contains the libraries of seven common platforms (4 MB). All twenty would take 12 MB. -->
             <id>natives</id>
             <phase>generate-resources</phase>
             <goals>

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** A store in one SQLite file. */
+/** Provides a store that keeps its data in one SQLite file. */
 @NullMarked
 module dev.pleach.adapter.sqlite {
   requires static transitive org.jspecify;

@@ -10,19 +10,22 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** What the store asks of the file system. */
+/** Provides the file system operations that the store needs. */
 final class Disk {
   static final boolean IS_POSIX = File.separatorChar == '/';
 
   private Disk() {}
 
-  /** Makes the folder of a file if it is missing, and returns the file's name without links. */
+  /**
+   * Creates the parent folder of a file if necessary, and returns the file's path with symbolic
+   * links resolved.
+   */
   static Path place(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException("it is a folder");
     }
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-      return file.toRealPath(); // throws for a link to a disk that is not there
+      return file.toRealPath(); // throws for a link to a disk that is not mounted
     }
     Path folder = folderOf(file.toAbsolutePath());
     makeFolder(folder);
@@ -40,12 +43,12 @@ final class Disk {
   static Path folderOf(Path absolute) throws IOException {
     Path folder = absolute.getParent();
     if (folder == null) {
-      throw new IOException(absolute + " is in no folder");
+      throw new IOException(absolute + " has no parent folder");
     }
     return folder;
   }
 
-  /** Returns the file whose name is longer by an ending. */
+  /** Returns the sibling file whose name is the file's name plus a suffix. */
   static Path beside(Path file, String ending) {
     return file.resolveSibling(file.getFileName() + ending);
   }
@@ -58,13 +61,16 @@ final class Disk {
         : new FileAttribute<?>[0];
   }
 
-  /** Forces the name of a file to disk, where the system lets one: Windows opens no folder. */
+  /**
+   * Forces the directory entry of a file to disk, if the operating system allows this. Windows
+   * cannot open a folder.
+   */
   static void syncFolderOf(Path file) throws IOException {
     Path folder = folderOf(file);
     if (!IS_POSIX || !Files.isReadable(folder)) {
       return;
     }
-    boolean isInterrupted = Thread.interrupted(); // it would close the channel
+    boolean isInterrupted = Thread.interrupted(); // an interrupt would close the channel
     try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
       names.force(true);
     } finally {

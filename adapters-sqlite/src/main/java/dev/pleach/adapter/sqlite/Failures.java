@@ -7,22 +7,22 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import org.sqlite.SQLiteErrorCode;
 
-/** Says what SQLite's errors mean for the user. */
+/** Translates SQLite errors into store exceptions with a remedy for the user. */
 final class Failures {
-  static final String RESTORE = "restore a backup, or begin with a new file and sync from a peer";
+  static final String RESTORE = "restore a backup, or start with a new file and sync from a peer";
 
   private Failures() {}
 
-  /** Returns the exception for what could not be done in a store. */
+  /** Returns the exception for a failed store operation. */
   static StoreException of(Path file, String what, SQLException e) {
     String told = file + ": " + what + " (" + e.getMessage() + "): ";
     if (is(e, SQLiteErrorCode.SQLITE_CORRUPT) || is(e, SQLiteErrorCode.SQLITE_NOTADB)) {
-      return new CorruptDataException("the store is damaged, in " + told + RESTORE, e);
+      return new CorruptDataException("the store is corrupt, in " + told + RESTORE, e);
     }
     return new StoreException(
         "the store "
             + told
-            + "see that the folder is there and may be written, and the disk has room",
+            + "check that the folder exists and is writable, and that the disk has free space",
         e);
   }
 
@@ -32,6 +32,8 @@ final class Failures {
 
   static StoreInUseException inUse(Path file) {
     return new StoreInUseException(
-        file + " is in use by another process or store: stop that one or name another file");
+        file
+            + " is in use by another process or store: stop that process or store, or specify"
+            + " another file");
   }
 }

@@ -3,7 +3,7 @@ package dev.pleach.adapter.sqlite;
 import dev.pleach.port.StoreException;
 import java.nio.file.Path;
 
-/** The format of the file, as docs/spec/store-format.md describes it. */
+/** Defines the format of the database file, as specified in docs/spec/store-format.md. */
 final class Layout {
   /** The {@code application_id}: "Plch". */
   static final int APPLICATION = 0x506C6368;
@@ -14,8 +14,9 @@ final class Layout {
   static final int PAGE_BYTES = 4096;
 
   /**
-   * The table {@code store} comes first, so that it lies on page 2, where {@link Log} reads it.
-   * Blocks have row ids, so that each is added at the end.
+   * The script that creates the tables. The table {@code store} comes first, so that it is on page
+   * 2, where {@link Log} reads it. Blocks have row ids, so that each new block is appended at the
+   * end.
    */
   static final String CREATE =
       "PRAGMA page_size = "
@@ -33,7 +34,10 @@ final class Layout {
           + "INSERT INTO store VALUES (NULL, randomblob(8), randomblob(8));"
           + "COMMIT; PRAGMA journal_mode = WAL";
 
-  /** Part of every transaction: see {@link Log}. */
+  /**
+   * The statement that writes a new random marker. Every transaction runs this statement; see
+   * {@link Log}.
+   */
   static final String MARK = "UPDATE store SET former_mark = mark, mark = randomblob(8)";
 
   static final String LIVE_BYTES =
@@ -42,10 +46,12 @@ final class Layout {
 
   private Layout() {}
 
-  /** Throws unless this version reads a file of these numbers. */
+  /**
+   * Throws unless this version can read a file with the given application id and format version.
+   */
   static void require(Path file, long application, long format) {
     if (application != APPLICATION) {
-      throw new StoreException(file + " is no store of Pleach: name another file");
+      throw new StoreException(file + " is not a Pleach store: specify another file");
     }
     if (format != FORMAT) {
       throw new StoreException(

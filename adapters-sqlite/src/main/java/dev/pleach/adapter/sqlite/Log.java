@@ -9,12 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a write-ahead log from a file that it does not belong to. SQLite would lay the pages of the
- * log over a backup that was put in the file's place, and ruin it.
+ * Prevents a write-ahead log from being applied to a database file that the log does not belong to.
+ * If a backup replaced the file, SQLite would write the pages of the old log over the backup and
+ * corrupt the backup.
  *
- * <p>Every transaction draws a mark, and writes it after the former one into the last 16 bytes of
- * page 2. The file's own mark is therefore in its log, however far a checkpoint has come. Offsets
- * are those of https://sqlite.org/fileformat2.html#the_write_ahead_log.
+ * <p>Every transaction generates a random marker. The last 16 bytes of page 2 contain the previous
+ * marker followed by the new one. A log that belongs to the file therefore contains the file's
+ * marker, however far a checkpoint has progressed. The offsets are from
+ * https://sqlite.org/fileformat2.html#the_write_ahead_log.
  */
 final class Log {
   private static final Logger LOG = LoggerFactory.getLogger(Log.class);
@@ -26,12 +28,12 @@ final class Log {
 
   private Log() {}
 
-  /** Returns where the log of a file lies. */
+  /** Returns the path of the write-ahead log of a database file. */
   static Path of(Path file) {
     return Disk.beside(file, "-wal");
   }
 
-  /** Gives the log another name unless it belongs to the file. No session may be open. */
+  /** Renames the log if the log does not belong to the file. No session may be open. */
   static void setAsideIfForeign(Path file) throws IOException {
     Path log = of(file);
     if (log.toFile().length() <= HEADER_BYTES || belongs(log, file)) {
@@ -44,8 +46,8 @@ final class Log {
     Path aside = Files.move(log, Disk.beside(log, ".foreign-" + number));
     Disk.syncFolderOf(file);
     LOG.warn(
-        "{} does not belong to {}, as after a backup was restored, and is now {}: delete it,"
-            + " unless you still need the file that it belongs to",
+        "{} does not belong to {}, for example because a backup was restored, and was"
+            + " renamed to {}: delete it, unless you still need the file that it belongs to",
         log,
         file,
         aside);
@@ -58,12 +60,12 @@ final class Log {
       if (file.toFile().length() < MARK_PAGE * Layout.PAGE_BYTES) {
         return false;
       } else if (page != Layout.PAGE_BYTES) {
-        return true; // a header that was never written: SQLite passes over such a log
+        return true; // the header was never written, and SQLite ignores such a log
       }
       long mark;
       try (RandomAccessFile pages = new RandomAccessFile(file.toFile(), "r")) {
         if (longAt(pages, (MARK_PAGE - 1) * page) >>> 56 != TABLE_LEAF) {
-          return true; // another program has laid the file out anew, and nothing can be told
+          return true; // another program has reorganized the file, so no check is possible
         }
         mark = longAt(pages, MARK_PAGE * page - 8);
       }
@@ -77,7 +79,7 @@ final class Log {
           hasMarks = true;
         }
       }
-      return !hasMarks; // then no commit in it is whole
+      return !hasMarks; // a log without markers contains no complete commit
     }
   }
 

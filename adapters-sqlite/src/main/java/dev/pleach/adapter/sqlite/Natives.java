@@ -8,9 +8,12 @@ import java.nio.file.Paths;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
-/** Loads SQLite itself, once. */
+/** Loads the native SQLite library once. */
 final class Natives {
-  /** The driver asks the same, and there loads the library that the app was built with. */
+  /**
+   * True on Android. The driver uses the same check, and on Android loads the library that was
+   * packaged with the app.
+   */
   static final boolean IS_ANDROID =
       "The Android Project".equals(System.getProperty("java.vm.vendor"));
 
@@ -18,7 +21,10 @@ final class Natives {
 
   private Natives() {}
 
-  /** The first attempt, which spares all later ones. */
+  /**
+   * Caches the result of the first load attempt. If that attempt succeeds, no later attempt is
+   * needed.
+   */
   private static final class First {
     static final boolean HAS_LOADED = hasLoaded();
 
@@ -27,7 +33,7 @@ final class Natives {
         attempt();
         return true;
       } catch (StoreException e) {
-        return false; // each caller tries again, and hears why
+        return false; // each caller retries and receives the exception
       }
     }
   }
@@ -50,18 +56,20 @@ final class Natives {
           IS_ANDROID
               ? "put the libraries of org.xerial:sqlite-jdbc, classifier natives-android,"
                   + " into the app's jniLibs"
-              : "on other systems than Linux and macOS (x86_64, aarch64) and Windows (x86_64) add"
-                  + " the dependency org.xerial:sqlite-jdbc with the classifier natives-all; if"
-                  + " programs may not run from the temporary folder, name another with"
+              : "on systems other than Linux and macOS (x86_64, aarch64) and Windows (x86_64),"
+                  + " add the dependency org.xerial:sqlite-jdbc with the classifier natives-all; if"
+                  + " programs may not run from the temporary folder, specify another folder with"
                   + " -Dorg.sqlite.tmpdir";
       throw new StoreException("SQLite cannot be loaded (" + e + "): " + remedy, e);
     }
   }
 
   /**
-   * Hands the driver its library, in a folder that is this user's alone. On the module path it
-   * finds none outside its own jar, and where it finds one it compares its copy byte by byte, which
-   * takes a tenth of a start. On Windows it unpacks if it can, since it deletes old copies later.
+   * Extracts the library into a folder that only this user can access, and points the driver to
+   * that folder. There are two reasons. On the module path, the driver finds no library outside its
+   * own jar. If the driver does find a library, it compares its extracted copy byte by byte, which
+   * takes a tenth of the startup time. On Windows, the driver extracts the library if it can,
+   * because the driver deletes old copies later.
    */
   private static void loadFromJar() throws Exception {
     String place = LibraryLoaderUtil.getNativeLibResourcePath();
@@ -86,7 +94,7 @@ final class Natives {
         SQLiteJDBCLoader.initialize();
       } finally {
         System.clearProperty(FOLDER);
-        // Windows keeps a library that is loaded.
+        // Windows cannot delete a library that is loaded.
         boolean unused = folder.resolve(name).toFile().delete() && folder.toFile().delete();
       }
     }

@@ -7,9 +7,14 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** Reads heads, index rows and states. A scan is one statement, and so sees one moment. */
+/**
+ * Reads heads, index rows and state records. Each scan is one statement, and therefore sees a
+ * consistent snapshot.
+ */
 final class Rows implements StoreTables.Records<Table> {
-  /** Greater than every key: ids have 32 bytes, and no name begins with FF. */
+  /**
+   * An upper bound that is greater than every key: ids have 32 bytes, and no name begins with FF.
+   */
   private static final byte[] END = new byte[33];
 
   static {
@@ -81,7 +86,7 @@ final class Rows implements StoreTables.Records<Table> {
     return () -> what.get() + " cannot be read";
   }
 
-  /** Returns the least key that is greater than all with a prefix. */
+  /** Returns the smallest key that is greater than every key with the given prefix. */
   private static byte[] after(byte[] prefix) {
     for (int last = prefix.length - 1; last >= 0; last--) {
       if (prefix[last] != (byte) 0xFF) {

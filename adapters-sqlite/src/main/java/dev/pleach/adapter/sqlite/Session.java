@@ -15,11 +15,12 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.jdbc4.JDBC4Connection;
 
-/** A connection with its prepared statements; for one thread at a time. */
+/** A SQLite connection with its cached prepared statements. Not thread-safe. */
 final class Session implements AutoCloseable {
   /**
-   * All sessions of a file are in one process, so they need not lock it for each read, nor share
-   * memory by a file {@code -shm}.
+   * The URI parameter that selects single-process access. All sessions of a file are in one
+   * process, so they need neither a file lock for each read nor a {@code -shm} file for shared
+   * memory.
    */
   private static final String ONE_PROCESS = Disk.IS_POSIX ? "?vfs=unix-excl" : "";
 
@@ -30,7 +31,7 @@ final class Session implements AutoCloseable {
     this.connection = connection;
   }
 
-  /** Connects to a file that is there. */
+  /** Connects to an existing file. */
   static Session open(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.resetOpenMode(SQLiteOpenMode.CREATE);
@@ -40,19 +41,22 @@ final class Session implements AutoCloseable {
     String name = uri(file) + ONE_PROCESS;
     SQLiteConnection connection =
         new JDBC4Connection("jdbc:sqlite:" + name, name, config.toProperties());
-    // Transactions are begun in SQL; otherwise the driver tries to end one after each statement.
+    // Transactions are started in SQL. In auto-commit mode, the driver would try to commit after
+    // each statement.
     connection.getConnectionConfig().setAutoCommit(false);
     return new Session(connection);
   }
 
-  /** Returns a file's name in the form in which no character means anything to SQLite. */
+  /**
+   * Returns the path as an escaped URI, so that SQLite interprets none of the path's characters.
+   */
   static String uri(Path file) {
     URI uri = file.toUri();
     String server = uri.getRawAuthority();
     return "file://" + (server == null ? "" : "//" + server) + uri.getRawPath();
   }
 
-  /** Runs statements without keeping them. */
+  /** Executes a script without caching its statements. */
   void run(String script) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.executeUpdate(script);
@@ -63,19 +67,22 @@ final class Session implements AutoCloseable {
     bound(sql, values).executeUpdate();
   }
 
-  /** Returns rows, which are of one moment until they are closed. */
+  /** Executes a query. The rows come from one snapshot until the result set is closed. */
   ResultSet query(String sql, Object... values) throws SQLException {
     return bound(sql, values).executeQuery();
   }
 
-  /** Returns the first column of the first row. */
+  /** Executes a query and returns the first column of the first row, or 0 if there is no row. */
   long number(String sql) throws SQLException {
     try (ResultSet row = query(sql)) {
       return row.next() ? row.getLong(1) : 0;
     }
   }
 
-  /** Returns a column that only damage makes null. */
+  /**
+   * Returns the bytes of a column that is never null in an intact file. A null value is reported as
+   * corruption.
+   */
   static byte[] bytes(ResultSet row, int column) throws SQLException {
     byte[] bytes = row.getBytes(column);
     if (bytes == null) {
@@ -96,20 +103,23 @@ final class Session implements AutoCloseable {
     return statement;
   }
 
-  /** Ends what a failure has left: the transaction, and statements, which the driver then ends. */
+  /**
+   * Cleans up after a failure: rolls back the transaction and discards the cached statements, which
+   * the driver finalizes after an error.
+   */
   void recover() {
     for (PreparedStatement statement : statements.values()) {
       try {
         statement.close();
       } catch (SQLException e) {
-        // It is closed, and repeats its last error.
+        // The statement is closed, and only repeats its last error.
       }
     }
     statements.clear();
     try {
       run("ROLLBACK");
     } catch (SQLException e) {
-      // There is no transaction: after most failures SQLite has ended it.
+      // No transaction is open, because SQLite rolls back automatically after most failures.
     }
   }
 

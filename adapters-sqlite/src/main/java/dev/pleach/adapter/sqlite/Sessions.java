@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Lends sessions. Nobody waits for one, so a visitor may call the store. The one given back last is
- * lent first, to write or to read: a commit empties the page caches of all others.
+ * Pools sessions. Borrowing a session never blocks, so a visitor may call the store. The most
+ * recently returned session is reused first, for writes and for reads, because a commit invalidates
+ * the page caches of all other sessions.
  */
 final class Sessions {
   private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
@@ -22,7 +23,8 @@ final class Sessions {
   private static final int USERS_MAX = Integer.MAX_VALUE;
 
   /**
-   * On macOS only {@code fullfsync} reaches the disk. The cache is in KiB, and for each session.
+   * The pragmas for each session. On macOS, only {@code fullfsync} forces data to the disk. The
+   * cache size is in KiB per session.
    */
   private static final String SETTINGS =
       "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON;"
@@ -34,7 +36,7 @@ final class Sessions {
   private final Semaphore users = new Semaphore(USERS_MAX);
   private volatile boolean isClosed;
 
-  /** Work in a session. */
+  /** An operation that runs in a session. */
   interface Work<T> {
     T in(Session session) throws SQLException;
   }
@@ -43,7 +45,7 @@ final class Sessions {
     this.file = file;
   }
 
-  /** Opens the first session, in which SQLite reads what the log holds. */
+  /** Creates the pool and opens the first session, in which SQLite recovers the write-ahead log. */
   static Sessions open(Path file) throws SQLException {
     Sessions sessions = new Sessions(file);
     try {
@@ -53,7 +55,7 @@ final class Sessions {
                 file,
                 session.number("PRAGMA application_id"),
                 session.number("PRAGMA user_version"));
-            session.run("PRAGMA journal_mode = WAL"); // another program may have changed it
+            session.run("PRAGMA journal_mode = WAL"); // another program may have changed the mode
             return session.number("SELECT count(*) FROM store");
           });
       return sessions;
@@ -66,7 +68,10 @@ final class Sessions {
     }
   }
 
-  /** Does work; if SQLite fails, {@code what} says what could not be done. */
+  /**
+   * Runs an operation and translates a SQLite failure into a store exception. {@code description}
+   * describes the failed operation.
+   */
   <T> T use(Supplier<String> what, Work<T> work) {
     try {
       return attempt(work);
@@ -75,7 +80,7 @@ final class Sessions {
     }
   }
 
-  /** Does work; a transaction that it leaves by throwing is rolled back. */
+  /** Runs an operation. If the operation throws, its open transaction is rolled back. */
   <T> T attempt(Work<T> work) throws SQLException {
     if (isClosed || !users.tryAcquire()) {
       throw closed();
@@ -142,8 +147,9 @@ final class Sessions {
   }
 
   /**
-   * Waits for the work that runs and closes all sessions, the last of which moves the log into the
-   * file. Returns true the first time; for one thread at a time.
+   * Waits for running operations and closes all sessions. Closing the last session checkpoints the
+   * write-ahead log into the file. Returns true on the first call. Only one thread at a time may
+   * call this method.
    */
   boolean close() {
     if (isClosed) {

@@ -13,7 +13,10 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The blocks; a name that no block can have is simply not here. */
+/**
+ * Reads blocks from the {@code blocks} table. A CID that cannot refer to a block is reported as
+ * absent.
+ */
 final class SqliteBlocks implements BlockStore {
   private final Sessions sessions;
 
@@ -77,7 +80,7 @@ final class SqliteBlocks implements BlockStore {
       return new StoredBlock(
           cid, Session.bytes(row, 1), Optional.ofNullable(row.getBytes(2)).map(Signature::of));
     } catch (IllegalArgumentException e) {
-      throw new CorruptDataException("the signature of block " + cid + " is damaged", e);
+      throw new CorruptDataException("the signature of block " + cid + " is corrupt", e);
     }
   }
 }

@@ -20,14 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store in one SQLite file, which one store at a time may hold.
+ * Stores data in one SQLite file, which only one store can have open at a time.
  *
- * <p>A commit returns once it is forced to disk, in the write-ahead log {@code FILE-wal}. About a
- * second after the last commit, after {@link #close} and at an orderly exit, the file is whole by
- * itself. Other processes may copy it then; this one uses {@link #copyTo}, since to close a file
- * that one has opened a second time ends one's locks on it. {@code FILE-lock} is empty, and stays.
+ * <p>A commit returns after it has been forced to disk in the write-ahead log {@code FILE-wal}. The
+ * file is complete without the log about a second after the last commit, after {@link #close}, and
+ * after an orderly exit. Other processes may copy the file at those times. This process must use
+ * {@link #copyTo} instead, because opening and closing the file a second time releases the
+ * process's locks on the file. {@code FILE-lock} is empty and is never deleted.
  *
- * <p>After a failed write every commit throws, until the store is opened again. Nothing is
+ * <p>After a failed write, every commit throws until the store is reopened. The data is not
  * encrypted.
  */
 public final class SqliteStore implements Store {
@@ -52,13 +53,13 @@ public final class SqliteStore implements Store {
   }
 
   /**
-   * Opens the store in a file. If that or its folder is missing, it is made for its owner only.
+   * Opens the store in a file. A missing file or folder is created with owner-only permissions.
    *
-   * @param file on a local disk
-   * @throws StoreInUseException if another store, of this process or another, holds the file
-   * @throws CorruptDataException if the file is cut short or damaged
-   * @throws StoreException if it is no store, that of a newer version, or cannot be used; the
-   *     message names the remedy
+   * @param file a path on a local disk
+   * @throws StoreInUseException if another store, in this process or another, has the file open
+   * @throws CorruptDataException if the file is truncated or corrupt
+   * @throws StoreException if the file is not a store, was written by a newer version, or cannot be
+   *     used; the message names the remedy
    */
   public static SqliteStore open(Path file) {
     return open(file, Upkeep.Pace.USUAL);
@@ -78,7 +79,7 @@ public final class SqliteStore implements Store {
       }
     } catch (IOException e) {
       throw new StoreException(
-          "the store " + file + " cannot be opened (" + e + "): name a file that you may write", e);
+          "the store " + file + " cannot be opened (" + e + "): specify a writable file", e);
     } catch (SQLException e) {
       throw Failures.of(file, "it cannot be opened", e);
     }
@@ -112,11 +113,11 @@ public final class SqliteStore implements Store {
   }
 
   /**
-   * Writes the store as it is at one moment into a new file, which {@link #open} takes. Others may
-   * read and commit meanwhile. The copy holds nothing that was deleted, is for its owner only, and
-   * gets its name once it is whole and on disk.
+   * Writes a snapshot of the store into a new file that {@link #open} accepts. Other threads may
+   * read and commit during the copy. The copy contains no deleted data and has owner-only
+   * permissions. The copy appears under its name only after it is complete and on disk.
    *
-   * @throws StoreException if there is a file of that name, or the copy cannot be written
+   * @throws StoreException if the target already exists, or the copy cannot be written
    */
   public void copyTo(Path target) {
     sessions.use(
@@ -126,7 +127,8 @@ public final class SqliteStore implements Store {
             StoreFile.copy(session, target);
             return true;
           } catch (FileAlreadyExistsException e) {
-            throw new StoreException(target + " is there already: name a new file for the copy", e);
+            throw new StoreException(
+                target + " already exists: specify a new file for the copy", e);
           } catch (IOException e) {
             throw new SQLException(e.toString(), e);
           }
@@ -134,15 +136,15 @@ public final class SqliteStore implements Store {
   }
 
   /**
-   * Writes the file anew. Reads go on meanwhile, and commits wait. It needs free room of what the
-   * store takes, beside the file and again in the system's folder for temporary files.
+   * Rewrites the file. Reads continue during compaction, and commits wait. Compaction needs free
+   * disk space of the store's size both next to the file and in the system's temporary folder.
    */
   @Override
   public void compact() {
     try {
       writer.vacuum();
       while (!writer.checkpoint()) {
-        Thread.sleep(10); // SQLite tells nobody when a scan ends
+        Thread.sleep(10); // SQLite has no notification for the end of a scan
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -152,14 +154,14 @@ public final class SqliteStore implements Store {
     }
   }
 
-  /** Returns what the file and its log take. */
+  /** Returns the size of the file plus the size of its write-ahead log. */
   @Override
   public OptionalLong bytes() {
     sessions.requireOpen();
     return OptionalLong.of(file.toFile().length() + Log.of(file).toFile().length());
   }
 
-  /** Returns what the pages take that are in use. */
+  /** Returns the size of the pages that are in use. */
   @Override
   public OptionalLong liveBytes() {
     return OptionalLong.of(
@@ -167,13 +169,15 @@ public final class SqliteStore implements Store {
             () -> "its size cannot be read", session -> session.number(Layout.LIVE_BYTES)));
   }
 
-  /** Waits for the calls that run, and leaves everything in the one file. */
+  /**
+   * Waits for running calls, checkpoints the write-ahead log into the file, and closes the store.
+   */
   @Override
   public synchronized void close() {
     upkeep.stop();
     if (sessions.close()) {
       if (Log.of(file).toFile().length() > 0) {
-        LOG.warn("{} is not whole without {}: keep them together", file, Log.of(file));
+        LOG.warn("{} is incomplete without {}: keep the two files together", file, Log.of(file));
       }
       lock.close();
     }

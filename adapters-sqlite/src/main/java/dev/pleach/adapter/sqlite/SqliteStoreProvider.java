@@ -6,11 +6,11 @@ import dev.pleach.port.StoreProvider;
 import java.nio.file.Paths;
 
 /**
- * Stores in SQLite, by the name {@code sqlite}. The one setting, {@code directory}, names the
- * folder of the file {@code pleach.db}.
+ * Opens SQLite stores under the provider name {@code sqlite}. The only setting, {@code directory},
+ * is the folder of the file {@code pleach.db}.
  */
 public final class SqliteStoreProvider implements StoreProvider {
-  /** For {@link java.util.ServiceLoader}. */
+  /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public SqliteStoreProvider() {}
 
   @Override
@@ -22,8 +22,8 @@ public final class SqliteStoreProvider implements StoreProvider {
   public Store open(Settings settings) {
     if (settings.find(ENCRYPTION_KEY).isPresent()) {
       throw new IllegalArgumentException(
-          "the store sqlite does not encrypt, so it takes no encryptionKey: use the store"
-              + " rocksdb, or do without a password and encrypt the disk");
+          "the store sqlite does not encrypt, so it does not accept encryptionKey: use"
+              + " the store rocksdb, or omit the password and encrypt the disk");
     }
     settings.allowOnly(DIRECTORY);
     return SqliteStore.open(Paths.get(settings.require(DIRECTORY), "pleach.db"));

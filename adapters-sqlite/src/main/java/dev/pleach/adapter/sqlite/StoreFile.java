@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 
-/** Makes, checks and copies the file as a whole. */
+/** Creates, validates and copies the database file. */
 final class StoreFile {
   private static final int HEADER_BYTES = 100;
   private static final int FORMAT_AT = 60;
@@ -20,8 +20,9 @@ final class StoreFile {
   private StoreFile() {}
 
   /**
-   * Makes the file if it is missing or empty, or else looks at it before SQLite does, which would
-   * change it. The caller has the {@link StoreLock}, and no session is open.
+   * Creates the file if the file is missing or empty. Otherwise validates the file before SQLite
+   * opens it, because SQLite would modify the file. The caller must hold the {@link StoreLock}, and
+   * no session may be open.
    */
   static void prepare(Path file) throws IOException, SQLException {
     boolean isNew = Files.notExists(file) || Files.size(file) == 0;
@@ -42,21 +43,21 @@ final class StoreFile {
   private static void check(Path file) throws IOException {
     byte[] header = new byte[HEADER_BYTES];
     long length;
-    // For writing too: SQLite would open a file that may only be read, and fail later.
+    // Open for writing too, because SQLite would open a read-only file and fail later.
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       length = bytes.length();
       bytes.readFully(header, 0, (int) Math.min(length, HEADER_BYTES));
     }
     ByteBuffer fields = ByteBuffer.wrap(header);
     Layout.require(file, fields.getInt(APPLICATION_AT), fields.getInt(FORMAT_AT));
-    // SQLite misses a missing page, but fills a part of one with zeros.
+    // SQLite detects a missing page, but pads a partial page with zeros.
     if (length % Layout.PAGE_BYTES != 0 && Log.of(file).toFile().length() == 0) {
       throw new CorruptDataException(
-          "the store " + file + " is cut short, at " + length + " bytes: " + Failures.RESTORE);
+          "the store " + file + " is truncated, at " + length + " bytes: " + Failures.RESTORE);
     }
   }
 
-  /** Writes what a session sees into a file that is not there. */
+  /** Writes a snapshot of the session's database into a file that does not exist yet. */
   static void copy(Session session, Path target) throws IOException, SQLException {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new FileAlreadyExistsException(target.toString());
@@ -66,7 +67,7 @@ final class StoreFile {
         Files.createTempFile(Disk.folderOf(whole), "pleach-", ".part", Disk.ownerOnly("rw-------"));
     try {
       session.run("VACUUM INTO '" + Session.uri(draft).replace("'", "''") + "'");
-      // Its pages are others, so no log of the original belongs to it.
+      // The copy has different pages, so no log of the original may match its marker.
       finish(draft, "PRAGMA journal_mode = OFF;" + Layout.MARK + "; PRAGMA journal_mode = WAL");
       Files.move(draft, whole);
       Disk.syncFolderOf(whole);

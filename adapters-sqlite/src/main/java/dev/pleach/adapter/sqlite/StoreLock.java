@@ -13,15 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a file for one store, by a lock on {@code FILE-lock}. That file stays; the lock ends with
- * the process at the latest.
+ * Reserves a database file for one store by locking {@code FILE-lock}. The lock file is never
+ * deleted. The lock is released at the latest when the process ends.
  */
 final class StoreLock {
   private static final Logger LOG = LoggerFactory.getLogger(StoreLock.class);
 
   /**
-   * What this process holds. Systems know locks by process: who opened the file a second time and
-   * closed it would free the first one's.
+   * The files that this process has locked. File locks belong to the process, so opening and
+   * closing the lock file a second time would release the first lock.
    */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -33,7 +33,9 @@ final class StoreLock {
     this.channel = channel;
   }
 
-  /** Takes the lock of a file, named without links, or throws {@link StoreInUseException}. */
+  /**
+   * Locks a file, or throws {@link StoreInUseException}. The path must contain no symbolic links.
+   */
   static StoreLock take(Path file) throws IOException {
     if (!HELD.add(file)) {
       throw Failures.inUse(file);
@@ -57,7 +59,7 @@ final class StoreLock {
         return channel;
       }
     } catch (OverlappingFileLockException e) {
-      // Held by another copy of this class in the same process.
+      // Another copy of this class in the same process holds the lock.
     } catch (IOException e) {
       channel.close();
       throw e;

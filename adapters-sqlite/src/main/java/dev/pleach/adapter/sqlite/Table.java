@@ -5,17 +5,21 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * A table of keys and values, and the statements for it.
+ * The key-value tables of the store, each with its SQL statements.
  *
- * <p>To compare a key SQLite reads the whole row, so a long value would slow every search that
- * passes it. It lies in the table {@code long_values}, and the row holds its number instead.
+ * <p>SQLite reads an entire row to compare its key, so a long value would slow down every search
+ * that passes the row. Long values are therefore stored in the table {@code long_values}, and the
+ * row contains the id of the value instead.
  */
 enum Table {
   HEADS("heads"),
   INDEXES("indexes"),
   STATES("states");
 
-  /** Of key and value together; SQLite keeps a row in its page up to 1,002 bytes. */
+  /**
+   * The limit for the key and the value together. SQLite stores a row of up to 1,002 bytes without
+   * overflow pages.
+   */
   private static final int ROW_BYTES_MAX = 990;
 
   private static final String VALUE =
@@ -42,7 +46,8 @@ enum Table {
     get = "SELECT " + VALUE + " FROM " + name + " WHERE key = ?";
     scan = "SELECT key, " + VALUE + " FROM " + name + " WHERE key >= ? AND key < ? ORDER BY key";
     scanDown = scan + " DESC";
-    // OR FAIL spares SQLite a journal for each statement: we roll back the whole transaction.
+    // With OR FAIL, SQLite needs no statement journal. After a failure, the entire transaction is
+    // rolled back anyway.
     String insert = "INSERT OR FAIL INTO " + name + " VALUES ";
     String orReplace = " ON CONFLICT (key) DO UPDATE SET value = excluded.value";
     put = insert + "(?, ?)" + orReplace;
@@ -50,14 +55,14 @@ enum Table {
     delete = "DELETE FROM " + name + " WHERE key = ?";
   }
 
-  /** Returns the value under a key. */
+  /** Returns the value under a key, or empty if there is no such row. */
   Optional<byte[]> get(Session session, byte[] key) throws SQLException {
     try (ResultSet row = session.query(get, key)) {
       return row.next() ? Optional.of(Session.bytes(row, 1)) : Optional.empty();
     }
   }
 
-  /** Puts a value under a key, or deletes the row. */
+  /** Stores a value under a key, or deletes the row if the value is empty. */
   void put(Session session, byte[] key, Optional<byte[]> value) throws SQLException {
     if (!value.isPresent()) {
       session.update(delete, key);

@@ -7,25 +7,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a store does while nobody writes. Apps are killed rather than closed, so it soon moves the
- * log into the file; later it compacts, if that is due.
+ * Checkpoints and compacts the store in the background while there are no writes. Apps are usually
+ * killed rather than closed, so the write-ahead log is checkpointed soon after the last write.
+ * Compaction follows later if it is due.
  *
- * <p>SQLite overwrites what is deleted, but not the copies that a row left when it moved from one
- * page to another: those go only by compaction.
+ * <p>SQLite overwrites deleted rows, but not the stale copies that a row leaves when it moves from
+ * one page to another. Only compaction removes those copies.
  */
 final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
   /**
-   * A tenth is free, or blocks were dropped six hours ago, or by a clock as far ahead. Commits wait
-   * for a compaction, so none begins by itself that would take more than seconds.
+   * The query that decides whether compaction is due: a tenth of the pages are free, or the time at
+   * which blocks were dropped is six hours in the past or, after a clock change, in the future.
+   * Commits wait for a compaction, so a compaction that would take more than seconds never starts
+   * automatically.
    */
   private static final String IS_COMPACTION_DUE =
       "SELECT (freelist_count * 10 > page_count OR abs(unixepoch() - dropped_at) > 6 * 3600)"
           + " AND (page_count - freelist_count) * page_size < 100000000"
           + " FROM store, pragma_page_count, pragma_freelist_count, pragma_page_size";
 
-  /** How long after the last write the log is emptied, and compaction is looked into. */
+  /**
+   * The idle times after the last write at which the log is checkpointed and the need for
+   * compaction is checked.
+   */
   record Pace(long checkpointMillis, long compactionMillis) {
     static final Pace USUAL = new Pace(1_000, 60_000);
   }
@@ -72,16 +78,19 @@ final class Upkeep {
     try {
       change.accept(atExit);
     } catch (IllegalStateException e) {
-      LOG.debug("the process is ending already");
+      LOG.debug("the process is already exiting");
     }
   }
 
-  /** Programs forget to close, and short ones never have a quiet second. */
+  /**
+   * Checkpoints the log at exit. Programs may not close the store, and short-lived programs are
+   * never idle for a second.
+   */
   private void beforeExit() {
     try {
       boolean unused = writer.checkpoint();
     } catch (StoreException e) {
-      LOG.debug("the log stays: {}", e.toString());
+      LOG.debug("the write-ahead log was not checkpointed: {}", e.toString());
     }
   }
 
@@ -98,11 +107,14 @@ final class Upkeep {
         }
       }
     } catch (InterruptedException | StoreException e) {
-      LOG.debug("upkeep ends: {}", e.toString()); // closed, or read-only, which the writer has said
+      LOG.debug("background checkpointing stopped: {}", e.toString()); // closed, or read-only
     }
   }
 
-  /** Returns false after a failure: to try again and again would fill a disk that is short. */
+  /**
+   * Compacts the store if compaction is due. Returns false after a failure, because repeated
+   * attempts would fill a disk that is low on space.
+   */
   private boolean compactIfDue() {
     try {
       if (sessions.use(

@@ -26,15 +26,18 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
 
 /**
- * Writes, one transaction at a time.
+ * Performs all writes to the database, one transaction at a time.
  *
- * <p>After a failed write nothing is known of what reached the disk, and the system may have
- * dropped the pages that it could not write; so the store stays read-only until it is opened again.
+ * <p>After a failed write, the state on disk is unknown, and the operating system may have dropped
+ * the pages that it could not write. The store therefore stays read-only until it is reopened.
  */
 final class Writer {
   private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
 
-  /** A signature that is there stays; bytes that were damaged are mended. */
+  /**
+   * The upsert for a block. The block's signature is never removed, and corrupt block bytes are
+   * overwritten.
+   */
   private static final String PUT_BLOCK =
       "INSERT INTO blocks (key, signature, value) VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE"
           + " SET value = excluded.value, signature = coalesce(excluded.signature, signature)";
@@ -42,7 +45,9 @@ final class Writer {
   private final Path file;
   private final Sessions sessions;
 
-  /** Fair, since whoever commits on and on would keep the others out. */
+  /**
+   * The lock is fair, because a thread that commits continuously would otherwise starve the others.
+   */
   private final Lock turn = new ReentrantLock(true);
 
   private @Nullable StoreException failure;
@@ -76,14 +81,15 @@ final class Writer {
   }
 
   /**
-   * A process that opens and closes its own file, as to copy it, loses its locks. The next program
-   * that looks into the file then deletes the log, and what goes there afterwards is lost.
+   * Throws if the write-ahead log has been deleted or replaced. A process that opens and closes its
+   * own database file, for example to copy the file, loses its locks. The next program that opens
+   * the file then deletes the log, and later writes to that log are lost.
    */
   private void requireSameLog() throws SQLException {
     try {
       Object key = Files.readAttributes(Log.of(file), BasicFileAttributes.class).fileKey();
       if (logKey != null && !logKey.equals(key)) {
-        throw new IOException("it is another file now");
+        throw new IOException("the log was replaced by another file");
       }
       logKey = key;
     } catch (IOException e) {
@@ -116,11 +122,14 @@ final class Writer {
     }
   }
 
-  /** Moves the log into the file and empties it; returns false if a scan still needs it. */
+  /**
+   * Checkpoints the write-ahead log into the file and truncates the log. Returns false if a scan
+   * still needs the log.
+   */
   boolean checkpoint() {
     return write(
         session -> {
-          session.run("PRAGMA busy_timeout = 0"); // the scan's visitor may wait for its turn
+          session.run("PRAGMA busy_timeout = 0"); // a scan's visitor may await the write lock
           try {
             return session.number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
           } finally {
@@ -129,13 +138,16 @@ final class Writer {
         });
   }
 
-  /** Writes all pages anew, into the log. To lack room for that is no failure of the medium. */
+  /**
+   * Rewrites all pages into the write-ahead log. Running out of disk space here is not a disk
+   * failure, so the store remains writable.
+   */
   void vacuum() {
     Optional<SQLException> lack =
         write(
             session -> {
-              session.update(Layout.MARK); // no copy of the old pages has the mark of the new
-              if (Natives.IS_ANDROID) { // which has none of the folders that SQLite tries
+              session.update(Layout.MARK); // no copy of the old pages has the new marker
+              if (Natives.IS_ANDROID) { // Android has none of the folders that SQLite tries
                 String folder = System.getProperty("java.io.tmpdir", "").replace("'", "''");
                 session.run("PRAGMA temp_store_directory = '" + folder + "'");
               }
@@ -172,9 +184,9 @@ final class Writer {
             new StoreException(
                 "the store "
                     + file
-                    + " is read-only since a write failed ("
+                    + " is read-only because a write failed ("
                     + e.getMessage()
-                    + "): free space or mend the disk, then open it again",
+                    + "): free space or repair the disk, then open it again",
                 e);
       }
       failure = failed;

@@ -1,4 +1,4 @@
-/** A store in one SQLite file. */
+/** Provides a store that keeps its data in one SQLite file. */
 @NullMarked
 package dev.pleach.adapter.sqlite;
 

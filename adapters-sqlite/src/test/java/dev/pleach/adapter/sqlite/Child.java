@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the tests do in a process of its own: {@code open}, {@code fill} or {@code forget} to close
- * a file.
+ * A child program for tests that need a separate process. The commands are {@code open}, {@code
+ * fill}, which commits until a write fails, and {@code forget}, which exits without closing the
+ * store.
  */
 final class Child {
   private Child() {}
@@ -51,7 +52,10 @@ final class Child {
     System.out.println(acknowledged);
   }
 
-  /** Returns the lines that it prints; {@code before} is a command that starts the JVM. */
+  /**
+   * Runs a command in a child process and returns the printed lines. {@code launcher} is an
+   * optional command prefix that starts the JVM.
+   */
   static List<String> run(String what, Path file, String... before) throws IOException {
     List<String> command = new ArrayList<>(List.of(before));
     command.addAll(

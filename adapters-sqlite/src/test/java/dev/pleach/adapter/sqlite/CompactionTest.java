@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is deleted leaves the files. */
+/** Tests that compaction removes deleted data from the files. */
 @Tag("integration")
 class CompactionTest {
   private static final int ROWS = 3_000;
@@ -28,7 +28,10 @@ class CompactionTest {
     return new Batch(List.of(), List.of(), rows, List.of());
   }
 
-  /** Writes short and long rows in no order, then deletes or overwrites those with a secret. */
+  /**
+   * Writes short and long rows in scattered order, and then deletes or overwrites the rows that
+   * contain a secret.
+   */
   private static void writeAndErase(Store store) {
     List<IndexRow> written = new ArrayList<>();
     List<IndexRow> erased = new ArrayList<>();

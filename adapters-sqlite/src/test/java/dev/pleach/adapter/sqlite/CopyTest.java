@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies, and backups that are restored. */
+/** Tests copying the database file and restoring backups. */
 @Tag("integration")
 class CopyTest {
   @TempDir Path folder;
@@ -84,7 +84,8 @@ class CopyTest {
     Path letter = Files.writeString(folder.resolve("letter"), "dear");
     try (SqliteStore store = SqliteStore.open(file)) {
       for (Path target : List.of(letter, file)) {
-        assertThatThrownBy(() -> store.copyTo(target)).hasMessageContaining(target + " is there");
+        assertThatThrownBy(() -> store.copyTo(target))
+            .hasMessageContaining(target + " already exists");
       }
       assertThatThrownBy(() -> store.copyTo(folder.resolve("missing/copy")))
           .isInstanceOf(StoreException.class)

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The bytes of a store's file and log, as a process that is killed leaves them. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+/** The bytes of a store's database file and write-ahead log, as a killed process leaves them. */
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 record Image(byte[] file, byte[] log) {
   static Image of(Path file) throws IOException {
     Path log = Log.of(file);
@@ -16,7 +16,7 @@ record Image(byte[] file, byte[] log) {
         Files.readAllBytes(file), Files.exists(log) ? Files.readAllBytes(log) : new byte[0]);
   }
 
-  /** Writes them into a new folder below one, and returns the file. */
+  /** Writes both files into a new subfolder, and returns the path of the database file. */
   Path writeBelow(Path folder) throws IOException {
     Path written = Files.createTempDirectory(folder, "image").resolve("pleach.db");
     Files.write(Log.of(written), log);

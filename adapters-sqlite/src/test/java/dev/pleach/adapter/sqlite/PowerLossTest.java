@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Of what was written since the last sync any sectors may be missing after a loss of power, and the
- * file may have its old length or its new one.
+ * Tests recovery after a power failure. Any sectors that were written since the last sync may be
+ * missing, and a file may have its old or its new length.
  */
 @Tag("integration")
 class PowerLossTest {
@@ -27,7 +27,10 @@ class PowerLossTest {
 
   private final Random random = new Random(1);
 
-  /** Returns what may be on disk; the higher the round, the more of it is new. */
+  /**
+   * Returns a random mix of old and new sectors, as a torn write leaves it. A higher round has more
+   * new sectors.
+   */
   private byte[] torn(byte[] before, byte[] after, int round) {
     byte[] mixed = Arrays.copyOf(before, after.length);
     int sector = round % 2 == 0 ? 512 : 4096;
@@ -53,7 +56,7 @@ class PowerLossTest {
   void anySectorsOfTheCommitUnderWayMissing_opensWithAllThatWasAcknowledged() throws IOException {
     Path file = Story.written(folder.resolve("pleach.db"), 3);
     try (Store store = SqliteStore.open(file, Story.NEVER)) {
-      for (int acknowledged = 3; acknowledged < 7; acknowledged++) { // the first begins the log
+      for (int acknowledged = 3; acknowledged < 7; acknowledged++) { // the first creates the log
         Image before = Image.of(file);
         Story.tell(store, 1);
         Image after = Image.of(file);
@@ -72,7 +75,7 @@ class PowerLossTest {
     Path file = folder.resolve("pleach.db");
     try (Store store = SqliteStore.open(file, Story.NEVER)) {
       Story.tell(store, 5);
-      for (int i = 0; i < 4; i++) { // SQLite checkpoints by itself after a thousand pages
+      for (int i = 0; i < 4; i++) { // SQLite checkpoints automatically after a thousand pages
         store.commit(Batch.ofStates(List.of(StateRecord.put("ballast" + i, new byte[1 << 20]))));
       }
       Image before = Image.of(file);
@@ -82,7 +85,7 @@ class PowerLossTest {
       assertOpensAndGoesOn(before, 5, 5);
       for (int round = 0; round < 6; round++) {
         byte[] log = torn(before.log(), after.log(), round);
-        System.arraycopy(after.log(), 0, log, 0, LOG_HEADER_BYTES); // has a sync of its own
+        System.arraycopy(after.log(), 0, log, 0, LOG_HEADER_BYTES); // synced separately
         assertOpensAndGoesOn(new Image(after.file(), log), 5, 6);
       }
       assertOpensAndGoesOn(after, 6, 6);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opening, and what goes wrong with files. */
+/** Tests opening a {@link SqliteStore}, and its handling of invalid, locked and full files. */
 @Tag("integration")
 class SqliteStoreTest {
   @TempDir Path folder;
@@ -41,7 +41,7 @@ class SqliteStoreTest {
   private void assertRefusedUnchanged(Class<? extends StoreException> as, String words)
       throws IOException {
     byte[] before = Files.readAllBytes(file());
-    for (int time = 0; time < 2; time++) { // the first has given the lock back
+    for (int time = 0; time < 2; time++) { // the first attempt must release the lock
       assertThatThrownBy(() -> SqliteStore.open(file()))
           .isExactlyInstanceOf(as)
           .hasMessageContainingAll("pleach.db", words);
@@ -68,10 +68,10 @@ class SqliteStoreTest {
   @Test
   void foreignFile_isRefusedUnchanged() throws Exception {
     Files.writeString(file(), "a letter");
-    assertRefusedUnchanged(StoreException.class, "no store of Pleach: name another file");
+    assertRefusedUnchanged(StoreException.class, "not a Pleach store: specify another file");
     Files.write(file(), new byte[0]);
     run("CREATE TABLE recipes (name)");
-    assertRefusedUnchanged(StoreException.class, "no store of Pleach: name another file");
+    assertRefusedUnchanged(StoreException.class, "not a Pleach store: specify another file");
   }
 
   @Test
@@ -93,7 +93,7 @@ class SqliteStoreTest {
   @Test
   void damagedPage_isSaid() throws IOException {
     byte[] bytes = Files.readAllBytes(Story.written(file(), 10));
-    Arrays.fill(bytes, 2 * 4096, 3 * 4096, (byte) 0x55); // the root of the blocks
+    Arrays.fill(bytes, 2 * 4096, 3 * 4096, (byte) 0x55); // the root page of the blocks table
     Files.write(file(), bytes);
     assertThatThrownBy(() -> Story.held(file()))
         .isInstanceOf(CorruptDataException.class)

@@ -23,11 +23,12 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One document's updates, the same in every process: update i is a block, its heads, an index row
- * and a count, all in one batch. So whoever opens a store can tell what must be there.
+ * Generates a deterministic sequence of updates to one document. Update i is one batch with a
+ * block, the new heads, an index row and an update count. The sequence is the same in every
+ * process, so a test that opens a store can determine what must be present.
  */
 final class Story {
-  /** No store of these tests does anything by itself. */
+  /** Delays that disable background checkpoints and compaction. */
   static final Upkeep.Pace NEVER = new Upkeep.Pace(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private static final String NAME = "story";
@@ -37,7 +38,7 @@ final class Story {
 
   private Story() {}
 
-  /** Of up to 6,000 bytes, so that some rows are short and some long. */
+  /** Returns a payload of up to 6,000 bytes, so that some rows are short and some are long. */
   private static byte[] payload(int i) {
     byte[] payload = new byte[i * 700 % 6_000];
     new Random(i).nextBytes(payload);
@@ -59,7 +60,7 @@ final class Story {
     return updates == 0 ? Frontier.EMPTY : Frontier.of(List.of(block(updates - 1).block().cid()));
   }
 
-  /** Commits the next updates. */
+  /** Commits the given number of further updates. */
   static void tell(Store store, int updates) {
     for (int i = count(store), end = i + updates; i < end; i++) {
       Batch batch =
@@ -72,7 +73,7 @@ final class Story {
     }
   }
 
-  /** Makes a store of some updates, and closes it. */
+  /** Opens a store, commits the given number of updates, and closes the store. */
   static Path written(Path file, int updates) {
     try (Store store = SqliteStore.open(file)) {
       tell(store, updates);
@@ -84,7 +85,10 @@ final class Story {
     return store.states().get(NAME).map(bytes -> ByteBuffer.wrap(bytes).getInt()).orElse(0);
   }
 
-  /** Returns how many updates a store holds, each of them whole, and nothing of the next. */
+  /**
+   * Returns the number of updates in a store. Asserts that each update is complete and that no part
+   * of the next update is present.
+   */
   static int held(Store store) {
     int count = count(store);
     assertThat(store.heads().heads(DOCUMENT)).isEqualTo(heads(count));
