@@ -12,7 +12,7 @@
 
   <artifactId>pleach-files</artifactId>
   <name>Pleach files</name>
-  <description>Documents in CSV and JSON files, as people save them.</description>
+  <description>Imports and exports documents as CSV and JSON files.</description>
 
   <properties>
     <pleach.coverage.includes>dev.pleach.files.*</pleach.coverage.includes>

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Documents in CSV and JSON files. */
+/** Imports and exports documents as CSV and JSON files. */
 @NullMarked
 module dev.pleach.files {
   requires static transitive org.jspecify;

@@ -5,13 +5,16 @@ import dev.pleach.docdb.Pleach;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads attachments, wherever they are. */
+/** Reads the contents of attachments, whether they are local or remote. */
 @FunctionalInterface
 public interface AttachmentReader {
-  /** Returns all bytes of one; fails if nobody has them. */
+  /**
+   * Returns the complete contents of an attachment. Throws if the contents are not available
+   * anywhere.
+   */
   byte[] read(Attachment attachment) throws IOException;
 
-  /** Returns one for the attachments of a node in this process. */
+  /** Returns a reader for the attachments of a node in this process. */
   static AttachmentReader of(Pleach pleach) {
     return attachment -> {
       try (InputStream in = pleach.attachments().open(attachment)) {

@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What the first bytes of a text may say of it.
+ * The byte-order mark at the start of a text file, which identifies the file's encoding.
  *
- * @param charset in which the rest is written
- * @param length of the mark, in bytes
+ * @param charset the encoding of the text after the mark
+ * @param length the length of the mark in bytes
  */
 public record ByteOrderMark(Charset charset, int length) {
-  /** Bytes of the longest. */
+  /** The length of the longest byte-order mark, in bytes. */
   public static final int LENGTH_MAX = 3;
 
-  /** Returns the one that bytes begin with. */
+  /** Returns the byte-order mark that the bytes start with, or empty if there is none. */
   public static Optional<ByteOrderMark> of(byte[] bytes) {
     if (begins(bytes, 0xef, 0xbb, 0xbf)) {
       return Optional.of(new ByteOrderMark(StandardCharsets.UTF_8, 3));

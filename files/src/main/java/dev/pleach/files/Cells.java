@@ -7,25 +7,29 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The values in the cells of a table, which has text alone: numbers, true, false and null stand as
- * they are, lists and what else is no text as JSON, and nothing where there is no value.
+ * Converts between values and CSV cells, which contain only strings. Numbers, true, false and null
+ * are written literally. Lists and other non-string values are written as JSON. A missing value is
+ * an empty cell.
  *
- * <p>A text that would be read as one of these, or that a spreadsheet would obey as a formula, has
- * an apostrophe before it, which is taken off again. Quotes do not tell texts from numbers, since
- * programs write them as they like.
+ * <p>A string that would be read as one of these values, or that a spreadsheet would evaluate as a
+ * formula, is escaped with a leading apostrophe. Reading removes the apostrophe. Quotes are not
+ * used to distinguish strings from numbers, because programs quote cells inconsistently.
  */
 final class Cells {
   private static final char MARK = '\'';
 
-  /** What begins a formula; the wide forms too, in East Asian versions. */
+  /**
+   * The characters that start a formula, including the full-width forms that East Asian spreadsheet
+   * versions accept.
+   */
   private static final String FORMULA = "=+-@\t\r\uff1d\uff0b\uff0d\uff20";
 
   private Cells() {}
 
   /**
-   * Returns what a cell says; empty if nothing stands there.
+   * Parses a cell. Returns empty if the cell is blank.
    *
-   * @throws InvalidFileException if it is no date and has to be one
+   * @throws InvalidFileException if the column contains dates and the cell is not a date
    */
   static Optional<Value> read(String cell, CsvColumn column, NumberStyle style) {
     if (cell.isBlank()) {
@@ -48,14 +52,17 @@ final class Cells {
             .orElse(Value.of(cell)));
   }
 
-  /** Returns true of a cell that is no text where all others in its column are none either. */
+  /**
+   * Returns true if a cell looks like a non-string value: a boolean, null, a number or JSON. Such a
+   * cell is read as that value if the same is true of all other cells in its column.
+   */
   static boolean isValue(String cell) {
     return word(cell).isPresent()
         || NumberStyle.isNumber(NumberStyle.plain(cell))
         || json(cell).isPresent();
   }
 
-  /** Returns true of a cell with digits that is neither marked as text nor JSON. */
+  /** Returns true if a cell contains digits and is neither escaped as a string nor JSON. */
   static boolean hasOpenDigits(String cell) {
     return cell.chars().anyMatch(sign -> sign >= '0' && sign <= '9')
         && cell.charAt(0) != MARK
@@ -66,7 +73,10 @@ final class Cells {
     return cell.charAt(0) == MARK && needsMark(cell.substring(1)) ? cell.substring(1) : cell;
   }
 
-  /** Spreadsheets write true and false in capitals. */
+  /**
+   * Parses true, false or null. Booleans are case-insensitive, because spreadsheets write them in
+   * upper case.
+   */
   private static Optional<Value> word(String cell) {
     return switch (cell.toLowerCase(Locale.ROOT)) {
       case "true" -> Optional.of(Value.of(true));
@@ -79,7 +89,7 @@ final class Cells {
   private static Optional<Value> json(String cell) {
     try {
       return isJsonLike(cell) ? Optional.of(Json.parse(cell)) : Optional.empty();
-    } catch (InvalidJsonException e) { // such as "[draft] hedges"
+    } catch (InvalidJsonException e) { // e.g. "[draft] hedges"
       return Optional.empty();
     }
   }
@@ -88,7 +98,7 @@ final class Cells {
     return text.startsWith("{") || text.startsWith("[");
   }
 
-  /** Returns the cell of a text. */
+  /** Returns the cell for a string, escaped if necessary. */
   static String write(String text) {
     return needsMark(text) ? MARK + text : text;
   }
@@ -108,7 +118,7 @@ final class Cells {
         || word(rest).isPresent();
   }
 
-  /** Returns the cell of a name, which only a formula could be mistaken for. */
+  /** Returns the cell for a column name. A name is escaped only if it looks like a formula. */
   static String writeName(String name) {
     return isFormula(name) ? MARK + name : name;
   }

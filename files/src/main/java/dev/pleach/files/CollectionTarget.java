@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A collection in this process as the target of imports. */
+/** Imports documents into a collection in this process. */
 record CollectionTarget(Pleach pleach, Collection collection) implements ImportTarget {
   @Override
   public ImportResult take(List<Document> documents, Existing existing) {

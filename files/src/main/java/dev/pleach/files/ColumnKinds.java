@@ -5,22 +5,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out what the cells of each column are by looking at all of them: one postcode with a zero
- * in front makes a column text, one surname beside {@code True} makes that a name.
+ * Infers the type of each CSV column from all of its cells. For example, one postcode with a
+ * leading zero makes the entire column text, and one surname in a column makes {@code True} in that
+ * column a name.
  */
 final class ColumnKinds {
   private static final class Sight {
     private Optional<String> whyText = Optional.empty();
     private boolean hasTexts;
 
-    /** Fewest decimals of a number that has some, and where it stands. */
+    /**
+     * The smallest number of decimal places among the numbers that have decimals. The next field is
+     * the location of that number.
+     */
     private int fewest = Integer.MAX_VALUE;
 
     private String fewestAt = "";
 
     /**
-     * Most decimals of a number that ends with a zero, and where it stands; but for one that is
-     * written so only to be no thousands.
+     * The largest number of decimal places among the numbers that end with a zero. The next field
+     * is the location of that number. A zero that was added only to distinguish decimals from a
+     * thousands group is ignored.
      */
     private int mostBeforeZero;
 
@@ -32,9 +37,10 @@ final class ColumnKinds {
   private final List<Sight> sights = new ArrayList<>();
 
   /**
-   * Has seen nothing yet.
+   * Creates a detector that has not seen any rows.
    *
-   * @param isDecimalTold whether somebody has said how numbers are written, and so that there are
+   * @param isDecimalTold whether the user specified the decimal separator, which implies that the
+   *     file contains numbers
    */
   ColumnKinds(List<CsvColumn> columns, boolean isDecimalTold) {
     this.columns = columns;
@@ -59,7 +65,7 @@ final class ColumnKinds {
 
   private Optional<String> whyText(Sight sight, String cell, String where) {
     if (NumberStyle.isCode(cell)) {
-      return Optional.of(where + ", is not a number: all are text");
+      return Optional.of(where + ", is not a number: the whole column is text");
     }
     int decimals = isDecimalTold ? 0 : NumberStyle.decimals(cell);
     if (decimals > 0 && decimals < sight.fewest) {
@@ -73,14 +79,14 @@ final class ColumnKinds {
     }
     return sight.mostBeforeZero > sight.fewest
         ? Optional.of(
-            ("%s, beside %s, would lose its zero as a number: all are text, as versions are"
-                    + " (--decimal . if"
-                    + " they are numbers)")
+            ("%s, would lose its trailing zero as a number, and %s, has fewer decimals: the"
+                    + " whole column is text, like version numbers (use --decimal . if they are"
+                    + " numbers)")
                 .formatted(sight.zeroAt, sight.fewestAt))
         : Optional.empty();
   }
 
-  /** Returns the columns with what they are. */
+  /** Returns the columns with their inferred types. */
   List<CsvColumn> columns() {
     List<CsvColumn> found = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
@@ -96,7 +102,7 @@ final class ColumnKinds {
     return found;
   }
 
-  /** Returns a sentence for each column that is text since one of its cells is. */
+  /** Returns a note for each column that became text because of one of its cells. */
   List<String> notes() {
     return sights.stream().flatMap(sight -> sight.whyText.stream()).toList();
   }

@@ -11,28 +11,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A column of a table.
+ * A column of a CSV file.
  *
- * @param name as the header has it
- * @param path the field it goes to: {@code address.city} is a field of a field
- * @param kind what its cells are
- * @param date how its dates are written, if they are dates
+ * @param name the name in the header
+ * @param path the path of the field that receives the column; {@code address.city} is a nested
+ *     field
+ * @param kind the type of the column's cells
+ * @param date the date format, if the column contains dates
  */
 record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFormatter> date) {
-  /** What the cells of a column are. */
+  /** The type of the cells in a column. */
   enum Kind {
-    /** Numbers, {@code true} and {@code false} in any form, or JSON, and nothing else. */
+    /** Only numbers, {@code true} and {@code false} in any case, and JSON. */
     VALUES,
-    /** Texts beside these, so that {@code True} may be a name. */
+    /** Strings as well as other values, so {@code True} may be a name. */
     MIXED,
-    /** Texts, whatever they look like. */
+    /** Only strings, regardless of their appearance. */
     TEXT
   }
 
   /**
-   * Reads a header.
+   * Creates the columns from a header row.
    *
-   * @param what names the file in messages
+   * @param what the name of the file in messages
    */
   static List<CsvColumn> of(String what, CsvRows.Row header, CsvOptions options) {
     List<CsvColumn> columns = new ArrayList<>();
@@ -61,7 +62,7 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
               throw unknown(what, name, columns);
             });
     Set<CsvColumn> texts = new HashSet<>();
-    for (String given : options.texts()) { // one name, which may have commas, or several
+    for (String given : options.texts()) { // either one name, which may contain commas, or a list
       boolean isOne = find(columns, given).isPresent();
       for (String name : isOne ? List.of(given) : List.of(given.split(","))) {
         texts.add(find(columns, name).orElseThrow(() -> unknown(what, name, columns)));
@@ -77,19 +78,22 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
         what + " has no column '" + name + "', only: " + names(columns));
   }
 
-  /** Returns the column that is called so in the file, or as a field. */
+  /** Returns the column with the given header name or field name. */
   static Optional<CsvColumn> find(List<CsvColumn> columns, String name) {
     return columns.stream()
         .filter(column -> column.name().equals(name) || column.field().equals(name))
         .findFirst();
   }
 
-  /** Returns the field as filters name it. */
+  /** Returns the field path in the dotted form that filters use. */
   String field() {
     return String.join(".", path);
   }
 
-  /** Returns true if no field can be called as the column is. */
+  /**
+   * Returns true if the field has a different name because the column name is not a valid field
+   * name.
+   */
   boolean isRenamed() {
     return !field().equals(name) && !field().equals(Document.ID);
   }
@@ -98,7 +102,10 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
     return new CsvColumn(name, path, other, date);
   }
 
-  /** Returns it with the form of its dates, if that is among these, and not looked at otherwise. */
+  /**
+   * Returns this column with its date format and without type inference if the map contains the
+   * column. Otherwise returns this column unchanged.
+   */
   private CsvColumn dated(Map<String, DateTimeFormatter> dates) {
     return Optional.ofNullable(dates.getOrDefault(name, dates.get(field())))
         .map(form -> new CsvColumn(name, path, Kind.TEXT, Optional.of(form)))
@@ -109,7 +116,10 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
     return String.join(", ", columns.stream().map(CsvColumn::name).toList());
   }
 
-  /** Dots part a path where it can be one; others go, since a stored name has none: "No.". */
+  /**
+   * Splits a name at its dots if the result is a valid path. Otherwise removes the dots, as in
+   * "No.", because a stored field name cannot contain a dot.
+   */
   private static List<String> path(String name) {
     List<String> parts = List.of(name.split("\\.", -1));
     return parts.stream().allMatch(CsvColumn::isPart)
@@ -117,7 +127,7 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
         : List.of(name.replace(".", "").replaceFirst("^\\$+ *(?=.)", ""));
   }
 
-  /** True of a name that stands in a path as it is. */
+  /** Returns true if a name can be used unchanged as a path segment. */
   static boolean isPart(String name) {
     return !name.isEmpty()
         && name.indexOf('.') < 0

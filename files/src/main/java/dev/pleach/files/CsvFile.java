@@ -13,16 +13,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** A table, each row of which below its header is a document. */
+/** Reads documents from a CSV file, one document for each row after the header. */
 final class CsvFile implements DocumentSource {
-  /** What is looked at to conclude how the table stands in the file. */
+  /** The number of leading characters from which the file's layout is detected. */
   private static final int BEGINNING_CHARS = 1 << 16;
 
   private final DocumentFile file;
   private final CsvOptions options;
   private Optional<Table> known = Optional.empty();
 
-  /** What is known of the file once it has been read through. */
+  /** The properties of the file that the first complete pass detects. */
   private record Table(CsvLayout layout, List<CsvColumn> columns, NumberStyle style) {}
 
   CsvFile(DocumentFile file, CsvOptions options) {
@@ -49,18 +49,17 @@ final class CsvFile implements DocumentSource {
     List<String> notes = new ArrayList<>();
     if (layout.header().line() > 1 && options.headerLine().isEmpty()) {
       notes.add(
-          ("line %s names the columns, and what is above it is left out (--header LINE if"
-                  + " it is"
-                  + " another): %s")
+          ("line %s is used as the header, and the lines above it are skipped (use"
+                  + " --header LINE to choose another): %s")
               .formatted(layout.header().line(), CsvColumn.names(columns)));
     }
     String renamed =
         columns.stream()
             .filter(CsvColumn::isRenamed)
-            .map(column -> "'" + column.name() + "' is called '" + column.field() + "'")
+            .map(column -> "'" + column.name() + "' is renamed to '" + column.field() + "'")
             .collect(Collectors.joining(", "));
     if (!renamed.isEmpty()) {
-      notes.add("no field can have such a name, so " + renamed);
+      notes.add("some column names are not valid field names, so " + renamed);
     }
     notes.addAll(kinds.notes());
     notes.addAll(mixed.notes(kinds.columns()));
@@ -93,7 +92,7 @@ final class CsvFile implements DocumentSource {
     }
   }
 
-  /** Finds the one style in which all numbers of a table can be read. */
+  /** Detects the one number style in which all numbers of the file can be parsed. */
   private static final class Styles {
     private final List<CsvColumn> columns;
     private final boolean isCommaSeparated;
@@ -114,7 +113,7 @@ final class CsvFile implements DocumentSource {
         boolean isDoubtful = NumberStyle.isDoubtful(cell);
         Optional<NumberStyle> style =
             isDoubtful && isCommaSeparated && cell.indexOf(',') < 0
-                ? Optional.of(NumberStyle.POINT) // as programs write them
+                ? Optional.of(NumberStyle.POINT) // the usual output of programs
                 : isDoubtful ? Optional.empty() : NumberStyle.shownBy(cell);
         String column = columns.get(i).name();
         if (style.isPresent()) {
@@ -136,7 +135,7 @@ final class CsvFile implements DocumentSource {
     List<String> notes(NumberStyle style) {
       List<String> notes = new ArrayList<>();
       if (style == NumberStyle.COMMA) {
-        notes.add("numbers have a decimal comma, as " + example(style) + " (--decimal)");
+        notes.add("numbers have a decimal comma, such as " + example(style) + " (--decimal)");
       }
       doubtful.ifPresent(where -> notes.add(where + ", is read as thousands (--text COLUMN)"));
       return notes;
@@ -147,11 +146,11 @@ final class CsvFile implements DocumentSource {
       boolean isPoint = shown.containsKey(NumberStyle.POINT);
       if (isComma && isPoint) {
         throw ask(
-            "%s has numbers of both kinds, %s, and %s"
+            "%s has numbers with both decimal separators, %s, and %s"
                 .formatted(what, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
       }
       if (doubtful.isPresent() && !isComma && !isPoint) {
-        throw ask(what + ": " + doubtful.get() + ", has thousands or decimals");
+        throw ask(what + ": " + doubtful.get() + ", could have either thousands or decimals");
       }
       return isComma ? NumberStyle.COMMA : NumberStyle.POINT;
     }
@@ -159,8 +158,8 @@ final class CsvFile implements DocumentSource {
     private static InvalidFileException ask(String doubt) {
       return new InvalidFileException(
           doubt
-              + "; say what begins the decimals, by --decimal . or --decimal , and which columns are"
-              + " text all the same, by --text COLUMN");
+              + "; specify the decimal separator with --decimal . or --decimal , and the"
+              + " columns that are text with --text COLUMN");
     }
   }
 
@@ -174,7 +173,8 @@ final class CsvFile implements DocumentSource {
 
   @Override
   public void read(Taker taker) throws IOException {
-    Table table = known.orElseThrow(() -> new IllegalStateException("not checked"));
+    Table table =
+        known.orElseThrow(() -> new IllegalStateException("the file has not been checked"));
     rows(
         table.layout(),
         row -> {
@@ -197,8 +197,8 @@ final class CsvFile implements DocumentSource {
       if (i >= columns.size()) {
         if (!cell.isBlank()) {
           throw new InvalidFileException(
-              "it has more cells than there are columns; a cell that contains a separator must be in"
-                  + " quotes");
+              "the row has more cells than there are columns; a cell that contains a"
+                  + " separator must be in quotes");
         }
         continue;
       }
@@ -207,13 +207,13 @@ final class CsvFile implements DocumentSource {
       if (value.isPresent()) {
         put(fields, column.path(), value.get(), column.name());
       } else if (column.path().equals(List.of(Document.ID))) {
-        throw new InvalidFileException("it has no _id, and the others have");
+        throw new InvalidFileException("the row has no _id, although the file has an _id column");
       }
     }
     return Document.of(fields);
   }
 
-  @SuppressWarnings("unchecked") // the maps in it are made here
+  @SuppressWarnings("unchecked") // all nested maps are created by this method
   private static void put(Map<String, Object> fields, List<String> path, Value value, String name) {
     Map<String, Object> at = fields;
     for (String part : path.subList(0, path.size() - 1)) {
@@ -225,7 +225,7 @@ final class CsvFile implements DocumentSource {
       at = (Map<String, Object>) below;
     }
     if (at.putIfAbsent(path.get(path.size() - 1), value) != null) {
-      throw new InvalidFileException("'" + name + "' has a value, and fields too");
+      throw new InvalidFileException("'" + name + "' has both a value and nested fields");
     }
   }
 }

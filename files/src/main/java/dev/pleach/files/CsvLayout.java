@@ -13,23 +13,29 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * How a table stands in its file, concluded from its first rows: what parts its cells, and where
- * below titles and empty rows the columns are named.
+ * The cell separator and the header row of a CSV file, detected from the first rows. The header may
+ * be preceded by titles and empty rows.
  */
 record CsvLayout(char separator, CsvRows.Row header) {
-  /** The row by which programs tell Excel the separator. */
+  /** The prefix of the first row by which programs declare the separator to Excel. */
   private static final String SEPARATOR_ROW = "sep=";
 
-  /** The comma is last: names, texts and numbers have it too. */
+  /**
+   * The candidate separators. The comma is last, because commas also occur in names, strings and
+   * numbers.
+   */
   private static final char[] SEPARATORS = {'\t', ';', '|', ','};
 
-  /** Of a table below titles, which may be lines of text, how many rows in a hundred are even. */
+  /**
+   * The percentage of rows that must have the usual number of cells in a table that is preceded by
+   * titles. Titles may be lines of free text.
+   */
   private static final int EVEN_PERCENT = 75;
 
   /**
-   * Concludes.
+   * Detects the layout.
    *
-   * @param beginning the first part of the text, whose last row may be cut off
+   * @param beginning the first part of the file; its last row may be truncated
    */
   static CsvLayout of(String what, String beginning, CsvOptions options) throws IOException {
     boolean isTold =
@@ -58,7 +64,7 @@ record CsvLayout(char separator, CsvRows.Row header) {
                             + options
                                 .headerLine()
                                 .map(line -> " has no row that begins in line " + line)
-                                .orElse(" has no row that names its columns")));
+                                .orElse(" has no header row")));
     if (options.headerLine().isEmpty()) {
       requireNames(what, header);
     }
@@ -69,14 +75,17 @@ record CsvLayout(char separator, CsvRows.Row header) {
     return row -> !isTitle(row, width) && !(isFirstTold && row.line() == 1);
   }
 
-  /** A file without a header would lose its first row: numbers may be names, or that row. */
+  /**
+   * Throws if the detected header contains a number. Such a row may be a header or data, and a file
+   * without a header would lose its first row.
+   */
   private static void requireNames(String what, CsvRows.Row header) {
     List<String> cells = header.cells();
     Optional<String> number = cells.stream().filter(NumberStyle::isNumber).findFirst();
     if (number.isPresent() && cells.stream().noneMatch(Document.ID::equalsIgnoreCase)) {
       throw new InvalidFileException(
-          ("%s: line %s is to name the columns, and has '%s'; say --header %s if that is a"
-                  + " name, or name them by --columns a,b,c if the file does not")
+          ("%s: line %s should be the header, but contains '%s'; use --header %s if that"
+                  + " is a column name, or --columns a,b,c if the file has no header")
               .formatted(what, header.line(), number.get(), header.line()));
     }
   }
@@ -89,11 +98,11 @@ record CsvLayout(char separator, CsvRows.Row header) {
       }
       return rows;
     } catch (IOException | InvalidFileException e) {
-      return rows; // cut off within quotes, or not CSV: whoever reads the whole will say so
+      return rows; // truncated inside quotes, or not CSV; the full read reports it
     }
   }
 
-  /** Returns the separator by which the table is longest. */
+  /** Returns the separator that yields the longest table. */
   private static char separator(String text) {
     char best = ',';
     int longest = 0;
@@ -108,8 +117,9 @@ record CsvLayout(char separator, CsvRows.Row header) {
   }
 
   /**
-   * Returns how many rows there are from the first on that is as long as most are, and the next
-   * too; 0 if they are no table of several columns.
+   * Returns the number of rows in the table, or 0 if the rows do not form a table with several
+   * columns. The table starts at the first of two consecutive rows that have the most common number
+   * of cells.
    */
   private static int tableLength(List<CsvRows.Row> rows) {
     int width = usualLength(rows);
@@ -125,7 +135,7 @@ record CsvLayout(char separator, CsvRows.Row header) {
     return width > 1 && isTable ? length : 0;
   }
 
-  /** Returns the number of cells that most rows have. */
+  /** Returns the most common number of cells per row. */
   private static int usualLength(List<CsvRows.Row> rows) {
     Map<Integer, Integer> counts = new HashMap<>();
     rows.forEach(row -> counts.merge(row.cells().size(), 1, Integer::sum));
@@ -135,7 +145,7 @@ record CsvLayout(char separator, CsvRows.Row header) {
         .orElse(0);
   }
 
-  /** Returns how many columns have something in them. */
+  /** Returns the number of columns that have a non-blank cell. */
   private static long width(List<CsvRows.Row> rows) {
     return IntStream.range(0, usualLength(rows))
         .filter(
@@ -146,9 +156,9 @@ record CsvLayout(char separator, CsvRows.Row header) {
   }
 
   /**
-   * True of a row with little in it beside the others, which begins at the left: a title, a date,
-   * the names of groups. An index that has no name, as pandas writes one, leaves the first cell
-   * empty.
+   * Returns true if a row looks like a title, a date or a row of group names: at most half of its
+   * cells are filled, including the first. A header with an unnamed index column, as pandas writes
+   * it, has an empty first cell and is not a title.
    */
   private static boolean isTitle(CsvRows.Row row, long width) {
     return row.filled() * 2 <= width && !row.cells().get(0).isBlank();

@@ -7,14 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What somebody has said of a table; the rest is concluded from it.
+ * The CSV settings that the user specified. The remaining settings are detected from the file.
  *
- * @param separator what parts the cells
- * @param decimal what begins the decimals of numbers
- * @param headerLine the line in which the columns are named, counted from 1
- * @param names of the columns, if the file does not name them or others are wanted; else none
- * @param texts columns that are text, whatever they look like: a name each, or several with commas
- * @param dates columns of dates, and how these are written
+ * @param separator the cell separator
+ * @param decimal the decimal separator
+ * @param headerLine the line number of the header, counted from 1
+ * @param names the column names, if the file has no header or other names are wanted; otherwise
+ *     empty
+ * @param texts the columns that are text regardless of their appearance; each entry is one name or
+ *     a comma-separated list
+ * @param dates the date columns and their formats
  */
 record CsvOptions(
     Optional<Character> separator,
@@ -23,7 +25,7 @@ record CsvOptions(
     List<String> names,
     Set<String> texts,
     Map<String, DateTimeFormatter> dates) {
-  /** Nothing said. */
+  /** The options in which nothing is specified. */
   static final CsvOptions NONE =
       new CsvOptions(
           Optional.empty(), Optional.empty(), Optional.empty(), List.of(), Set.of(), Map.of());
@@ -38,7 +40,7 @@ record CsvOptions(
   static char requireSeparator(char sign) {
     if ("\"'\r\n.".indexOf(sign) >= 0 || Character.isLetterOrDigit(sign)) {
       throw new InvalidFileException(
-          "--separator takes one sign, such as ; or tab, got '" + sign + "'");
+          "--separator takes one character, such as ; or tab, got '" + sign + "'");
     }
     return sign;
   }

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of a CSV text, one by one, without those in which nothing stands. */
+/** Parses CSV text row by row, and skips blank rows. */
 final class CsvRows implements AutoCloseable {
-  /** Longest cell; a quote that is never closed ends there. */
+  /** The maximum length of a cell. This limit also ends a quote that is never closed. */
   private static final int CELL_CHARS_MAX = 4_194_304;
 
-  /** Stands around a table that was copied from a chat or a page in Markdown. */
+  /** The Markdown code fence that surrounds a table copied from a chat or a Markdown page. */
   static final String FENCE = "```";
 
   private static final CsvFactory FACTORY =
@@ -29,13 +29,13 @@ final class CsvRows implements AutoCloseable {
           .build();
 
   /**
-   * A row.
+   * A CSV row.
    *
-   * @param line where it begins, counted from 1
-   * @param cells without the spaces around those that are not in quotes
+   * @param line the line on which the row begins, counted from 1
+   * @param cells the cells; unquoted cells are trimmed
    */
   record Row(long line, List<String> cells) {
-    /** Returns how many cells have something in them. */
+    /** Returns the number of non-blank cells. */
     long filled() {
       return cells.stream().filter(cell -> !cell.isBlank()).count();
     }
@@ -57,7 +57,7 @@ final class CsvRows implements AutoCloseable {
   /** Returns the next row, or empty at the end. */
   Optional<Row> next() throws IOException {
     try {
-      while (parser.nextToken() != null) { // the beginning of a row
+      while (parser.nextToken() != null) { // the start of a row
         List<String> cells = new ArrayList<>();
         long line = 0;
         while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -73,8 +73,7 @@ final class CsvRows implements AutoCloseable {
     } catch (JsonProcessingException e) {
       throw new InvalidFileException(
           ("%s: the quote that opens a cell in line %s is not closed where the cell ends;"
-                  + " within a cell in quotes a quote is written"
-                  + " twice")
+                  + " inside a quoted cell, write a quote twice")
               .formatted(what, parser.currentTokenLocation().getLineNr()));
     }
   }

@@ -19,11 +19,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes a table: a column for each field that some document has, fields of fields as {@code
- * address.city}. The columns are known once all documents are, so these wait in a file until then.
+ * Writes documents as CSV, with one column for each field that occurs in any document. Nested
+ * fields get names such as {@code address.city}. The columns are known only after the last
+ * document, so the documents are buffered in a temporary file.
  */
 final class CsvWriter implements DocumentWriter {
-  /** As many as spreadsheets show. */
+  /** The maximum number of columns that spreadsheets display. */
   static final int COLUMNS_MAX = 16_384;
 
   private static final CsvFactory FACTORY =
@@ -35,17 +36,17 @@ final class CsvWriter implements DocumentWriter {
   private final Writer out;
   private final char separator;
   private final NumberStyle style;
-  private final Path waiting = Files.createTempFile("pleach-export-", ".tmp"); // for its owner only
+  private final Path waiting = Files.createTempFile("pleach-export-", ".tmp"); // owner-only
   private final Writer waitingOut = Files.newBufferedWriter(waiting);
   private final Set<String> columns = new LinkedHashSet<>(List.of(Document.ID));
 
   /**
-   * Begins a table.
+   * Creates a CSV writer.
    *
-   * @param decimal what begins the decimals of numbers
+   * @param decimal the decimal separator
    */
   public CsvWriter(Writer out, char separator, char decimal) throws IOException {
-    waiting.toFile().deleteOnExit(); // also if somebody interrupts it
+    waiting.toFile().deleteOnExit(); // also if the user interrupts the program
     this.out = out;
     this.separator = separator;
     this.style = decimal == ',' ? NumberStyle.COMMA : NumberStyle.POINT;
@@ -120,7 +121,7 @@ final class CsvWriter implements DocumentWriter {
     }
   }
 
-  /** What has more than one word to it stands in quotes. */
+  /** Writes a JSON value, and quotes the value if it is an object or an array. */
   private static void write(CsvGenerator table, String json) throws IOException {
     if (json.startsWith("{") || json.startsWith("[")) {
       table.writeString(json);
@@ -144,7 +145,10 @@ final class CsvWriter implements DocumentWriter {
     return cells;
   }
 
-  /** A map whose names can stand in a path takes a column for each of them. */
+  /**
+   * Adds the cells for a value. A map whose keys are valid path segments gets one column for each
+   * key.
+   */
   private static void put(Map<String, Value> cells, String path, Value value) {
     if (value instanceof Value.MapValue map
         && !map.entries().isEmpty()

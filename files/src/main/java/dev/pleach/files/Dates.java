@@ -13,27 +13,32 @@ import java.time.format.ResolverStyle;
 import java.time.temporal.TemporalAccessor;
 import java.util.Locale;
 
-/** Dates in a table, in the form that somebody has said: {@code dd.MM.yyyy}, {@code M/d/yyyy}. */
+/**
+ * Parses dates in CSV cells with a user-specified pattern, such as {@code dd.MM.yyyy} or {@code
+ * M/d/yyyy}.
+ */
 final class Dates {
   private Dates() {}
 
   /**
-   * Returns how dates are read that are written so, in the letters of {@link DateTimeFormatter}.
-   * Months may have their English names.
+   * Returns the formatter for a pattern in the syntax of {@link DateTimeFormatter}. Month names are
+   * English.
    *
-   * @throws InvalidFileException if it is no such form
+   * @throws InvalidFileException if the pattern is invalid
    */
   static DateTimeFormatter form(String pattern) {
-    try { // years of an era, for which y stands, would need the era
+    try { // y means year of era and would require an era, so u is used instead.
       return DateTimeFormatter.ofPattern(pattern.replace('y', 'u'), Locale.ENGLISH)
           .withResolverStyle(ResolverStyle.STRICT);
     } catch (IllegalArgumentException e) {
       throw new InvalidFileException(
-          "--date: '" + pattern + "' is not a date format; dd.MM.yyyy and M/d/yyyy HH:mm are");
+          "--date: '"
+              + pattern
+              + "' is not a date format; examples are dd.MM.yyyy and M/d/yyyy HH:mm");
     }
   }
 
-  /** Returns the moment; without a zone that of UTC, without a time midnight. */
+  /** Parses a cell as an instant. The zone defaults to UTC, and the time defaults to midnight. */
   static Value read(String cell, DateTimeFormatter form, String column) {
     try {
       TemporalAccessor found =
@@ -47,7 +52,7 @@ final class Dates {
       return Document.of(column, moment).fields().values().iterator().next();
     } catch (DateTimeException e) {
       throw new InvalidFileException(
-          "'" + cell + "' in '" + column + "' is not a date in the format that --date names");
+          "'" + cell + "' in '" + column + "' is not a date in the format that --date specifies");
     }
   }
 }

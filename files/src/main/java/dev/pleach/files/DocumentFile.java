@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A text file that is read several times; a stream is kept in a file of its own until then. */
+/**
+ * An input text file that can be read several times. A stream is first copied to a temporary file.
+ */
 final class DocumentFile implements AutoCloseable {
-  /** What files begin with that are ZIP archives, as workbooks are. */
+  /** The signature at the start of ZIP archives, which include spreadsheet workbooks. */
   private static final byte[] ZIP = {'P', 'K', 3, 4};
 
   private final String name;
@@ -30,15 +32,15 @@ final class DocumentFile implements AutoCloseable {
     if (Files.isRegularFile(path)) {
       return new DocumentFile("'" + path + "'", path, charset, false);
     }
-    try (InputStream once = Files.newInputStream(path)) { // a pipe, or what fails here
+    try (InputStream once = Files.newInputStream(path)) { // a pipe, or a path that fails here
       return of(once, "'" + path + "'", charset);
     }
   }
 
-  /** Reads a stream to its end. */
+  /** Copies a stream to a temporary file. */
   static DocumentFile of(InputStream in, String name, Charset charset) throws IOException {
-    Path copy = Files.createTempFile("pleach-import-", ".tmp"); // for its owner only
-    copy.toFile().deleteOnExit(); // also if somebody interrupts it
+    Path copy = Files.createTempFile("pleach-import-", ".tmp"); // owner-only
+    copy.toFile().deleteOnExit(); // also if the user interrupts the program
     try (var out = Files.newOutputStream(copy)) {
       in.transferTo(out);
     } catch (IOException e) {
@@ -48,18 +50,19 @@ final class DocumentFile implements AutoCloseable {
     return new DocumentFile(name, copy, charset, true);
   }
 
-  /** Returns its name for messages. */
+  /** Returns the name of the file for use in messages. */
   public String name() {
     return name;
   }
 
-  /** Returns the form that its name tells. */
+  /** Returns the format that the file extension indicates, if any. */
   Optional<DocumentForm> form() {
     return isOurs ? Optional.empty() : DocumentForm.of(path.getFileName().toString());
   }
 
   /**
-   * Refuses workbooks, which people take for tables: their bytes would be blamed on the encoding.
+   * Throws if the file is a spreadsheet workbook, which users often mistake for CSV. Without this
+   * check, a workbook would be reported as an encoding error.
    */
   void requireNoWorkbook() throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
@@ -70,7 +73,7 @@ final class DocumentFile implements AutoCloseable {
     }
   }
 
-  /** Begins to read from the beginning. */
+  /** Opens a reader at the start of the file. */
   TextReader open() throws IOException {
     InputStream in = Files.newInputStream(path);
     try {
@@ -83,7 +86,10 @@ final class DocumentFile implements AutoCloseable {
     }
   }
 
-  /** Returns how much of it has been read since it was last opened, from 0 to 100. */
+  /**
+   * Returns the percentage of the file, from 0 to 100, that has been read since the file was last
+   * opened.
+   */
   public long percentRead() throws IOException {
     long size = Files.size(path);
     return size == 0 ? 100 : reader.map(TextReader::bytesRead).orElse(0L) * 100 / size;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Imports and exports documents as CSV, JSON lines and JSON arrays; docs/FILES.md has the rules.
- * Exported files are imported again unchanged. Safe for use by many threads; all calls wait, so
- * none is for the engine's thread.
+ * Importing an exported file restores the documents unchanged. Thread-safe. All methods block, so
+ * they must not be called on the engine thread.
  */
 public final class DocumentFiles {
   private final Pleach pleach;
@@ -29,34 +29,39 @@ public final class DocumentFiles {
     this.pleach = pleach;
   }
 
-  /** Returns the calls for the collections of a node, which keeps their attachments. */
+  /**
+   * Returns an importer and exporter for the collections of a node. The node stores the
+   * attachments.
+   */
   public static DocumentFiles of(Pleach pleach) {
     return new DocumentFiles(pleach);
   }
 
   /**
-   * Stores the documents of a file, durably, in several commits. The whole file is checked first;
-   * then a document that cannot be stored is refused with its line, and the others are imported.
-   * Those that exist with the same fields stay, so a file can be imported again.
+   * Imports the documents of a file durably, in several commits. The entire file is checked first.
+   * After that, a document that cannot be stored is reported with its line number, and the other
+   * documents are imported. Documents that already exist with the same fields are left unchanged,
+   * so a file can be imported again.
    *
-   * @throws InvalidFileException if the file as a whole is wrong or doubtful; nothing is stored
+   * @throws InvalidFileException if the file as a whole is invalid or ambiguous; nothing is stored
+   *     in that case
    */
   public ImportResult importFile(Path file, Collection into) throws IOException {
     return importFile(file, into, ImportOptions.builder().build());
   }
 
-  /** As {@link #importFile(Path, Collection)}, with what is known of the file. */
+  /** Imports a file like {@link #importFile(Path, Collection)}, with the given options. */
   public ImportResult importFile(Path file, Collection into, ImportOptions options)
       throws IOException {
     return importTo(file, target(into), options);
   }
 
-  /** Returns a collection of this node as a target. */
+  /** Returns an import target for a collection of this node. */
   public ImportTarget target(Collection collection) {
     return new CollectionTarget(pleach, collection);
   }
 
-  /** As {@link #importFile(Path, Collection, ImportOptions)}, into any target. */
+  /** Imports a file like {@link #importFile(Path, Collection, ImportOptions)}, into any target. */
   public static ImportResult importTo(Path file, ImportTarget target, ImportOptions options)
       throws IOException {
     try (DocumentFile opened = DocumentFile.of(file, options.encoding)) {
@@ -65,10 +70,10 @@ public final class DocumentFiles {
   }
 
   /**
-   * As {@link #importTo(Path, ImportTarget, ImportOptions)}, from a stream, which is copied to a
-   * temporary file and not closed.
+   * Imports from a stream like {@link #importTo(Path, ImportTarget, ImportOptions)}. The stream is
+   * copied to a temporary file and is not closed.
    *
-   * @param name what messages call it
+   * @param name the name of the stream in messages
    */
   public static ImportResult importTo(
       InputStream in, String name, ImportTarget target, ImportOptions options) throws IOException {
@@ -78,14 +83,16 @@ public final class DocumentFiles {
   }
 
   /**
-   * Writes what a query finds, in the form that the name of the file tells. The file gets its name,
-   * in place of a former one, once it is whole and on disk.
+   * Exports the results of a query in the format that the file extension indicates. The file
+   * appears under its name, replacing any existing file, only after it is complete and on disk.
    */
   public ExportResult exportFile(Find query, Path file) throws IOException {
     return exportFile(query, file, ExportOptions.of(file.toString()));
   }
 
-  /** As {@link #exportFile(Find, Path)}, with choices. */
+  /**
+   * Exports the results of a query like {@link #exportFile(Find, Path)}, with the given options.
+   */
   public ExportResult exportFile(Find query, Path file, ExportOptions options) throws IOException {
     try (Stream<Document> found = query.stream()) {
       return WholeFile.write(
@@ -96,9 +103,9 @@ public final class DocumentFiles {
   }
 
   /**
-   * Writes documents from anywhere to a stream, in UTF-8; it is flushed and not closed.
+   * Writes documents from any source to a stream in UTF-8. The stream is flushed but not closed.
    *
-   * @param documents hands each to a visitor, such as {@code list::forEach}
+   * @param documents passes each document to a visitor, for example {@code list::forEach}
    */
   public static ExportResult exportTo(
       Consumer<Consumer<Document>> documents,

@@ -3,16 +3,19 @@ package dev.pleach.files;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The forms in which documents stand in files. */
+/** The file formats for importing and exporting documents. */
 public enum DocumentForm {
-  /** A document on each line. */
+  /** JSON lines: one document per line. */
   JSONL,
-  /** One array of documents. */
+  /** One JSON array of documents. */
   JSON,
-  /** A table with a header. */
+  /** A CSV table with a header row. */
   CSV;
 
-  /** Returns the form that the name of a file tells. */
+  /**
+   * Returns the format that the extension of a file name indicates, or empty if the extension is
+   * unknown.
+   */
   public static Optional<DocumentForm> of(String name) {
     String end = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
     return switch (end) {

@@ -6,39 +6,46 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Documents in a file, read from its beginning as often as asked. */
+/** Reads the documents in a file. Each call reads the file from the beginning. */
 interface DocumentSource {
-  /** Takes the documents one by one. */
+  /** Receives the documents one by one. */
   interface Taker {
-    /** Takes a document, which begins in this line. */
+    /** Receives a document that begins on the given line. */
     void document(long line, Document document);
 
-    /** Takes note of lines that are no document; the others come all the same. */
+    /**
+     * Receives the reason why the input at the given line is not a document. The remaining
+     * documents are still delivered.
+     */
     void refused(long line, String why);
   }
 
   /**
-   * Reads the file through without giving anything away, so that what is wrong with it as a whole
-   * shows before the first document is stored. Returns what it has concluded about the file where
-   * somebody may see it otherwise, a sentence each.
+   * Reads the entire file without delivering documents, so that errors in the file as a whole are
+   * found before the first document is stored. Returns one note for each assumption about the file
+   * that the user may want to override.
    *
-   * @throws InvalidFileException naming the line and the remedy
+   * @throws InvalidFileException if the file is invalid; the message names the line and the remedy
    */
   List<String> check() throws IOException;
 
-  /** Returns the field to which goes what is called so in the file, once that is checked. */
+  /**
+   * Returns the document field for a name that is used in the file. Must be called after {@link
+   * #check}.
+   */
   default String field(String name) {
     return name;
   }
 
-  /** Hands over every document. */
+  /** Delivers every document to the receiver. */
   void read(Taker taker) throws IOException;
 
   /**
-   * Returns the documents of a file.
+   * Returns the source for a file.
    *
-   * @param form what somebody has said it is; otherwise its name tells, and then how it begins
-   * @throws InvalidFileException if it is a workbook
+   * @param form the format that the user specified; if empty, the format is detected from the file
+   *     extension or, failing that, from the first character
+   * @throws InvalidFileException if the file is a spreadsheet workbook
    */
   static DocumentSource of(DocumentFile file, Optional<DocumentForm> form, CsvOptions csv)
       throws IOException {
@@ -47,14 +54,17 @@ interface DocumentSource {
     DocumentForm known =
         form.or(file::form)
             .orElse(first == '{' || first == '[' ? DocumentForm.JSONL : DocumentForm.CSV);
-    if (known == DocumentForm.JSON && first == ' ') { // a collection without documents is []
+    if (known == DocumentForm.JSON && first == ' ') { // an empty collection is exported as []
       throw new InvalidFileException(
           file.name() + " is empty: it has neither documents nor an empty list");
     }
     return known == DocumentForm.CSV ? new CsvFile(file, csv) : new JsonFile(file, first == '[');
   }
 
-  /** Returns the first character that is no space, behind a fence; a space if there is none. */
+  /**
+   * Returns the first non-whitespace character after an optional Markdown code fence, or a space if
+   * there is none.
+   */
   private static char first(DocumentFile file) throws IOException {
     try (BufferedReader in = new BufferedReader(file.open())) {
       char first = firstVisible(in);

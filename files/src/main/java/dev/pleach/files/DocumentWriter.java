@@ -3,12 +3,12 @@ package dev.pleach.files;
 import dev.pleach.docdb.Document;
 import java.io.IOException;
 
-/** Writes documents one by one. */
+/** Writes documents one by one in an export format. */
 interface DocumentWriter extends AutoCloseable {
-  /** Writes the next. */
+  /** Writes the next document. */
   void write(Document document) throws IOException;
 
-  /** Writes what ends the whole; the place it goes to stays open. */
+  /** Finishes the output. The underlying writer stays open. */
   @Override
   void close() throws IOException;
 }

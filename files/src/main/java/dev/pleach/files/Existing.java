@@ -1,11 +1,11 @@
 package dev.pleach.files;
 
-/** What becomes of an imported document whose {@code _id} is there, with other fields. */
+/** The policy for an imported document whose {@code _id} already exists with different fields. */
 public enum Existing {
-  /** Its line is refused. */
+  /** Rejects the imported document and reports its line. */
   REFUSE,
-  /** The stored one stays. */
+  /** Retains the stored document. */
   SKIP,
-  /** It takes the place of the stored one. */
+  /** Replaces the stored document with the imported document. */
   REPLACE
 }

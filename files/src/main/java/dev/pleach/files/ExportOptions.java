@@ -3,15 +3,16 @@ package dev.pleach.files;
 import java.util.Optional;
 
 /**
- * How documents are written. Immutable.
+ * The options for exporting documents. Immutable.
  *
- * @param form what they are written as
- * @param separator CSV: the sign between cells; if empty a comma, or a semicolon beside a decimal
- *     comma
- * @param decimal CSV: the decimal sign, a point or a comma
- * @param hasBom whether it begins with a byte-order mark, so that Excel reads UTF-8
- * @param inlinesAttachments whether the bytes of attachments up to 16 MiB are written too, as
- *     MongoDB's tools read them
+ * @param form the file format
+ * @param separator CSV: the cell separator; if empty, a comma, or a semicolon if the decimal
+ *     separator is a comma
+ * @param decimal CSV: the decimal separator, a point or a comma
+ * @param hasBom whether the file begins with a byte-order mark, so that Excel reads the file as
+ *     UTF-8
+ * @param inlinesAttachments whether the contents of attachments up to 16 MiB are written too, in
+ *     the form that MongoDB's tools read
  */
 public record ExportOptions(
     DocumentForm form,
@@ -19,13 +20,19 @@ public record ExportOptions(
     char decimal,
     boolean hasBom,
     boolean inlinesAttachments) {
-  /** Throws {@link InvalidFileException} for a sign that cannot be used. */
+  /**
+   * Validates the separators, and throws {@link InvalidFileException} if one of them is not
+   * allowed.
+   */
   public ExportOptions {
     separator = separator.map(CsvOptions::requireSeparator);
     decimal = CsvOptions.requireDecimal(decimal);
   }
 
-  /** Returns those that the name of a file tells; JSON lines if it tells nothing. */
+  /**
+   * Returns the options that the extension of a file name indicates. The default format is JSON
+   * lines.
+   */
   public static ExportOptions of(String fileName) {
     Optional<Character> tab =
         Optional.of('\t').filter(any -> fileName.matches("(?i).*\\.(tsv|tab)"));
@@ -33,27 +40,27 @@ public record ExportOptions(
         DocumentForm.of(fileName).orElse(DocumentForm.JSONL), tab, '.', false, false);
   }
 
-  /** Returns these in another form. */
+  /** Returns a copy with the given file format. */
   public ExportOptions withFormat(DocumentForm other) {
     return new ExportOptions(other, separator, decimal, hasBom, inlinesAttachments);
   }
 
-  /** Returns these with a sign between cells. */
+  /** Returns a copy with the given cell separator. */
   public ExportOptions withSeparator(char sign) {
     return new ExportOptions(form, Optional.of(sign), decimal, hasBom, inlinesAttachments);
   }
 
-  /** Returns these with a decimal sign. */
+  /** Returns a copy with the given decimal separator. */
   public ExportOptions withDecimal(char sign) {
     return new ExportOptions(form, separator, sign, hasBom, inlinesAttachments);
   }
 
-  /** Returns these with or without a byte-order mark. */
+  /** Returns a copy that writes or omits a byte-order mark. */
   public ExportOptions withBom(boolean isWanted) {
     return new ExportOptions(form, separator, decimal, isWanted, inlinesAttachments);
   }
 
-  /** Returns these with or without the bytes of attachments. */
+  /** Returns a copy that writes or omits the contents of attachments. */
   public ExportOptions withInlineAttachments(boolean isWanted) {
     return new ExportOptions(form, separator, decimal, hasBom, isWanted);
   }

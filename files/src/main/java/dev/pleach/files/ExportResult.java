@@ -1,9 +1,10 @@
 package dev.pleach.files;
 
 /**
- * What was written.
+ * The result of an export.
  *
- * @param documents how many
- * @param attachmentsNamed attachments that they name without their bytes
+ * @param documents the number of documents written
+ * @param attachmentsNamed the number of attachments that were written as references, without their
+ *     contents
  */
 public record ExportResult(long documents, long attachmentsNamed) {}

@@ -8,7 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives the documents of a file to a target, some at a time, and notes which are refused. */
+/**
+ * Runs one import: sends the documents of a file to a target in batches, and collects the rejected
+ * documents.
+ */
 final class FileImport implements DocumentSource.Taker {
   private static final int DOCUMENTS_MAX = 1_000;
   private static final int CHARS_MAX = 1 << 20;
@@ -37,7 +40,7 @@ final class FileImport implements DocumentSource.Taker {
 
   ImportResult run() throws IOException {
     DocumentSource source = DocumentSource.of(file, options.form, options.csv);
-    send(); // whether the target is there shows before a long file is read
+    send(); // an empty batch detects a missing target before a long file is read
     List<String> notes = source.check().stream().map(note -> file.name() + ": " + note).toList();
     notes.forEach(options.listener::note);
     idField = options.id.map(source::field);
@@ -56,7 +59,7 @@ final class FileImport implements DocumentSource.Taker {
   public void document(long line, Document document) {
     Optional<Document> named = named(document);
     if (named.isEmpty()) {
-      refused(line, "it has no '" + idField.orElse("") + "' to take its _id from");
+      refused(line, "the document has no '" + idField.orElse("") + "' to take its _id from");
       return;
     }
     withoutId += named.get().id().isEmpty() ? 1 : 0;

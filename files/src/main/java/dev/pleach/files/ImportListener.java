@@ -1,13 +1,18 @@
 package dev.pleach.files;
 
-/** Is told how an import goes, on the caller's thread. */
+/**
+ * Receives the notes, rejections and progress of an import, on the thread that called the import.
+ */
 public interface ImportListener {
-  /** Tells one of {@link ImportResult#notes}, before the first document is stored. */
+  /** Receives one of the {@link ImportResult#notes}, before the first document is stored. */
   default void note(String note) {}
 
-  /** Tells of a document that is not stored. */
+  /** Receives the rejection of a document that was not stored. */
   default void refused(ImportResult.Refusal refusal) {}
 
-  /** Tells how much of the file is read, from 0 to 100, whenever some documents are durable. */
+  /**
+   * Receives the percentage of the file that has been read, from 0 to 100, each time a batch of
+   * documents is durable.
+   */
   default void progress(long percent) {}
 }

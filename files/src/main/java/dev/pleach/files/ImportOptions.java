@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is known of a file; the rest is concluded from it. Immutable. */
+/**
+ * The options for importing a file. Settings that are not specified are detected from the file.
+ * Immutable.
+ */
 public final class ImportOptions {
   final Optional<DocumentForm> form;
   final Charset encoding;
@@ -30,12 +33,12 @@ public final class ImportOptions {
     listener = from.listener;
   }
 
-  /** Begins with nothing said. */
+  /** Returns a builder in which nothing is specified. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Collects choices; throws {@link InvalidFileException} for one that cannot be used. */
+  /** Builds import options. The methods throw {@link InvalidFileException} for an invalid value. */
   public static final class Builder {
     private Optional<DocumentForm> form = Optional.empty();
     private Charset encoding = StandardCharsets.UTF_8;
@@ -51,73 +54,76 @@ public final class ImportOptions {
 
     private Builder() {}
 
-    /** Sets the form, if neither the name of the file nor its content show it. */
+    /** Sets the file format, for a file whose name and content do not indicate the format. */
     public Builder format(DocumentForm given) {
       form = Optional.of(given);
       return this;
     }
 
-    /** Sets the encoding of a file without a byte-order mark; UTF-8 otherwise. */
+    /** Sets the encoding of a file without a byte-order mark. The default is UTF-8. */
     public Builder encoding(Charset given) {
       encoding = given;
       return this;
     }
 
-    /** Names the field whose value becomes the {@code _id}. */
+    /** Sets the field whose value becomes the {@code _id}. */
     public Builder id(String field) {
       id = Optional.of(field);
       return this;
     }
 
-    /** Says what becomes of documents that exist with other fields; refused otherwise. */
+    /**
+     * Sets the policy for documents that already exist with different fields. By default they are
+     * rejected.
+     */
     public Builder existing(Existing given) {
       existing = given;
       return this;
     }
 
-    /** CSV: sets the sign between cells. */
+    /** Sets the cell separator of a CSV file. */
     public Builder separator(char sign) {
       separator = Optional.of(CsvOptions.requireSeparator(sign));
       return this;
     }
 
-    /** CSV: sets the decimal sign, a point or a comma. */
+    /** Sets the decimal separator of a CSV file, a point or a comma. */
     public Builder decimal(char sign) {
       decimal = Optional.of(CsvOptions.requireDecimal(sign));
       return this;
     }
 
-    /** CSV: sets the line that names the columns, from 1. */
+    /** Sets the line number of the header of a CSV file, counted from 1. */
     public Builder header(long line) {
       header = Optional.of(line);
       return this;
     }
 
-    /** CSV: names the columns, if the file does not. */
+    /** Sets the column names for a CSV file that has no header. */
     public Builder columns(List<String> names) {
       columns = List.copyOf(names);
       return this;
     }
 
-    /** CSV: adds a column that is text, even if it looks like numbers. */
+    /** Declares a CSV column as text, even if its cells look like numbers. */
     public Builder text(String column) {
       texts.add(column);
       return this;
     }
 
-    /** CSV: adds a column of dates, written as a pattern of {@link DateTimeFormatter} says. */
+    /** Declares a CSV column as dates, written in the given {@link DateTimeFormatter} pattern. */
     public Builder date(String column, String pattern) {
       dates.put(column, Dates.form(pattern));
       return this;
     }
 
-    /** Sets who is told how it goes. */
+    /** Sets the listener that is notified of the import's progress. */
     public Builder listener(ImportListener told) {
       listener = told;
       return this;
     }
 
-    /** Returns the options. */
+    /** Builds the options. */
     public ImportOptions build() {
       return new ImportOptions(this);
     }

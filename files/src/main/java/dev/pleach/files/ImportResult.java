@@ -3,16 +3,18 @@ package dev.pleach.files;
 import java.util.List;
 
 /**
- * What became of the documents of a file.
+ * The result of an import.
  *
- * @param inserted were not there
- * @param unchanged were there with the same fields
- * @param replaced by {@link Existing#REPLACE}
- * @param skipped by {@link Existing#SKIP}
- * @param withoutId got an {@code _id}, so the same file would add them again
- * @param attached texts and bytes that were too long for documents, and became attachments
- * @param refused could not be stored; the others are in
- * @param notes what was concluded about the file where somebody may see it otherwise
+ * @param inserted the number of documents that did not exist before
+ * @param unchanged the number of documents that already existed with the same fields
+ * @param replaced the number of documents replaced because of {@link Existing#REPLACE}
+ * @param skipped the number of documents skipped because of {@link Existing#SKIP}
+ * @param withoutId the number of documents that received a generated {@code _id}; importing the
+ *     same file again would duplicate them
+ * @param attached the number of strings and byte strings that were too long for a document and
+ *     became attachments
+ * @param refused the documents that could not be stored; all others were imported
+ * @param notes the assumptions about the file that the user may want to override
  */
 public record ImportResult(
     long inserted,
@@ -24,9 +26,9 @@ public record ImportResult(
     List<Refusal> refused,
     List<String> notes) {
   /**
-   * A document that was not stored.
+   * The rejection of a document that was not stored.
    *
-   * @param line in which it begins, from 1
+   * @param line the line on which the document begins, counted from 1
    * @param why the cause and the remedy
    */
   public record Refusal(long line, String why) {}
@@ -37,7 +39,7 @@ public record ImportResult(
     notes = List.copyOf(notes);
   }
 
-  /** A result of an {@link ImportTarget}. */
+  /** Creates the result of one batch, as an {@link ImportTarget} returns it. */
   public ImportResult(
       long inserted, long unchanged, long replaced, long skipped, List<Refusal> refused) {
     this(inserted, unchanged, replaced, skipped, 0, 0, refused, List.of());

@@ -7,18 +7,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Where imported documents go: a collection, in this process or behind a server. */
+/** The destination of an import: a collection in this process or on a server. */
 public interface ImportTarget extends AttachmentReader {
   /**
-   * Stores documents, each by itself; one that is there with the same fields is left alone.
+   * Stores documents independently of each other. A document that already exists with the same
+   * fields is left unchanged.
    *
-   * @return the counts; the line of a refusal is the index of its document, from 0
+   * @return the counts; the line of a refusal is the index of its document, counted from 0
    */
   ImportResult take(List<Document> documents, Existing existing);
 
-  /** Returns the stored document with an {@code _id}. */
+  /** Returns the stored document with the given {@code _id}, or empty if there is none. */
   Optional<Document> findById(Value id);
 
-  /** Keeps bytes that are too long for a document, durably. */
+  /** Durably stores bytes that are too long for a document as an attachment. */
   Attachment attach(byte[] bytes, String mediaType) throws IOException;
 }

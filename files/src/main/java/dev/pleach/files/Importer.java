@@ -19,11 +19,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Takes documents into a collection, each by itself: one that is there already, with the same
- * fields, is left alone, so that the same documents may be taken in again.
+ * Stores a batch of documents in a collection, each independently of the others. A document that
+ * already exists with the same fields is left unchanged, so the same documents can be imported
+ * again.
  */
 final class Importer {
-  /** Documents that are inserted in one commit, which takes some milliseconds. */
+  /** The number of documents that are inserted in one commit, which takes a few milliseconds. */
   private static final int TOGETHER = 50;
 
   private final Collection collection;
@@ -52,7 +53,10 @@ final class Importer {
     return new ImportResult(inserted, unchanged, replaced, skipped, refused);
   }
 
-  /** Returns those whose {@code _id} another one has too: they come when that is in. */
+  /**
+   * Stores the first document for each {@code _id}. Returns the documents with a repeated {@code
+   * _id}, which are processed in the next round.
+   */
   private List<Item> takeFirstOfEachId(List<Item> items) {
     Set<Value> ids = new HashSet<>();
     List<Item> later = new ArrayList<>();
@@ -76,14 +80,17 @@ final class Importer {
     return later;
   }
 
-  /** Some at a time, so that other calls come between. */
+  /** Inserts documents in small groups, so that other calls can run in between. */
   private void insert(List<Item> items) {
     for (int at = 0; at < items.size(); at += TOGETHER) {
       insertTogether(items.subList(at, Math.min(items.size(), at + TOGETHER)));
     }
   }
 
-  /** All at once, which is fast; one by one if that is refused, to find out which one it is. */
+  /**
+   * Inserts the documents in one commit, which is fast. If that fails, inserts them one by one to
+   * find the invalid documents.
+   */
   private void insertTogether(List<Item> items) {
     try {
       inserted +=
@@ -110,11 +117,14 @@ final class Importer {
                       new InvalidFileException(
                           "there is another document with the _id "
                               + Json.write(item.document().id().orElseThrow())
-                              + "; --replace puts this one in its place, --skip leaves it")));
+                              + "; use --replace to overwrite it, or --skip to keep it")));
     }
   }
 
-  /** Begins them all before it waits, so that they share what a commit costs. */
+  /**
+   * Starts all replacements before waiting for any of them, so that they share the cost of a
+   * commit.
+   */
   private void replace(List<Item> items) {
     List<CompletionStage<UpdateResult>> begun =
         items.stream()
@@ -136,7 +146,10 @@ final class Importer {
     }
   }
 
-  /** A full disk or a missing right are nothing that the next document could do without. */
+  /**
+   * Rethrows the exception unless the document itself caused it. A full disk or a missing
+   * permission would also affect the next document.
+   */
   private static void requireInput(RuntimeException e) {
     Throwable cause = cause(e);
     if (!(cause instanceof IllegalArgumentException

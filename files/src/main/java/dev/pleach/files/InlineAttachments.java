@@ -11,9 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Counts the attachments of documents, and puts their bytes in their place if that is wanted. */
+/**
+ * Replaces attachment references in exported documents with the attachments' contents if requested,
+ * and counts the references that remain.
+ */
 final class InlineAttachments {
-  /** Longest that goes into a document: what MongoDB takes of a whole one. */
+  /**
+   * The size of the largest attachment that is inlined. This is MongoDB's limit for an entire
+   * document.
+   */
   private static final int BYTES_MAX = 16 << 20;
 
   private final AttachmentReader reader;
@@ -69,7 +75,7 @@ final class InlineAttachments {
         : Value.of(bytes);
   }
 
-  /** Returns of how many attachments the bytes are not written. */
+  /** Returns the number of attachments whose contents were not written. */
   long left() {
     return left;
   }

@@ -1,9 +1,9 @@
 package dev.pleach.files;
 
 /**
- * A file is broken or ambiguous, or a choice about it cannot be used. The message names the line
- * and the remedy; it calls choices as the command does, so {@code --decimal} is {@link
- * ImportOptions.Builder#decimal}.
+ * Signals that a file is malformed or ambiguous, or that an option for the file is invalid. The
+ * message names the line and the remedy. The message refers to options by their command-line flags,
+ * so {@code --decimal} means {@link ImportOptions.Builder#decimal}.
  */
 public final class InvalidFileException extends RuntimeException {
   private static final long serialVersionUID = 1;

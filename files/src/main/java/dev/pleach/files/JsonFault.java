@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Says where a text stops being JSON, and what to write there, for people who do not know ours. */
+/**
+ * Describes the location of a JSON syntax error and how to fix it, in terms that do not require
+ * knowledge of the parser.
+ */
 public final class JsonFault {
-  /** Reads strictly; numbers go on as they were written. */
+  /** A strict mapper that preserves numbers as they were written. */
   static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -27,20 +30,24 @@ public final class JsonFault {
 
   private static final Pattern TWICE = Pattern.compile("Duplicate \\w+(?: \\w+)? ['\"](.*)['\"]");
 
-  /** A word around a place, such as a name without its quotes. */
+  /** Matches the word at an error location, such as a name without quotes. */
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$.+-]+");
 
   private static final int WORD_CHARS_MAX = 40;
 
   private JsonFault() {}
 
-  /** Returns the place and the fault, to stand behind "is not JSON"; empty if the text is JSON. */
+  /**
+   * Returns the location and description of the syntax error, worded to follow "is not JSON".
+   * Returns empty if the string is valid JSON.
+   */
   public static Optional<String> of(String text) {
     try {
       var unused = MAPPER.readTree(text);
       return Optional.empty();
     } catch (MismatchedInputException e) {
-      return Optional.of(": more comes after the first value; put several into an array");
+      return Optional.of(
+          ": there is more input after the first value; put several values into an array");
     } catch (JsonProcessingException e) {
       return Optional.of(of(text, e));
     }
@@ -52,31 +59,31 @@ public final class JsonFault {
     return place + ": " + fault(text, at == null ? 0 : (int) at.getCharOffset(), e);
   }
 
-  /** As {@link #of(String)}, of a text that is read piece by piece. */
+  /** Describes a syntax error like {@link #of(String)}, for input that is parsed as a stream. */
   static String of(JsonProcessingException e) {
     JsonLocation at = e.getLocation();
     return (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
         + (e instanceof JsonEOFException || String.valueOf(e.getMessage()).contains("end-of-input")
             ? ": it ends too early; a quote, bracket or brace is not closed"
-            : ": a comma, quote or bracket is missing there, or one too many");
+            : ": a comma, quote or bracket is missing or superfluous there");
   }
 
   private static String fault(String text, int at, JsonProcessingException e) {
     if (e instanceof StreamConstraintsException) {
-      return "it is nested too deep, or a text or number in it is too long";
+      return "it is nested too deeply, or a string or number in it is too long";
     }
     if (e instanceof JsonEOFException || at < 0 || at >= text.length()) {
       return "it ends too early; a quote, bracket or brace is not closed";
     }
     Matcher twice = TWICE.matcher(String.valueOf(e.getOriginalMessage()));
-    return twice.find() ? "the field '" + twice.group(1) + "' is there twice" : at(text, at);
+    return twice.find() ? "the field '" + twice.group(1) + "' occurs twice" : at(text, at);
   }
 
   private static String at(String text, int at) {
     char found = text.charAt(at);
     String before = text.substring(0, at).stripTrailing();
     if (found < ' ') {
-      return "a line break or tab within a text is written \\n or \\t";
+      return "a line break or tab within a string must be written as \\n or \\t";
     }
     if (before.endsWith(",") && (found == '}' || found == ']')) {
       return "there is a comma before '" + found + "'";
@@ -89,8 +96,8 @@ public final class JsonFault {
       if (at <= word.end() && word.end() - word.start() <= WORD_CHARS_MAX) {
         return "'"
             + word.group()
-            + "' is not a value; names and texts need double quotes, and the whole needs single ones"
-            + " for the shell";
+            + "' is not a value; names and strings need double quotes, and the whole argument"
+            + " needs single quotes for the shell";
       }
     }
     return "'" + found + "' does not belong there";

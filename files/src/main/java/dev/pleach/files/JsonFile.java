@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Documents as JSON: one a line, one after the other over several lines, as tools print them for
- * people, or in one array. Outside an array a document that is broken spoils no other.
+ * Reads documents from a JSON file. The file contains one document per line, a sequence of
+ * pretty-printed documents, or one array. Except in an array, a malformed document does not affect
+ * the other documents.
  */
 final class JsonFile implements DocumentSource {
-  /** Longest text of one document that is read. */
+  /** The maximum number of characters in one document. */
   private static final int CHARS_MAX = dev.pleach.docdb.Json.CHARS_MAX;
 
   private static final ObjectReader ELEMENT =
@@ -62,23 +63,26 @@ final class JsonFile implements DocumentSource {
 
   private void readArray(Reader in, Element element) throws IOException {
     try (JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
-      JsonToken unused = parser.nextToken(); // the bracket by which it was known
+      JsonToken unused = parser.nextToken(); // the opening bracket of the array
       while (parser.nextToken() != JsonToken.END_ARRAY) {
         element.read(parser.currentTokenLocation().getLineNr(), parser);
       }
       if (parser.nextToken() != null) {
         throw new InvalidFileException(
             file.name()
-                + " has more behind its array, in line "
+                + " has more input after its array, in line "
                 + parser.currentTokenLocation().getLineNr()
-                + ": put all documents into one, or each on a line of its own");
+                + ": put all documents into one array, or each on its own line");
       }
     } catch (JsonProcessingException e) {
       throw new InvalidFileException(file.name() + " is not JSON" + JsonFault.of(e));
     }
   }
 
-  /** A document ends with its line, or with the line that begins with its closing brace. */
+  /**
+   * Reads documents that are not in an array. A document ends with its first line, or with the line
+   * that begins with its closing brace.
+   */
   private static void readLines(BufferedReader in, Taker taker) throws IOException {
     StringBuilder begun = new StringBuilder();
     long begunAt = 0;
@@ -109,7 +113,7 @@ final class JsonFile implements DocumentSource {
     }
   }
 
-  /** Reads a line, of one that is too long for a document as much as shows it. */
+  /** Reads a line. A line that is too long for a document is truncated to just above the limit. */
   private static Optional<String> line(BufferedReader in) throws IOException {
     StringBuilder line = new StringBuilder();
     int next = in.read();
@@ -131,7 +135,7 @@ final class JsonFile implements DocumentSource {
     return Optional.of(line.toString());
   }
 
-  /** True of the first line of a document that has several. */
+  /** Returns true if the line is the first line of a multi-line document. */
   private static boolean isOpen(String line) {
     String text = line.strip();
     return text.startsWith("{") && !text.endsWith("}");
@@ -147,7 +151,10 @@ final class JsonFile implements DocumentSource {
     }
   }
 
-  /** The place is within the document, so only its column means anything, if it has one line. */
+  /**
+   * Returns the reason why a document is invalid. The error location is relative to the document,
+   * so the line number is omitted for a single-line document.
+   */
   private static String why(String text, InvalidJsonException e) {
     Optional<String> fault = JsonFault.of(text);
     if (fault.isPresent()) {

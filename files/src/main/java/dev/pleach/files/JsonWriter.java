@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.regex.Pattern;
 
-/** Writes a document a line, alone or as elements of one array. */
+/** Writes one JSON document per line, either as JSON lines or as the elements of one array. */
 final class JsonWriter implements DocumentWriter {
-  /** Bytes as documents write them; within a text the quotes would have a backslash. */
+  /**
+   * Matches a byte string in a document's JSON. The pattern cannot match inside a string, where the
+   * quotes would be escaped.
+   */
   private static final Pattern BYTES = Pattern.compile("\\{\"\\$bytes\":\"([\\w+/=]*+)\"}");
 
   private static final String BINARY = "{\"\\$binary\":{\"base64\":\"$1\",\"subType\":\"00\"}}";
@@ -18,10 +21,10 @@ final class JsonWriter implements DocumentWriter {
   private boolean isBegun;
 
   /**
-   * Writes nothing yet.
+   * Creates a writer without writing anything.
    *
-   * @param isForMongo whether bytes are written as {@code $binary}, which MongoDB's tools read;
-   *     otherwise in the short form of our own. Both are read here.
+   * @param isForMongo whether byte strings are written as {@code $binary}, which MongoDB's tools
+   *     read, instead of in Pleach's short form. The importer reads both forms.
    */
   public JsonWriter(Writer out, boolean isArray, boolean isForMongo) {
     this.out = out;

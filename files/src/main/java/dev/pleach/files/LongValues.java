@@ -19,18 +19,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Puts the longest texts and bytes of documents that are too long to be stored beside them, as
- * attachments. Those that the stored document has already stay, so that the same file may be taken
- * in again.
+ * Moves the longest strings and byte strings of an oversized document into attachments, so that the
+ * document can be stored. Attachments that the stored document already has are reused, so the same
+ * file can be imported again.
  */
 final class LongValues {
-  /** The type of an attachment that was a text in a document, and becomes one again. */
+  /**
+   * The media type of an attachment that was a string in a document. Export converts such an
+   * attachment back to a string.
+   */
   static final String TEXT = "text/plain;charset=utf-8";
 
-  /** More than a document holds of an attachment, and than an {@code _id} that it gets. */
+  /**
+   * An upper bound for the size of an attachment reference in a document, and for the size of a
+   * generated {@code _id}.
+   */
   private static final int HELD_BYTES = 512;
 
-  /** A letter takes up to three bytes, a number of four characters up to nine. */
+  /** A character takes up to three bytes, and a number of four characters takes up to nine. */
   private static final int CBOR_BYTES_PER_CHAR_MAX = 3;
 
   private final ImportTarget target;
@@ -40,15 +46,16 @@ final class LongValues {
     this.target = target;
   }
 
-  /** Returns how many were put beside their documents. */
+  /** Returns the number of attachments that were created. */
   long count() {
     return count;
   }
 
   /**
-   * Returns a document that can be stored, or the same if nothing in it is long enough to help.
+   * Returns a document that is small enough to be stored. Returns the document unchanged if
+   * extracting its long values would not be enough.
    *
-   * @param chars its length as JSON
+   * @param chars the length of the document as JSON
    */
   Document shortened(Document document, int chars) {
     return chars <= Block.PAYLOAD_BYTES_MAX / CBOR_BYTES_PER_CHAR_MAX ? document : beside(document);
@@ -96,7 +103,10 @@ final class LongValues {
     }
   }
 
-  /** False of dates and the like, which are one value. */
+  /**
+   * Returns false for typed values such as dates, which are represented as maps but are single
+   * values.
+   */
   private static boolean isPlain(Value.MapValue map) {
     return map.entries().keySet().stream().noneMatch(name -> name.startsWith("$"));
   }
@@ -109,9 +119,9 @@ final class LongValues {
   }
 
   /**
-   * Returns a value with everything beside it that is long.
+   * Returns the value with every long string and byte string in it replaced by an attachment.
    *
-   * @param stored what stands in its place already
+   * @param stored the value that the stored document has at the same path
    */
   private Value beside(Value value, Optional<Value> stored, int shortest) {
     if (value instanceof Value.ListValue list) {
@@ -161,7 +171,7 @@ final class LongValues {
     }
   }
 
-  /** Photos begin with what tells their type. */
+  /** Guesses the media type from the leading bytes, which identify image formats. */
   private static String mediaType(byte[] bytes) {
     try {
       return Optional.ofNullable(
@@ -177,7 +187,7 @@ final class LongValues {
     try {
       return there.isPresent() && Arrays.equals(target.read(there.get()), bytes);
     } catch (IOException e) {
-      return false; // no connected peer has it, and the file does
+      return false; // no connected peer has the bytes, so the file's are used
     }
   }
 }

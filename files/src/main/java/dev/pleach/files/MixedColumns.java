@@ -7,15 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds columns in which some cells are numbers and others are texts with digits, as 9.30 beside
- * 10:00, or 700 beside B7. Their numbers may be none, and would lose how they are written.
+ * Finds columns that contain both numbers and strings with digits, such as 9.30 and 10:00, or 700
+ * and B7. The numbers in such a column may really be strings, and would lose their original
+ * notation.
  */
 final class MixedColumns {
   private final Map<Integer, String> numbers = new HashMap<>();
   private final Map<Integer, String> texts = new HashMap<>();
   private final List<NumberStyle> styles;
 
-  /** Begins with the style of the table, or with all if none is told: one alone may be shown. */
+  /**
+   * Creates a detector for the specified number style. If no style is specified, all styles are
+   * tried, because the file may turn out to use any one of them.
+   */
   MixedColumns(Optional<NumberStyle> told) {
     this.styles = told.map(List::of).orElse(List.of(NumberStyle.values()));
   }
@@ -34,7 +38,7 @@ final class MixedColumns {
     }
   }
 
-  /** Returns a sentence for each that is not text as a whole. */
+  /** Returns a note for each mixed column that is not already read entirely as text. */
   List<String> notes(List<CsvColumn> columns) {
     List<String> notes = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
@@ -48,7 +52,8 @@ final class MixedColumns {
   }
 
   private static String note(String column, String number, String text) {
-    return "'%s' has numbers, as %s, and texts, as %s; --text '%s' keeps all of it as it is written"
+    return ("'%s' has numbers, such as %s, and strings, such as %s; --text '%s' keeps the"
+            + " whole column as written")
         .formatted(column, number, text, column);
   }
 }

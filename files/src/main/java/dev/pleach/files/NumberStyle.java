@@ -5,25 +5,28 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** How numbers are written in a table: where the decimals begin, and what parts the thousands. */
+/** The notation of numbers in a CSV file: the decimal separator and the thousands separator. */
 enum NumberStyle {
   POINT('.', ','),
   COMMA(',', '.');
 
-  /** Thousands without decimals: in the other style they have decimals, or mean nothing. */
+  /**
+   * Matches an integer with thousands separators. In the other style, the same string is a decimal
+   * fraction or is invalid.
+   */
   private static final Pattern DOUBTFUL =
       Pattern.compile("-?[1-9]\\d{0,2}([.,])\\d{3}(?:\\1\\d{3})*");
 
-  /** Addresses of the Internet look like thousands at times. */
+  /** Matches IPv4 addresses, which can look like numbers with thousands separators. */
   private static final Pattern ADDRESS = Pattern.compile("[12]?\\d?\\d(\\.[12]\\d\\d){3}");
 
   /**
-   * Digits that are no number, which would lose the zero, or the letter of an article: programs
-   * write exponents with a sign, or behind decimals.
+   * Matches codes that must not be parsed as numbers, because they would lose a leading zero or the
+   * E of an article number. Programs write real exponents with a sign, or after decimals.
    */
   private static final Pattern CODE = Pattern.compile("0\\d+|\\d+[eE]\\d+");
 
-  /** What is negative, as accountants write it: {@code (3.00)} and {@code 3.00-}. */
+  /** Matches negative numbers in accounting notation: {@code (3.00)} and {@code 3.00-}. */
   private static final Pattern ACCOUNTED =
       Pattern.compile("\\((\\d[\\d.,]*[.,]\\d{2,3})\\)|(\\d[\\d.,]*[.,]\\d{2,3})-");
 
@@ -54,7 +57,10 @@ enum NumberStyle {
     return decimal;
   }
 
-  /** Returns the number that a text is in this style; empty if it is none that can be stored. */
+  /**
+   * Parses a string as a number in this style. Returns empty if the string is not a number that can
+   * be stored.
+   */
   Optional<Value> number(String text) {
     if (!hasNumber(text)) {
       return Optional.empty();
@@ -67,28 +73,31 @@ enum NumberStyle {
       }
       double number = Double.parseDouble(json);
       return Double.isFinite(number) ? Optional.of(Value.of(number)) : Optional.empty();
-    } catch (NumberFormatException e) { // beyond 64 bits: it stays text
+    } catch (NumberFormatException e) { // larger than 64 bits, so it stays a string
       return Optional.empty();
     }
   }
 
   private boolean hasNumber(String text) {
     return !text.isEmpty()
-        && text.charAt(0) <= '9' // most texts begin or end otherwise, and are long
+        && text.charAt(0) <= '9' // fast path for ordinary strings, which may be long
         && text.charAt(text.length() - 1) <= '9'
         && (ungrouped.matcher(text).matches()
             || grouped.matcher(text).matches() && !ADDRESS.matcher(text).matches());
   }
 
-  /** Returns true of digits that name something: 01067 is a postcode, 7E2 an article. */
+  /**
+   * Returns true if a string is a code rather than a number, such as the postcode 01067 or the
+   * article number 7E2.
+   */
   static boolean isCode(String text) {
     return CODE.matcher(text).matches();
   }
 
   /**
-   * Returns a number with the signs that programs write, and all else as it is. Accountants put
-   * what is negative in brackets, or the sign behind it; word processors write a longer minus, and
-   * some languages part thousands by a space that does not break.
+   * Normalizes the notation of a number, and returns any other string unchanged. This handles
+   * negative numbers in accounting notation (parentheses or a trailing sign), the Unicode minus of
+   * word processors, and the non-breaking spaces that some languages use as thousands separators.
    */
   static String plain(String text) {
     if (text.isEmpty() || text.charAt(text.length() - 1) > '9') {
@@ -100,28 +109,37 @@ enum NumberStyle {
     return accounted.matches() ? accounted.replaceFirst("-$1$2") : joined;
   }
 
-  /** Returns how many decimals a number has that is written without thousands; else 0. */
+  /**
+   * Returns the number of decimal places of a number without thousands separators, or 0 for any
+   * other string.
+   */
   static int decimals(String text) {
     Matcher found = DECIMALS.matcher(text);
     return found.matches() ? found.group(1).length() : 0;
   }
 
-  /** Returns true if the style matters to how a text is read. */
+  /** Returns true if the style affects how a string is parsed. */
   static boolean isStyled(String text) {
     return (text.indexOf('.') >= 0 || text.indexOf(',') >= 0) && isNumber(text);
   }
 
-  /** Returns true if a text is a number in any style. */
+  /** Returns true if a string is a number in at least one style. */
   static boolean isNumber(String text) {
     return POINT.hasNumber(text) || COMMA.hasNumber(text);
   }
 
-  /** Returns true if a text is a number, or another one, by the style alone. */
+  /**
+   * Returns true if the style alone decides whether a string is a number, or which number the
+   * string is.
+   */
   static boolean isDoubtful(String text) {
     return DOUBTFUL.matcher(text).matches();
   }
 
-  /** Returns the style in which alone a text is a number, if there is one. */
+  /**
+   * Returns the only style in which a string is a number. Returns empty if the string is a number
+   * in both styles or in neither.
+   */
   static Optional<NumberStyle> shownBy(String text) {
     boolean isPoint = POINT.hasNumber(text);
     return isPoint == COMMA.hasNumber(text)
@@ -130,7 +148,8 @@ enum NumberStyle {
   }
 
   /**
-   * Returns a number in this style, so that it is read as the same without being told the style.
+   * Formats a JSON number in this style, so that the result is unambiguous to a reader that does
+   * not know the style.
    */
   String write(String json) {
     String text = json.replace('.', decimal);

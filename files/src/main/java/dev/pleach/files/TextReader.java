@@ -11,9 +11,9 @@ import java.nio.charset.CoderResult;
 import java.util.Optional;
 
 /**
- * Reads a long text piece by piece: in a declared charset unless a byte-order mark says otherwise,
- * and never repaired. What is no text ends it with {@link InvalidFileException}, which names the
- * line.
+ * Decodes a byte stream strictly, without replacing invalid bytes. Uses the declared charset unless
+ * a byte-order mark indicates another. Invalid input causes an {@link InvalidFileException} that
+ * names the line.
  */
 final class TextReader extends Reader {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -28,9 +28,9 @@ final class TextReader extends Reader {
   private boolean isAtEnd;
 
   /**
-   * Begins to read.
+   * Creates a reader and consumes the byte-order mark.
    *
-   * @param what names the text in messages
+   * @param what the name of the input in messages
    */
   public TextReader(String what, InputStream in, Charset declared) throws IOException {
     this.what = what;
@@ -44,7 +44,7 @@ final class TextReader extends Reader {
     this.decoder = mark.map(ByteOrderMark::charset).orElse(declared).newDecoder();
   }
 
-  /** Returns how many bytes have been taken so far. */
+  /** Returns the number of bytes that have been read so far. */
   public long bytesRead() {
     return bytesRead;
   }
@@ -76,7 +76,7 @@ final class TextReader extends Reader {
     chars.flip();
     for (int i = 0; i < chars.length(); i++) {
       char next = chars.charAt(i);
-      if (next == '\0') { // no text of ours has one, but UTF-16 without its mark has many
+      if (next == '\0') { // valid input has no NUL, but UTF-16 without a BOM has many
         throw refused("byte 0x00", "UTF-16LE or UTF-16BE if every second byte is 0");
       }
       line += next == '\n' ? 1 : 0;
@@ -90,8 +90,8 @@ final class TextReader extends Reader {
 
   private InvalidFileException refused(String wrong, String encodings) {
     return new InvalidFileException(
-        ("%s is not %s: %s in line %s; save it as UTF-8, or say what it is by --encoding, as"
-                + " %s")
+        ("%s is not %s: %s in line %s; save it as UTF-8, or specify its encoding with"
+                + " --encoding, such as %s")
             .formatted(what, decoder.charset(), wrong, line, encodings));
   }
 

@@ -1,4 +1,4 @@
-/** Documents in files as people save them: JSON lines, JSON arrays and CSV. */
+/** Imports and exports documents in common file formats: JSON lines, JSON arrays and CSV. */
 @NullMarked
 package dev.pleach.files;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests importing and exporting files through {@link DocumentFiles}. */
 class DocumentFilesTest {
   @TempDir private Path folder;
   private final Pleach pleach =

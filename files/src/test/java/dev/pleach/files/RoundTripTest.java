@@ -23,7 +23,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterProperty;
 
-/** What is exported goes in again unchanged, in every form, and without being told how it is. */
+/**
+ * Tests that exported documents are imported unchanged in every format, without any import options.
+ */
 class RoundTripTest {
   private static final List<String> TELLING =
       List.of(
@@ -147,7 +149,8 @@ class RoundTripTest {
     try (DocumentFile opened = DocumentFile.of(file, StandardCharsets.UTF_8)) {
       DocumentSource source = DocumentSource.of(opened, Optional.of(form), CsvOptions.NONE);
       assertThat(source.check())
-          .allMatch(note -> note.contains("decimal comma") || note.contains("has numbers, as"));
+          .allMatch(
+              note -> note.contains("decimal comma") || note.contains("has numbers, such as"));
       source.read(
           new DocumentSource.Taker() {
             @Override

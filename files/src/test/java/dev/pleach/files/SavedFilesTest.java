@@ -21,7 +21,10 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as people, spreadsheets and other programs save them. */
+/**
+ * Tests reading CSV and JSON files in the variants that people, spreadsheets and other programs
+ * produce.
+ */
 class SavedFilesTest {
   private static final String CLEAN =
       "_id,title,price,done\nhedge,\"mow, then rake\",1.5,true\nJörg,\"says \"\"hi\"\"\",30,false\n";
@@ -32,7 +35,7 @@ class SavedFilesTest {
 
   @TempDir private Path folder;
 
-  /** What was read of a file. */
+  /** The result of reading a file. */
   private record Reading(List<Document> documents, List<String> notes, List<String> refused) {}
 
   private Reading read(String name, byte[] bytes, Charset charset, CsvOptions options) {
@@ -209,7 +212,8 @@ class SavedFilesTest {
     assertRefuses(() -> read("a.csv", doubt), "'1.234' in line 2, 'price'", "--decimal");
     assertThat(priceIn(doubt, '.')).isEqualTo("1.234");
     assertThat(priceIn(doubt, ',')).isEqualTo("1234");
-    assertRefuses(() -> read("a.csv", "a;b\n1,5;1.5\n"), "both kinds", "'1.5'", "'1,5'");
+    assertRefuses(
+        () -> read("a.csv", "a;b\n1,5;1.5\n"), "both decimal separators", "'1.5'", "'1,5'");
     Reading german = read("a.csv", "_id;price\n1;1.234\n2;0,5\n");
     assertThat(german.documents().get(0).int64("price")).hasValue(1234);
     assertThat(german.notes().toString()).contains("decimal comma", "thousands");
@@ -300,7 +304,7 @@ class SavedFilesTest {
     assertThat(read.notes())
         .singleElement()
         .asString()
-        .contains("'Art.-Nr.' is called 'Art-Nr', 'Nr.' is called 'Nr'")
+        .contains("'Art.-Nr.' is renamed to 'Art-Nr', 'Nr.' is renamed to 'Nr'")
         .doesNotContain("Vorname", "at.x");
     assertThat(read.documents().get(0).int64("Art-Nr")).hasValue(7);
     for (String[] texts :
@@ -327,7 +331,7 @@ class SavedFilesTest {
   void tableThatCannotBeRead_isRefusedWhole() {
     assertRefuses(() -> read("a.csv", "a,b\n1,\"x\n2,y\n"), "quote", "line 2");
     assertRefuses(() -> read("a.csv", "a,b,a\n1,2,3\n"), "columns 1 and 3", "'a'");
-    assertRefuses(() -> read("a.csv", ""), "names its columns");
+    assertRefuses(() -> read("a.csv", ""), "no header row");
   }
 
   @Test
