@@ -3,11 +3,11 @@ package dev.pleach.mvds.internal;
 import dev.pleach.port.Entropy;
 import java.nio.ByteBuffer;
 
-/** Numbers by chance. */
+/** Generates random fractions from an entropy source. */
 public final class Chance {
   private Chance() {}
 
-  /** Returns a number from 0 to below 1. */
+  /** Returns a random number from 0 (inclusive) to 1 (exclusive). */
   public static double of(Entropy entropy) {
     byte[] random = new byte[Integer.BYTES];
     entropy.fill(random);

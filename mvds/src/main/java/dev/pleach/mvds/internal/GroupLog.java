@@ -20,14 +20,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The messages of one group in the order in which the application hears them, from number 1 on, and
- * those that wait for a parent. For one thread.
+ * Stores the messages of one group in delivery order, numbered from 1, and tracks the messages that
+ * are waiting for a parent. Not thread-safe.
  */
 final class GroupLog {
-  /** Parents that a message of ours names; what is left over is named by the next. */
+  /**
+   * The maximum number of parents of a local message. The remaining heads become parents of the
+   * next message.
+   */
   static final int PARENTS_MAX = 64;
 
-  /** How long a message waits for its parents, in milliseconds: their only holder may be gone. */
+  /**
+   * The time that a message waits for its parents, in milliseconds. The wait is limited because the
+   * only peer that has a parent may never return.
+   */
   static final long PATIENCE_MILLIS = 24 * 3_600_000L;
 
   static final String STATES = "mvds/group/";
@@ -43,15 +49,15 @@ final class GroupLog {
   private long next = 1;
   private final Set<Digest> heads = new LinkedHashSet<>();
 
-  /** What is missing, and the messages here that name it as a parent. */
+  /** Maps each missing parent to the stored messages that reference it. */
   private final Map<Digest, Set<Digest>> children = new HashMap<>();
 
-  /** The messages here that name a missing parent. */
+  /** The stored messages that reference a missing parent. */
   private final Map<Digest, Gap> gaps = new HashMap<>();
 
   private record Gap(long sinceMillis, Set<Digest> missing) {}
 
-  /** Reads what the store has of the group; it may be nothing. */
+  /** Loads the group's log from the store. The store may contain nothing for the group. */
   GroupLog(Digest id, Rows rows, MessageTable messages) {
     this.id = id;
     this.rows = rows;
@@ -69,7 +75,7 @@ final class GroupLog {
     return Digest.of(Arrays.copyOfRange(key, 32 * part, 32 * part + 32));
   }
 
-  /** Reads the order, by its place in the enum, and the members from a state record. */
+  /** Reads the order, stored as its enum ordinal, and the members from a state record. */
   void read(byte[] state) {
     order = Order.values()[state[0]];
     members = new TreeSet<>();
@@ -86,7 +92,7 @@ final class GroupLog {
     return order;
   }
 
-  /** Replaces the members and the order, durably with the next commit. */
+  /** Replaces the members and the order. The change becomes durable with the next commit. */
   void set(Set<PeerId> others, Order wanted) {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     state.write(wanted.ordinal());
@@ -99,13 +105,13 @@ final class GroupLog {
     }
   }
 
-  /** Returns what a new message has for parents: the messages without a child. */
+  /** Returns the parents for a new message, which are the messages without a child. */
   List<Digest> parents() {
     return heads.stream().limit(PARENTS_MAX).toList();
   }
 
   /**
-   * Takes a message that was not here.
+   * Adds a message that was not stored before.
    *
    * @return the parents that are not in the log
    */
@@ -132,7 +138,10 @@ final class GroupLog {
         .add(parent);
   }
 
-  /** Gives a message its number, and then those that have waited for it alone. */
+  /**
+   * Assigns the next log number to a message, and then to the messages that were waiting only for
+   * that message.
+   */
   private void append(Digest first) {
     Queue<Digest> ready = new ArrayDeque<>(List.of(first));
     while (!ready.isEmpty()) {
@@ -152,7 +161,10 @@ final class GroupLog {
     }
   }
 
-  /** Only what names its author is a parent: nothing else is handed on to those who lack it. */
+  /**
+   * Updates the heads. Only a signed message can become a parent, because unsigned messages are not
+   * forwarded to peers that lack them.
+   */
   private void moveHeads(Digest message, WireMessage content) {
     for (Digest parent : content.parents()) {
       if (heads.remove(parent)) {
@@ -165,7 +177,10 @@ final class GroupLog {
     }
   }
 
-  /** A parent is there, or given up; true if the child lacks no other. */
+  /**
+   * Removes a parent that has arrived or timed out from the missing parents of a child. Returns
+   * true if the child has no other missing parent.
+   */
   private boolean fill(Digest parent, Digest child) {
     rows.delete(GAP, gapKey(parent, child));
     Set<Digest> named = children.getOrDefault(parent, new LinkedHashSet<>());
@@ -189,15 +204,18 @@ final class GroupLog {
     return Rows.key(id.bytes(), parent.bytes(), child.bytes());
   }
 
-  /** Returns when the next message has waited long enough, by the same clock as {@link #add}. */
+  /**
+   * Returns the earliest time at which a message stops waiting for its parents, on the same clock
+   * as {@link #add}.
+   */
   OptionalLong patienceEnds() {
     return gaps.values().stream().mapToLong(gap -> gap.sinceMillis() + PATIENCE_MILLIS).min();
   }
 
   /**
-   * Gives up the parents that have not come in time.
+   * Appends the messages whose missing parents have not arrived in time.
    *
-   * @return these parents
+   * @return the parents that timed out
    */
   List<Digest> giveUp(long now) {
     List<Digest> lost = new ArrayList<>();
@@ -212,7 +230,7 @@ final class GroupLog {
     return lost;
   }
 
-  /** Returns all messages that are held, those that wait last. */
+  /** Returns all stored messages. The messages that are waiting for a parent come last. */
   List<Digest> all() {
     Set<Digest> held = new LinkedHashSet<>();
     rows.scan(LOG, id.bytes(), (key, value) -> held.add(Digest.of(value)));
@@ -220,7 +238,7 @@ final class GroupLog {
     return List.copyOf(held);
   }
 
-  /** Deletes everything of the group. */
+  /** Deletes all stored data of the group. */
   void delete() {
     for (Digest message : all()) {
       messages.delete(message);

@@ -23,12 +23,16 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The rules of 2/MVDS: what a payload changes, and what is said next. It does no I/O but through
- * the store, and asks for no time. Nothing may be sent between an event and the {@link #commit} of
- * what it changed; after a failed one the object is of no use. For one thread.
+ * Implements the 2/MVDS state machine: applies received payloads and decides what to send next.
+ * Performs no I/O except through the store, and reads no clock. The caller must send nothing
+ * between an event and the {@link #commit} of its changes. After a failed commit, the object is
+ * unusable. Not thread-safe.
  */
 public final class MessageSync {
-  /** Refused messages that are remembered of one connection; of more some are asked for again. */
+  /**
+   * The maximum number of rejected messages that are remembered per connection. Beyond this limit,
+   * some rejected messages are requested again.
+   */
   static final int REFUSED_MAX = 10_000;
 
   private final Rows rows;
@@ -39,16 +43,19 @@ public final class MessageSync {
   private final SyncState state;
   private final Map<Digest, GroupLog> groups = new HashMap<>();
 
-  /** What was refused of each peer since it is there, most often since we are not in its group. */
+  /**
+   * The messages that were rejected from each peer since the peer connected, usually because this
+   * peer is not in the message's group.
+   */
   private final Map<PeerId, Set<Digest>> refused = new HashMap<>();
 
-  /** Two clocks, both in milliseconds. */
+  /** The current time on the monotonic clock and on the wall clock, both in milliseconds. */
   public record Now(long elapsed, long sinceEpoch) {}
 
-  /** What the listeners of a group are to hear, besides what is new in its log. */
+  /** A notification for the listeners of a group, other than a new message in the group's log. */
   public record News(Digest group, Consumer<MessageListener> call) {}
 
-  /** Reads what the store has. */
+  /** Loads the protocol state from the store. */
   public MessageSync(Store store, SigningKey key, Entropy entropy) {
     this.rows = new Rows(store);
     this.entropy = entropy;
@@ -68,7 +75,7 @@ public final class MessageSync {
     return groups.computeIfAbsent(group, id -> new GroupLog(id, rows, messages));
   }
 
-  /** Makes what has changed durable; false if there was nothing. */
+  /** Makes all changes durable. Returns false if nothing has changed. */
   public boolean commit() {
     return rows.commit();
   }
@@ -78,7 +85,7 @@ public final class MessageSync {
     return Set.copyOf(groups.keySet());
   }
 
-  /** Returns the other members of a group; nobody if it was not joined. */
+  /** Returns the other members of a group, or an empty set if the group was not joined. */
   public Set<PeerId> members(Digest group) {
     return Optional.ofNullable(groups.get(group))
         .map(log -> Set.copyOf(log.members()))
@@ -86,9 +93,9 @@ public final class MessageSync {
   }
 
   /**
-   * Joins a group or changes its members; who is new is offered all that is there.
+   * Joins a group or changes its members. New members are offered all stored messages.
    *
-   * @return who is new and was refused something before: it has to say it again
+   * @return the new members whose data was rejected earlier; those members must send the data again
    */
   public Set<PeerId> join(Digest group, Set<PeerId> members, Order order, Now now) {
     boolean isNew = !groups.containsKey(group);
@@ -110,7 +117,7 @@ public final class MessageSync {
     return added;
   }
 
-  /** A peer is no more in a group with us. */
+  /** Removes the sync state for a peer that no longer shares the group with this peer. */
   private void part(PeerId peer, Digest group) {
     state.forget(peer, group);
     if (!isKnown(peer)) {
@@ -137,7 +144,7 @@ public final class MessageSync {
     }
   }
 
-  /** Leaves a group and deletes all that is here of it. */
+  /** Leaves a group and deletes all of its local data. */
   public void leave(Digest group) {
     GroupLog log = groups.remove(group);
     if (log != null) {
@@ -146,7 +153,7 @@ public final class MessageSync {
     }
   }
 
-  /** Takes a message of ours, to be given to all members. */
+  /** Stores a local message and queues it for all members. */
   public Digest send(Digest group, byte[] body, Mode mode, Now now) {
     GroupLog log = log(group);
     long timestamp = Timestamps.of(now.sinceEpoch(), Chance.of(entropy));
@@ -170,7 +177,7 @@ public final class MessageSync {
     return new WireMessage(group, timestamp, body, parents, false, Optional.empty());
   }
 
-  /** Gives a message to those members that are there; it is kept nowhere. */
+  /** Queues an ephemeral message for the members that are online. The message is not stored. */
   public void sendOnce(Digest group, byte[] body, Now now) {
     long timestamp = Timestamps.of(now.sinceEpoch(), Chance.of(entropy));
     byte[] message =
@@ -178,7 +185,10 @@ public final class MessageSync {
     log(group).members().forEach(member -> state.giveOnce(member, message));
   }
 
-  /** Takes in what a peer says; nothing, if it shares no group with us. */
+  /**
+   * Processes a payload from a peer. The payload is ignored if the peer shares no group with this
+   * peer.
+   */
   public List<News> receive(PeerId peer, Payload payload, Now now) {
     List<News> news = new ArrayList<>();
     if (!isKnown(peer)) {
@@ -208,7 +218,7 @@ public final class MessageSync {
     return news;
   }
 
-  /** Returns a message that is here, if the peer may know of it. */
+  /** Returns a stored message if the peer is a member of the message's group. */
   private Optional<WireMessage> shared(PeerId peer, Digest id) {
     return messages
         .find(id)
@@ -223,7 +233,10 @@ public final class MessageSync {
     }
   }
 
-  /** What is dropped here is not acknowledged: it comes again, and may find us in its group. */
+  /**
+   * Processes one received message. A dropped message is not acknowledged, so the peer sends it
+   * again, and this peer may have joined the group by then.
+   */
   private void take(PeerId peer, byte[] bytes, Now now, List<News> news) {
     WireMessage message;
     try {
@@ -275,40 +288,43 @@ public final class MessageSync {
         message.body());
   }
 
-  /** Returns the messages of a group that peers have not acknowledged, the oldest first. */
+  /** Returns the messages of a group that peers have not acknowledged, oldest first. */
   public Map<Digest, Set<PeerId>> unacknowledged(Digest group) {
     return state.unacknowledged(group);
   }
 
-  /** A peer is there. */
+  /** Records that a peer has connected. */
   public void online(PeerId peer, Now now) {
     state.online(peer, now.elapsed());
   }
 
-  /** A peer has left. */
+  /** Records that a peer has disconnected. */
   public void offline(PeerId peer) {
     refused.remove(peer);
     state.offline(peer);
   }
 
-  /** Returns when something is to be said to a peer, by the elapsed time. */
+  /** Returns the time, on the monotonic clock, at which the next payload for a peer is due. */
   public OptionalLong due(PeerId peer) {
     return state.due(peer);
   }
 
-  /** Takes what is due for a peer, up to so many bytes; empty if there is nothing. */
+  /**
+   * Builds the next payload of at most {@code bytesMax} bytes for a peer. Returns empty if nothing
+   * is due.
+   */
   public Optional<byte[]> next(PeerId peer, int bytesMax, Now now) {
     byte[] payload =
         state.next(peer, now.elapsed(), bytesMax, id -> messages.get(id).bytes()).encode();
     return payload.length == 0 ? Optional.empty() : Optional.of(payload);
   }
 
-  /** Returns when messages have waited for their parents long enough, by the time of day. */
+  /** Returns the earliest wall-clock time at which a message stops waiting for its parents. */
   public OptionalLong patienceEnds() {
     return groups.values().stream().flatMapToLong(log -> log.patienceEnds().stream()).min();
   }
 
-  /** Lets through what has waited long enough. */
+  /** Delivers the messages whose wait for their parents has timed out. */
   public void giveUp(Now now) {
     for (GroupLog log : groups.values()) {
       log.giveUp(now.sinceEpoch()).forEach(state::forgetRequests);
@@ -316,9 +332,9 @@ public final class MessageSync {
   }
 
   /**
-   * Returns messages of a group from the store, in their order. Any thread may call.
+   * Reads the messages of a group from the store, in log order. Thread-safe.
    *
-   * @param after the number before the first
+   * @param after the number after which to start
    */
   public static List<Message> read(Store store, Digest group, long after, int max) {
     List<Message> found = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** All messages that are held, by their ids. */
+/** Stores the messages of all groups by id. */
 final class MessageTable {
   private static final String INDEX = "mvds-message";
   private static final int HEADER_BYTES = Long.BYTES + 32;
@@ -19,13 +19,13 @@ final class MessageTable {
   }
 
   /**
-   * A message as it is kept.
+   * A stored message.
    *
-   * @param number its place in the log of its group; 0 while it waits for its parents
-   * @param sender who wrote it
-   * @param bytes as they came
+   * @param number the position in the log of its group; 0 while the message waits for its parents
+   * @param sender the author
+   * @param bytes the encoded message as it was received
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
   record Stored(long number, PeerId sender, byte[] bytes) {
     WireMessage message() {
       return WireMessage.parse(bytes);

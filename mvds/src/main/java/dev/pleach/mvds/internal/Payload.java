@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one peer says to another at one time: a {@code vac.mvds.Payload} of 2/MVDS.
+ * The acks, offers, requests and messages that one peer sends to another at one time: a {@code
+ * vac.mvds.Payload} of 2/MVDS.
  *
- * @param acks ids of messages that the sender holds
- * @param offers ids of messages that the sender would like to give
- * @param requests ids of messages that the sender would like to have
- * @param messages encoded messages, for {@link WireMessage#parse}
+ * @param acks the ids of messages that the sender has
+ * @param offers the ids of messages that the sender offers
+ * @param requests the ids of messages that the sender requests
+ * @param messages the encoded messages, for {@link WireMessage#parse}
  */
 public record Payload(
     List<Digest> acks, List<Digest> offers, List<Digest> requests, List<byte[]> messages) {
@@ -22,20 +23,20 @@ public record Payload(
   private static final int REQUEST = ProtoWriter.bytesTag(5003);
   private static final int MESSAGE = ProtoWriter.bytesTag(5004);
 
-  /** What an ack, an offer or a request takes, in bytes. */
+  /** The encoded size of an ack, an offer or a request, in bytes. */
   static final int ID_BYTES = ProtoWriter.size(ACK, 32);
 
-  /** A payload to be filled. */
+  /** Creates an empty, mutable payload. */
   Payload() {
     this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
-  /** Returns what a message takes in a payload, in bytes. */
+  /** Returns the encoded size of a message in a payload, in bytes. */
   static int messageBytes(byte[] message) {
     return ProtoWriter.size(MESSAGE, message.length);
   }
 
-  /** Returns the bytes for the wire. */
+  /** Returns the wire encoding. */
   public byte[] encode() {
     ProtoWriter writer = new ProtoWriter();
     acks.forEach(id -> writer.bytes(ACK, id.bytes()));
@@ -46,9 +47,9 @@ public record Payload(
   }
 
   /**
-   * Reads a payload.
+   * Parses a payload.
    *
-   * @throws MalformedException if it is none, or an id in it has not 32 bytes
+   * @throws MalformedException if the bytes are not a payload, or an id does not have 32 bytes
    */
   public static Payload parse(byte[] bytes) {
     Payload payload = new Payload();
@@ -67,7 +68,7 @@ public record Payload(
     return payload;
   }
 
-  /** Reads an id: padded or cut it would be another one. */
+  /** Parses an id of exactly 32 bytes. Padding or truncating would produce a different id. */
   static Digest id(byte[] bytes) {
     if (bytes.length != 32) {
       throw new MalformedException("an id has 32 bytes, got " + bytes.length);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The rows of a store, and those that the next commit will write on top of them. */
+/** Buffers row changes on top of a store until the next commit. */
 final class Rows {
   private final Store store;
   private final Map<Name, IndexRow> changed = new LinkedHashMap<>();
@@ -25,7 +25,7 @@ final class Rows {
     this.store = store;
   }
 
-  /** Returns a key that is made of parts. */
+  /** Concatenates parts into a key. */
   static byte[] key(byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -42,7 +42,7 @@ final class Rows {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
   }
 
-  /** Returns a row as the next commit will leave it. */
+  /** Returns the value of a row, including uncommitted changes. */
   Optional<byte[]> get(String index, byte[] key) {
     IndexRow row = changed.get(new Name(index, ByteBuffer.wrap(key)));
     return row == null ? store.indexes().get(index, key) : row.value();
@@ -60,7 +60,7 @@ final class Rows {
     states.add(state);
   }
 
-  /** Visits the rows that are in the store already. */
+  /** Visits the committed rows. Uncommitted changes are not visible. */
   void scan(String index, byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
     store
         .indexes()
@@ -74,7 +74,10 @@ final class Rows {
             });
   }
 
-  /** Returns the greatest key in the store that begins with a prefix, and goes on below a bound. */
+  /**
+   * Returns the greatest committed key that begins with the prefix and whose remainder is less than
+   * the bound.
+   */
   Optional<byte[]> last(String index, byte[] prefix, byte[] bound) {
     List<byte[]> found = new ArrayList<>();
     store
@@ -89,7 +92,10 @@ final class Rows {
     return found.stream().filter(key -> Arrays.mismatch(prefix, key) == prefix.length).findFirst();
   }
 
-  /** Writes what has changed; once this returned it is durable. False if there was nothing. */
+  /**
+   * Writes the buffered changes, which are durable when this method returns. Returns false if
+   * nothing has changed.
+   */
   boolean commit() {
     if (changed.isEmpty() && states.isEmpty()) {
       return false;

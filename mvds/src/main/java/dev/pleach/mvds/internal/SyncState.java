@@ -24,29 +24,39 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of 2/MVDS: for each peer and message at most one record of what is still to be said,
- * until the peer has acknowledged the message, or given it. It takes events and times and gives
- * payloads; what must outlive a restart goes to the rows.
+ * Tracks the 2/MVDS records, which specify what still has to be sent to each peer. There is at most
+ * one record per peer and message. The record exists until the peer has acknowledged or sent the
+ * message. This class receives events and times, and produces payloads. State that must survive a
+ * restart is written to the row buffer.
  *
- * <p>How often a record was sent is not among that: connections end with the process, and each
- * begins anew. Times are milliseconds of one clock that never goes back. For one thread.
+ * <p>Send counts are not persisted, because connections end with the process and each connection
+ * starts counting from zero. Times are milliseconds of one monotonic clock. Not thread-safe.
  */
 final class SyncState {
-  /** How long the first answer may take, in milliseconds; each further wait is twice as long. */
+  /**
+   * The time to wait for a response before the first retransmission, in milliseconds. Each further
+   * wait is twice as long.
+   */
   static final long FIRST_WAIT_MILLIS = 4_000;
 
-  /** The longest wait, in milliseconds, give or take a half. */
+  /** The longest wait, in milliseconds, before a random jitter of plus or minus half is applied. */
   static final long WAIT_MILLIS_MAX = 300_000;
 
-  /** Ephemeral messages that wait for one peer; of more the oldest are left out. */
+  /**
+   * The maximum number of ephemeral messages queued for one peer. Beyond this limit, the oldest are
+   * dropped.
+   */
   static final int EPHEMERAL_MAX = 256;
 
-  /** Messages that one peer is asked for at one time; what it offers beyond it offers again. */
+  /**
+   * The maximum number of outstanding requests to one peer. Further offers are ignored, and the
+   * peer repeats them later.
+   */
   static final int REQUESTS_MAX = 65_536;
 
   private static final String INDEX = "mvds-record";
 
-  /** What is to be said of a message; the number is the one in the store. */
+  /** The next thing to send about a message. The ordinals are persisted in the store. */
   enum Type {
     OFFER,
     REQUEST,
@@ -58,7 +68,7 @@ final class SyncState {
   private final Map<PeerId, Peer> peers = new TreeMap<>();
   private long places;
 
-  /** Reads the records that are in the store. */
+  /** Loads the records from the store. */
   SyncState(Rows rows, Entropy entropy) {
     this.rows = rows;
     this.entropy = entropy;
@@ -73,7 +83,7 @@ final class SyncState {
   }
 
   private static final class Item {
-    /** The order in which things are said: what was written first goes first. */
+    /** The send order: by due time, and then in the order in which the records were created. */
     static final Comparator<Item> ORDER =
         Comparator.<Item>comparingLong(item -> item.due).thenComparingLong(item -> item.place);
 
@@ -83,10 +93,10 @@ final class SyncState {
     Type type;
     long due;
 
-    /** How often it was said on this connection. */
+    /** The number of times that this record was sent on the current connection. */
     int tries;
 
-    /** Whether the message went out on an earlier one: it may be there. */
+    /** True if the message was sent on an earlier connection, so the peer may already have it. */
     boolean wasSent;
 
     Item(Digest id, long place, @Nullable Digest group, Type type) {
@@ -110,7 +120,10 @@ final class SyncState {
       return Rows.key(new byte[] {(byte) type.ordinal()}, Rows.number(place), known);
     }
 
-    /** Every second time a message that nobody acknowledges is offered only: it may be there. */
+    /**
+     * Returns true if the next attempt sends the full message. Every second attempt for an
+     * unacknowledged message sends only an offer, because the peer may already have the message.
+     */
     boolean isWhole() {
       return type == Type.MESSAGE && tries % 2 == (wasSent ? 1 : 0);
     }
@@ -145,19 +158,19 @@ final class SyncState {
     return peer(peer).isOnline;
   }
 
-  /** Returns what the record of a message at a peer says, if there is one. */
+  /** Returns the type of the record for a peer and a message, or empty if there is no record. */
   Optional<Type> record(PeerId peer, Digest id) {
     return Optional.ofNullable(peer(peer).items.get(id)).map(item -> item.type);
   }
 
-  /** A message held here is to reach a peer: as a whole at once, or offered first. */
+  /** Queues a stored message for a peer, either in full or as an offer. */
   void give(PeerId peer, Digest group, Digest id, Type type, long now) {
     set(peer, group, id, type, now);
   }
 
   /**
-   * A peer offers a message that is not here, or names it as a parent: so it has it. It is asked
-   * for, of one peer after the other.
+   * Queues a request for a missing message that a peer has offered or referenced as a parent. If
+   * several peers have the message, the requests are sent to one peer after another.
    */
   void offered(PeerId peer, Digest id, long now) {
     if (record(peer, id).isEmpty() && peer(peer).requests < REQUESTS_MAX) {
@@ -167,22 +180,25 @@ final class SyncState {
     }
   }
 
-  /** Asks nobody for a message any more. */
+  /** Cancels the requests for a message to all peers. */
   void forgetRequests(Digest id) {
     peers.keySet().forEach(peer -> forgetRequest(peer, id));
   }
 
-  /** Asks a peer for nothing any more. */
+  /** Cancels all requests to a peer. */
   void forgetRequests(PeerId peer) {
     List.copyOf(peer(peer).items.keySet()).forEach(id -> forgetRequest(peer, id));
   }
 
-  /** Does not ask a peer for a message any more. */
+  /** Cancels the request for a message to a peer. */
   void forgetRequest(PeerId peer, Digest id) {
     removeIf(peer, id, Type.REQUEST::equals);
   }
 
-  /** A message has come: whoever was asked for it has it, and is told that it is here. */
+  /**
+   * Records that a message has arrived. Every peer from which the message was requested already has
+   * it, and is sent an acknowledgement.
+   */
   void arrived(Digest id) {
     peers.forEach(
         (peer, at) -> {
@@ -193,10 +209,11 @@ final class SyncState {
   }
 
   /**
-   * A peer offers a message that is here. It is told so, unless it was offered the same: who offers
-   * a message has it.
+   * Handles a peer's offer of a message that is already stored. The peer is sent an
+   * acknowledgement, unless this peer has already offered the same message, because an offer also
+   * proves possession.
    *
-   * @return true if it was to be given to the peer
+   * @return true if the message was queued for the peer
    */
   boolean offeredHeld(PeerId peer, Digest id) {
     Item item = peer(peer).items.get(id);
@@ -206,9 +223,10 @@ final class SyncState {
   }
 
   /**
-   * A peer has a message that is here, durable with the next commit, and is told so.
+   * Records that a peer has a local message, and queues an acknowledgement. The local message is
+   * durable at the latest with the next commit.
    *
-   * @return true if it was to be given to the peer
+   * @return true if the message was queued for the peer
    */
   boolean shared(PeerId peer, Digest id) {
     peer(peer).acks.add(id);
@@ -216,21 +234,25 @@ final class SyncState {
     return acknowledged(peer, id);
   }
 
-  /** Returns true if a peer is to be told that a message is here: so it has it. */
+  /**
+   * Returns true if an acknowledgement of a message is queued for a peer, which implies that the
+   * peer has the message.
+   */
   boolean isAcknowledging(PeerId peer, Digest id) {
     return peer(peer).acks.contains(id);
   }
 
   /**
-   * A peer says that it holds a message; what it was asked for stays.
+   * Handles a peer's acknowledgement of a message. A pending request to the peer for that message
+   * remains.
    *
-   * @return true if it was to be given to the peer
+   * @return true if the message was queued for the peer
    */
   boolean acknowledged(PeerId peer, Digest id) {
     return removeIf(peer, id, type -> type != Type.REQUEST);
   }
 
-  /** An ephemeral message is for the peers that are there. */
+  /** Queues an ephemeral message for a peer if the peer is online. */
   void giveOnce(PeerId peer, byte[] message) {
     Peer at = peer(peer);
     if (at.isOnline) {
@@ -241,7 +263,10 @@ final class SyncState {
     }
   }
 
-  /** A peer is there: all is due, and what was sent before it left is offered first. */
+  /**
+   * Records that a peer has connected. All of its records become due, and messages that were sent
+   * on an earlier connection are offered first.
+   */
   void online(PeerId peer, long now) {
     Peer at = peer(peer);
     at.isOnline = true;
@@ -254,18 +279,21 @@ final class SyncState {
     }
   }
 
-  /** A peer has left. Acknowledgements are given again when their message comes again. */
+  /**
+   * Records that a peer has disconnected. Its queued acknowledgements are dropped, and are queued
+   * again when the peer retransmits the messages.
+   */
   void offline(PeerId peer) {
     Peer at = peer(peer);
     at.isOnline = false;
     at.acks.clear();
     at.ephemeral.clear();
     if (at.items.isEmpty()) {
-      peers.remove(peer); // it may have been a stranger
+      peers.remove(peer); // it may have been a non-member
     }
   }
 
-  /** Forgets what was to be given to a peer of the messages of a group. */
+  /** Removes the messages of a group from the queue of a peer. */
   void forget(PeerId peer, Digest group) {
     List<Digest> given =
         peer(peer).items.values().stream()
@@ -275,7 +303,7 @@ final class SyncState {
     given.forEach(id -> acknowledged(peer, id));
   }
 
-  /** Returns the messages of a group that peers have not acknowledged, the oldest first. */
+  /** Returns the messages of a group that peers have not acknowledged, oldest first. */
   Map<Digest, Set<PeerId>> unacknowledged(Digest group) {
     Map<Item, PeerId> found = new TreeMap<>(Comparator.comparingLong(item -> item.place));
     peers.forEach(
@@ -289,7 +317,10 @@ final class SyncState {
     return missing;
   }
 
-  /** Returns when something is to be said to a peer next; empty if there is nothing, or nobody. */
+  /**
+   * Returns the time at which the next payload for a peer is due. Returns empty if nothing is
+   * queued or the peer is offline.
+   */
   OptionalLong due(PeerId peer) {
     Peer at = peer(peer);
     if (!at.isOnline || (at.queue.isEmpty() && at.acks.isEmpty() && at.ephemeral.isEmpty())) {
@@ -300,10 +331,10 @@ final class SyncState {
   }
 
   /**
-   * Takes what is due for a peer, as much as has room.
+   * Builds a payload from the items that are due for a peer, as many as fit.
    *
-   * @param bytesMax length of the payload; a single message always has room
-   * @param messages gives the encoded messages that are held here
+   * @param bytesMax the maximum length of the payload; always large enough for a single message
+   * @param messages returns the encoding of a stored message
    */
   Payload next(PeerId peer, long now, int bytesMax, Function<Digest, byte[]> messages) {
     Peer at = peer(peer);

@@ -3,17 +3,21 @@ package dev.pleach.mvds.internal;
 import java.time.Instant;
 
 /**
- * The time of a message: nanoseconds since 1970, the last six digits by chance. Two equal messages
- * of one moment would have one id, and one of them would get lost.
+ * Converts message timestamps, which are nanoseconds since 1970 with six random final digits.
+ * Without the random digits, two equal messages written at the same time would have the same id,
+ * and one of them would be lost.
  *
- * <p>2/MVDS names no unit, and other implementations write seconds: what is too small for
- * nanoseconds of our days is read as seconds.
+ * <p>2/MVDS specifies no unit, and other implementations write seconds. A value that is too small
+ * to be a current time in nanoseconds is therefore read as seconds.
  */
 final class Timestamps {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int NANOS_PER_MILLI = 1_000_000;
 
-  /** In seconds the year 33658, in nanoseconds a quarter of an hour after the beginning of 1970. */
+  /**
+   * The threshold between the two units. As seconds this is the year 33658, and as nanoseconds it
+   * is a quarter of an hour after the start of 1970.
+   */
   private static final long SECONDS_MAX = 1_000_000_000_000L;
 
   private Timestamps() {}

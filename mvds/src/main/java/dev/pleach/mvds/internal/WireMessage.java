@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@code vac.mvds.Message} of 2/MVDS with the metadata of 4/MVDS-META and, in a field of ours
- * that others pass over, who wrote it.
+ * A {@code vac.mvds.Message} of 2/MVDS, with the metadata of 4/MVDS-META and its author. The author
+ * is in a Pleach-specific field that other implementations ignore.
  *
- * @param group the group's id
+ * @param group the id of the group
  * @param timestamp see {@link Timestamps}; never negative
- * @param body what the application sent
- * @param parents ids of the messages it follows
- * @param isEphemeral true if nobody keeps or acknowledges it
- * @param author who wrote it, if it says so
+ * @param body the content that the application sent
+ * @param parents the ids of the messages that this message follows
+ * @param isEphemeral true if the message is neither stored nor acknowledged
+ * @param author the author, if the message is signed
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+@SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
 public record WireMessage(
     Digest group,
     long timestamp,
@@ -35,7 +35,7 @@ public record WireMessage(
     List<Digest> parents,
     boolean isEphemeral,
     Optional<Author> author) {
-  /** Longest encoded message: it has to fit into a frame, and into a row of a store. */
+  /** The maximum length of an encoded message, which must fit into a frame and into a store row. */
   public static final int BYTES_MAX = 65_472;
 
   private static final int GROUP = ProtoWriter.bytesTag(6001);
@@ -47,27 +47,27 @@ public record WireMessage(
   private static final int EPHEMERAL = ProtoWriter.numberTag(2);
 
   /**
-   * Who wrote a message.
+   * The author of a message.
    *
-   * @param key the writer's peer key
-   * @param signature its signature over the id and the parents
+   * @param key the author's peer key
+   * @param signature the author's signature over the message id and the parents
    */
   public record Author(PublicKey key, Signature signature) {}
 
-  /** Returns the SHA-256 that names the message; neither parents nor author enter it. */
+  /** Returns the message id, a SHA-256 hash that covers neither the parents nor the author. */
   public Digest id() {
     ByteBuffer number = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     return Digest.sha256(
         joined("MESSAGE_ID", group.bytes(), number.putLong(timestamp).array(), body));
   }
 
-  /** Returns the message with the name of its author. */
+  /** Returns a copy of this message that is signed with the given key. */
   public WireMessage signed(SigningKey key) {
     Author signer = new Author(key.publicKey(), key.sign(toSign()));
     return new WireMessage(group, timestamp, body, parents, isEphemeral, Optional.of(signer));
   }
 
-  /** Returns false if the message names an author who has not written it. */
+  /** Returns false if the message has an author and the signature is invalid. */
   public boolean isAuthentic() {
     return author.map(named -> named.key().verifies(toSign(), named.signature())).orElse(true);
   }
@@ -90,7 +90,7 @@ public record WireMessage(
     return out.toByteArray();
   }
 
-  /** Returns the bytes for the wire and for the store. */
+  /** Returns the encoding that is sent and stored. */
   public byte[] encode() {
     ProtoWriter writer = new ProtoWriter().bytes(GROUP, group.bytes());
     if (timestamp != 0) {
@@ -117,10 +117,10 @@ public record WireMessage(
   }
 
   /**
-   * Reads a message.
+   * Parses a message.
    *
-   * @throws MalformedException if it is none, is too long, has a group, parent or author of another
-   *     length than ours, or a negative time
+   * @throws MalformedException if the bytes are not a message or are too long, if the group, a
+   *     parent or the author has an unexpected length, or if the timestamp is negative
    */
   public static WireMessage parse(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {

@@ -1,2 +1,5 @@
-/** The wire, the records and the log of 2/MVDS; nothing here is promised to anybody. */
+/**
+ * Implements the wire format, the sync records and the message log of 2/MVDS. This package is not
+ * public API.
+ */
 package dev.pleach.mvds.internal;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the order in which {@link MessageSync} delivers messages whose parents are missing. */
 class CausalOrderTest {
   private static final SigningKey OURS = SigningKey.ofSeed(new byte[32]);
   private static final SigningKey THEIRS = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
@@ -37,7 +38,9 @@ class CausalOrderTest {
         .signed(THEIRS);
   }
 
-  /** Each is taken in by a process of its own. */
+  /**
+   * Receives each message in a new {@link MessageSync}, as if after a restart, and returns the log.
+   */
   private List<Digest> hear(Order order, WireMessage... messages) {
     for (WireMessage message : messages) {
       MessageSync sync = open();

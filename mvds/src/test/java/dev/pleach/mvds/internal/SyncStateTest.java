@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the record transitions, retransmission and payload limits of {@link SyncState}. */
 class SyncStateTest {
   private static final PeerId PEER = peer(1);
   private static final PeerId OTHER = peer(2);
@@ -35,14 +36,17 @@ class SyncStateTest {
   }
 
   private SyncState open() {
-    return new SyncState(rows, bytes -> bytes[0] = (byte) 0x80); // the middle of each range
+    return new SyncState(rows, bytes -> bytes[0] = (byte) 0x80); // no random jitter
   }
 
   private Payload next() {
     return state.next(PEER, now, ROOM, id -> BODY);
   }
 
-  /** What each event makes of each record, and whether an ACK follows; a dot cannot happen. */
+  /**
+   * Tests the record that results from each event and each initial record, and whether an ACK
+   * follows. A dot marks an impossible combination.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     // event,                   none,      OFFER,     REQUEST,  MESSAGE
@@ -206,7 +210,7 @@ class SyncStateTest {
 
     assertThat(state.offeredHeld(PEER, ID)).isTrue();
     assertThat(next().encode()).isEmpty();
-    state.offeredHeld(PEER, ID); // ours got lost, or it would not ask again
+    state.offeredHeld(PEER, ID); // a repeated offer means that the local offer was lost
     assertThat(next().acks()).containsExactly(ID);
   }
 

@@ -3,7 +3,7 @@ package dev.pleach.mvds.internal;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Tag;
 
-/** The same property with more tries than every build has room for. */
+/** Runs {@link WirePropertyTest} with more tries than a regular build has time for. */
 @Tag("long")
 @PropertyDefaults(tries = 1_000)
 class WirePropertyLongTest extends WirePropertyTest {}

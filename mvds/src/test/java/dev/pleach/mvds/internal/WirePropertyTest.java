@@ -12,6 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.constraints.Size;
 
+/** Tests that random messages survive encoding and parsing by {@link WireMessage}. */
 @PropertyDefaults(tries = 100)
 class WirePropertyTest {
   @Property

@@ -15,6 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests the wire format of {@link WireMessage} and {@link Payload} against the 2/MVDS
+ * specification.
+ */
 class WireTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String GROUP =
@@ -85,7 +89,9 @@ class WireTest {
     return SigningKey.ofSeed(new byte[32]);
   }
 
-  /** Each type of the wire, among them the offers of a later dialect (5005). */
+  /**
+   * Covers each protobuf wire type, including the offers of a later protocol variant (field 5005).
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -94,7 +100,7 @@ class WireTest {
         "0900000000000000ff",
         "0d000000ff",
         "0a020102",
-        // a known number of another type
+        // a known field number with another wire type
         "c8b80201"
       })
   void unknownFields_arePassedOver(String field) {
@@ -110,12 +116,12 @@ class WireTest {
         "cab8021f000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e", // 31 bytes
         "cab80221" + GROUP + "20", // 33 bytes
         "cab80200",
-        "cab80220", // nothing behind the length
+        "cab80220", // no data after the length
         "cab802ffffffffff7f",
-        "80808080808080808080", // a number without an end
+        "80808080808080808080", // an unterminated varint
         "0001", // field 0
-        "0b", // a group
-        "68656c6c6f" // hello
+        "0b", // a protobuf group
+        "68656c6c6f" // the string "hello"
       })
   void whatIsNoPayload_isRefused(String payload) {
     assertThatThrownBy(() -> Payload.parse(bytes(payload))).isInstanceOf(MalformedException.class);
@@ -126,7 +132,7 @@ class WireTest {
       strings = {
         "", // no group
         "8af7021f000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e",
-        MESSAGE + "90f702ffffffffffffffffff01", // time -1
+        MESSAGE + "90f702ffffffffffffffffff01", // timestamp -1
         MESSAGE + "a2f702020a00", // an empty parent
         MESSAGE + "d2f70200" // an empty author
       })
