@@ -12,7 +12,7 @@
 
   <artifactId>pleach-mvds</artifactId>
   <name>Pleach mvds</name>
-  <description>Messages between peers that are rarely online, with acknowledgement (2/MVDS).</description>
+  <description>Acknowledged message delivery between peers that are rarely online (2/MVDS).</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

@@ -1,6 +1,6 @@
 import org.jspecify.annotations.NullMarked;
 
-/** Messages between peers that are rarely online, with acknowledgement (2/MVDS). */
+/** Delivers acknowledged messages between peers that are rarely online (2/MVDS). */
 @NullMarked
 module dev.pleach.mvds {
   requires static transitive org.jspecify;

@@ -30,11 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what happens, here and at the connections, to the rules of 2/MVDS, makes durable what it
- * changed, and then says what follows. All methods may be called by several threads at once.
+ * Connects the 2/MVDS state machine to the application and the transport. Applies each local or
+ * network event to {@link MessageSync}, commits the changes, and then sends the resulting payloads.
+ * Thread-safe.
  */
 final class Courier {
-  /** A peer gets at most one payload in such a time; a long one takes several frames. */
+  /**
+   * The interval in which a peer receives at most one payload. A long payload is split into several
+   * frames.
+   */
   private static final Duration EPOCH = Duration.ofMillis(100);
 
   private static final Logger LOG = LoggerFactory.getLogger(Courier.class);
@@ -45,12 +49,18 @@ final class Courier {
   private final Dialler dialler;
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
-  /** Guards what follows, and {@link #sync}; no listener of the application is called under it. */
+  /**
+   * Guards {@link #sync} and the following fields. Application listeners are never called while
+   * this lock is held.
+   */
   private final Object lock = new Object();
 
   private final Map<PeerId, Link> links = new TreeMap<>();
   private Scheduler.Cancellation timer = () -> {};
+
+  /** The reason why the messenger stopped, or null while the messenger is running. */
   private @Nullable String end;
+
   private @Nullable Throwable cause;
 
   Courier(MessengerPorts ports) {
@@ -76,7 +86,8 @@ final class Courier {
   void join(Digest group, Set<PeerId> members, Order order) {
     synchronized (lock) {
       for (PeerId member : change(now -> sync.join(group, members, order, now))) {
-        // On a new connection it says everything again, and need not wait for its time to repeat.
+        // After reconnecting, the new member resends everything without waiting for its retry
+        // timer.
         Optional.ofNullable(links.get(member))
             .ifPresent(link -> link.connection.close("it has become a member"));
       }
@@ -98,7 +109,10 @@ final class Courier {
     return inGroup(group, () -> sync.unacknowledged(group));
   }
 
-  /** Takes messages, durable together, each in the mode that its length asks for. */
+  /**
+   * Stores messages in one commit and queues them for sending. The given function chooses the mode
+   * of each message from its body.
+   */
   List<Digest> send(Digest group, List<byte[]> bodies, Function<byte[], Mode> mode) {
     return inGroup(
         group,
@@ -161,7 +175,7 @@ final class Courier {
     }
   }
 
-  /** Lets something happen, makes it durable, and says what is to be said. */
+  /** Applies an event, commits the changes, and sends the payloads that are due. */
   private <T> T change(Function<Now, T> event) {
     synchronized (lock) {
       requireOpen();
@@ -175,8 +189,8 @@ final class Courier {
         setTimer(now);
         return result;
       } catch (RuntimeException | Error e) {
-        LOG.error("the messenger ends", e);
-        end("the messenger was ended by an error, open it again: " + e, e);
+        LOG.error("the messenger stops because of an error", e);
+        end("the messenger was stopped by an error, open it again: " + e, e);
         throw e;
       }
     }
@@ -211,7 +225,7 @@ final class Courier {
     ports.scheduler().run(() -> ifOpen(task));
   }
 
-  /** Runs a task of the lane, unless the messenger has ended meanwhile. */
+  /** Runs a task of the serial executor, unless the messenger has stopped in the meantime. */
   private void ifOpen(Runnable task) {
     synchronized (lock) {
       if (end == null) {
@@ -224,7 +238,7 @@ final class Courier {
     return connected().contains(peer);
   }
 
-  /** Closes the transport and stops; repeating does nothing. */
+  /** Closes the transport and stops the messenger. Idempotent. */
   void end(String reason, @Nullable Throwable failure) {
     synchronized (lock) {
       if (end != null) {
@@ -254,7 +268,10 @@ final class Courier {
     }
   }
 
-  /** One connection. Its state is guarded by the lock, and what it hears goes to the lane. */
+  /**
+   * Handles one connection to a peer. The lock guards its state, and its events are processed on
+   * the serial executor.
+   */
   private final class Link implements ConnectionListener {
     private final Connection connection;
     private boolean isBlocked;
@@ -307,7 +324,8 @@ final class Courier {
               change(now -> news.addAll(sync.receive(connection.remote(), payload, now)));
               connection.consumed(frame.length);
             } catch (MalformedException e) {
-              LOG.warn("{} does not speak 2/MVDS: {}", connection.remote(), e.getMessage());
+              LOG.warn(
+                  "{} sent an invalid 2/MVDS payload: {}", connection.remote(), e.getMessage());
               connection.close("no payload of 2/MVDS: " + e.getMessage());
             }
           });

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Dials the addresses that the application has named, as often as it takes. For the lane alone. */
+/**
+ * Dials the addresses that the application specified, and redials with exponential backoff while a
+ * peer is not connected. Must be used only on the serial executor.
+ */
 final class Dialler {
   private static final Logger LOG = LoggerFactory.getLogger(Dialler.class);
   private static final long FIRST_WAIT_MILLIS = 500;
@@ -75,13 +78,14 @@ final class Dialler {
       PeerAddress address, Target target, Optional<PeerId> peer, @Nullable Throwable failure) {
     target.isDialling = false;
     if (!targets.containsKey(address)) {
-      return; // closed meanwhile
+      return; // the dialler was closed in the meantime
     }
     if (peer.isPresent()) {
       target.peer = peer;
       target.connectedMillis = millis();
     } else if (target.failures++ == 0) {
-      LOG.info("{} does not answer, and is dialled again: {}", address, String.valueOf(failure));
+      LOG.info(
+          "{} does not respond and will be dialled again: {}", address, String.valueOf(failure));
     }
     if (peer.filter(isConnected).isEmpty()) {
       wait(address, target);
@@ -95,7 +99,7 @@ final class Dialler {
     target.waiting = lane.runAfter(delay, () -> dial(address, target));
   }
 
-  /** A connection has ended. */
+  /** Schedules a redial after the connection to a peer has ended. */
   void gone(PeerId peer) {
     targets.forEach(
         (address, target) -> {
@@ -107,7 +111,7 @@ final class Dialler {
         });
   }
 
-  /** The device is on another network: nobody waits any longer. */
+  /** Redials all addresses immediately, because the device has moved to another network. */
   void networkChanged() {
     targets.forEach(this::dial);
   }

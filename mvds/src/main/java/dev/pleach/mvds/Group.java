@@ -7,12 +7,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Peers that get all messages of each other, each in its own time. All methods may be called by
- * several threads at once, and by listeners; once the group was left they throw {@link
- * IllegalStateException}.
+ * A group of peers in which every member eventually receives the messages of all other members.
+ * Thread-safe; listeners may also call the methods. After the group has been left, the methods
+ * throw {@link IllegalStateException}.
  */
 public final class Group {
-  /** Longest body of a message, in bytes; what is longer belongs into several, or elsewhere. */
+  /**
+   * The maximum length of a message body, in bytes. Split longer data into several messages, or
+   * transfer the data in another way.
+   */
   public static final int BODY_BYTES_MAX = 61_440;
 
   private static final int OFFERED_FROM_BYTES = 512;
@@ -25,37 +28,38 @@ public final class Group {
     this.id = id;
   }
 
-  /** Returns the id, which all members have alike. */
+  /** Returns the id of the group, which is the same for all members. */
   public Digest id() {
     return id;
   }
 
-  /** Returns the other members. */
+  /** Returns the members other than this peer. */
   public Set<PeerId> members() {
     return courier.members(id);
   }
 
   /**
-   * Sends a message to all members, in the mode that suits: offered first if it is long and members
-   * may have it from each other.
+   * Sends a message to all members and chooses the mode automatically. The message is offered first
+   * if it is long and members may receive it from each other.
    *
-   * @return its id; once this is returned it is durable, and will reach everybody in the end
+   * @return the message id; when this method returns, the message is durable and will eventually
+   *     reach every member
    * @throws IllegalArgumentException if the body is longer than {@link #BODY_BYTES_MAX}
    */
   public Digest send(byte[] body) {
     return sendAll(List.of(body)).get(0);
   }
 
-  /** As the other, in this mode. */
+  /** Sends a message like {@link #send(byte[])}, in the given mode. */
   public Digest send(byte[] body, Mode mode) {
     return courier.send(id, List.of(checked(body)), any -> mode).get(0);
   }
 
   /**
-   * Sends several messages, in their order: all are durable once this returns, or none. That takes
-   * about as long as a single one.
+   * Sends several messages in order. The messages are stored atomically and are durable when this
+   * method returns. This takes about as long as sending one message.
    *
-   * @return their ids
+   * @return the message ids
    * @throws IllegalArgumentException if a body is longer than {@link #BODY_BYTES_MAX}
    */
   public List<Digest> sendAll(List<byte[]> bodies) {
@@ -67,8 +71,8 @@ public final class Group {
   }
 
   /**
-   * Sends a message to those members that are connected, once: it is stored, acknowledged and
-   * repeated nowhere, and may get lost.
+   * Sends a message once to the members that are connected. The message is not stored, acknowledged
+   * or retransmitted, so it may be lost.
    *
    * @throws IllegalArgumentException if the body is longer than {@link #BODY_BYTES_MAX}
    */
@@ -79,43 +83,44 @@ public final class Group {
   private static byte[] checked(byte[] body) {
     if (body.length > BODY_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a message has up to "
+          "a message can have at most "
               + BODY_BYTES_MAX
               + " bytes, got "
               + body.length
-              + ": send it in several");
+              + ": split it into several messages");
     }
     return body.clone();
   }
 
   /**
-   * Reads the log: all messages, our own too, in the order of the group.
+   * Reads messages from the group's log, including this peer's own, in the order that the group
+   * uses.
    *
-   * @param after the number before the first; 0 for the beginning
-   * @param max how many at most
+   * @param after the number after which to start; 0 for the beginning
+   * @param max the maximum number of messages
    */
   public List<Message> read(long after, int max) {
     return courier.read(id, after, max);
   }
 
   /**
-   * Receives the messages of the log with greater numbers than this, those to come too, each once;
-   * and the ephemeral ones. Who keeps the number of the last message that was dealt with goes on
-   * there after a restart, and misses nothing.
+   * Subscribes to the existing and future log messages with a number greater than {@code after},
+   * and to ephemeral messages. Each log message is delivered once. A caller that stores the number
+   * of the last processed message can resume there after a restart without missing a message.
    */
   public Subscription subscribe(long after, MessageListener listener) {
     return courier.subscribe(id, after, listener);
   }
 
   /**
-   * Returns the messages, of whomever, that members are still to be given or have not acknowledged,
-   * and these members; the oldest first.
+   * Returns the messages, by any author, that members have not yet received or acknowledged. Each
+   * message is mapped to those members, and the oldest message comes first.
    */
   public Map<Digest, Set<PeerId>> unacknowledged() {
     return courier.unacknowledged(id);
   }
 
-  /** Leaves the group and deletes its messages here; repeating does nothing. */
+  /** Leaves the group and deletes its messages on this device. Idempotent. */
   public void leave() {
     courier.leave(id);
   }

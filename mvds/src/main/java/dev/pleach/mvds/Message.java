@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A message of a group, as the application hears it.
+ * A group message as it is delivered to the application.
  *
- * @param id its name, the same on every device
- * @param sender who wrote it, whoever brought it; ourselves too
- * @param number its place in the log of the group on this device, from 1 on without gaps; 0 for an
- *     ephemeral one
- * @param time when it was written, by the sender's clock
- * @param parents ids of the latest messages that the sender had seen
- * @param body what was sent
+ * @param id the message id, which is the same on every device
+ * @param sender the author, regardless of which peer forwarded the message; may be this peer
+ * @param number the position in the group's log on this device, counted from 1 without gaps; 0 for
+ *     an ephemeral message
+ * @param time the time at which the message was written, by the sender's clock
+ * @param parents the ids of the latest messages that the sender had seen
+ * @param body the content
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+@SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
 public record Message(
     Digest id, PeerId sender, long number, Instant time, List<Digest> parents, byte[] body) {
   /** Copies the list. */

@@ -4,14 +4,18 @@ import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerId;
 
 /**
- * Told what happens in a group. Calls come one at a time, and the messenger waits for them: return
- * soon. It may call the messenger. What it throws is logged, and the next message follows.
+ * Receives the messages and acknowledgements of a group. Calls are made one at a time and block the
+ * messenger, so they should return quickly. A listener may call the messenger. An exception from a
+ * listener is logged, and delivery continues with the next message.
  */
 @FunctionalInterface
 public interface MessageListener {
-  /** A message is here: one of the log, in its order, or an ephemeral one. */
+  /** Receives a log message, in log order, or an ephemeral message. */
   void message(Message message);
 
-  /** A member has made one of the messages durable, whoever wrote it. */
+  /**
+   * Receives the acknowledgement that a member has durably stored a message. The message may be by
+   * any author.
+   */
   default void acknowledged(Digest message, PeerId by) {}
 }

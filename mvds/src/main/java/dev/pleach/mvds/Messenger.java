@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Gives messages to groups of peers that are rarely online, by 2/MVDS: what was sent is kept until
- * every member has acknowledged it, over any number of restarts, and members hand on to each other
- * what they have.
+ * Delivers messages to groups of peers that are rarely online, using the 2/MVDS protocol. A sent
+ * message is retained across any number of restarts until every member has acknowledged it. Members
+ * also forward messages to each other.
  *
- * <p>A message counts as acknowledged once the other device has made it durable. While there is
- * nothing to say nothing is sent, and no timer runs.
+ * <p>A device acknowledges a message only after storing it durably. While there is nothing to send,
+ * the messenger causes no traffic and runs no timer.
  *
- * <p>All methods may be called by several threads at once, and by listeners. If the store fails the
- * messenger ends: every call throws {@link IllegalStateException} with the cause, and another one
- * can be opened on the same store.
+ * <p>Thread-safe; listeners may also call the methods. If the store fails, the messenger stops, and
+ * every call throws {@link IllegalStateException} with the cause. A new messenger can then be
+ * opened on the same store.
  */
 public final class Messenger implements AutoCloseable {
-  /** Members that a group can have besides us. */
+  /** The maximum number of members in a group, not counting this peer. */
   public static final int MEMBERS_MAX = 1_024;
 
   private final MessengerPorts ports;
@@ -34,40 +34,40 @@ public final class Messenger implements AutoCloseable {
   /**
    * Opens the messenger of this device and starts its transport.
    *
-   * @throws IllegalArgumentException if the transport was made with another key
+   * @throws IllegalArgumentException if the transport was created with another key
    * @throws dev.pleach.port.StoreException if the store cannot be read
-   * @throws dev.pleach.port.TransportException if a listen address cannot be had
+   * @throws dev.pleach.port.TransportException if a listen address cannot be bound
    */
   public static Messenger open(MessengerPorts ports) {
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     if (!ports.transport().self().equals(self)) {
       throw new IllegalArgumentException(
-          "the transport is that of peer "
+          "the transport belongs to peer "
               + ports.transport().self()
-              + ", and the key that of "
+              + ", but the key belongs to "
               + self
-              + ": make the transport with the peer key of the same key store");
+              + ": create the transport with the peer key of the same key store");
     }
     Messenger messenger = new Messenger(ports);
     messenger.courier.start();
     return messenger;
   }
 
-  /** Returns who we are to others. */
+  /** Returns the id of this peer. */
   public PeerId self() {
     return ports.transport().self();
   }
 
-  /** Returns the addresses at which others reach us. */
+  /** Returns the addresses at which other peers can reach this peer. */
   public List<PeerAddress> listenAddresses() {
     return ports.transport().listenAddresses();
   }
 
   /**
-   * Dials a peer, and again whenever it is not connected, until the messenger is closed. One of two
-   * peers has to.
+   * Dials a peer, and redials whenever the peer is not connected, until the messenger is closed. At
+   * least one of two peers must dial the other.
    *
-   * @throws IllegalArgumentException if the transport cannot dial such an address
+   * @throws IllegalArgumentException if the transport cannot dial this kind of address
    */
   public void dial(PeerAddress address) {
     if (!ports.transport().canDial(address)) {
@@ -82,39 +82,43 @@ public final class Messenger implements AutoCloseable {
   }
 
   /**
-   * Joins a group, or changes its members; their messages are heard in causal order. It lasts over
-   * restarts, and repeating does nothing.
+   * Joins a group or changes its members, with messages delivered in causal order. The membership
+   * persists across restarts. Idempotent.
    *
-   * <p>Every member has to join, and to name the others. What a member hands on is heard, whoever
-   * wrote it. A member that is new here is offered all messages of the group, one that is named no
-   * more gets nothing from here.
+   * <p>Every member must join the group and list the other members. A message that a member
+   * forwards is delivered regardless of its author. A newly listed member is offered all messages
+   * of the group. A member that is no longer listed receives nothing more from this peer.
    *
-   * @param group its id, the same for all members and that of no other group
-   * @param members who belongs to it; we ourselves may be among them
-   * @throws IllegalArgumentException if there are more than {@link #MEMBERS_MAX} others
+   * @param group the group id, which must be unique and the same for all members
+   * @param members the members; may include this peer
+   * @throws IllegalArgumentException if there are more than {@link #MEMBERS_MAX} other members
    */
   public Group join(Digest group, Set<PeerId> members) {
     return join(group, members, Order.CAUSAL);
   }
 
-  /** As the other, with the messages in this order. */
+  /** Joins a group like {@link #join(Digest, Set)}, with messages delivered in the given order. */
   public Group join(Digest group, Set<PeerId> members, Order order) {
     Set<PeerId> others = new TreeSet<>(members);
     others.remove(self());
     if (others.size() > MEMBERS_MAX) {
       throw new IllegalArgumentException(
-          "a group has up to " + MEMBERS_MAX + " other members, got " + others.size());
+          "a group can have at most " + MEMBERS_MAX + " other members, got " + others.size());
     }
     courier.join(group, others, order);
     return new Group(courier, group);
   }
 
-  /** Returns the groups that were joined, by this messenger or an earlier one on the store. */
+  /**
+   * Returns the groups that this messenger, or an earlier messenger on the same store, has joined.
+   */
   public List<Group> groups() {
     return courier.groups().stream().sorted().map(id -> new Group(courier, id)).toList();
   }
 
-  /** Closes the transport and stops; repeating does nothing. What was sent stays in the store. */
+  /**
+   * Closes the transport and stops the messenger. Sent messages remain in the store. Idempotent.
+   */
   @Override
   public void close() {
     courier.end("the messenger is closed", null);

@@ -11,17 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that a messenger needs from outside. It starts and closes the transport, and closes nothing
- * else.
+ * The external dependencies of a messenger. The messenger starts and closes the transport, and
+ * closes nothing else.
  *
- * @param store where messages are kept; a replica may use it at the same time, but no other
- *     messenger
- * @param keys have the peer key, which the transport must have been made with
- * @param transport how peers are reached; not one that a replica uses, since it has one listener
- * @param scheduler the lane on which listeners are called
- * @param ticker elapsed time
- * @param wallClock the time of day, which messages bear
- * @param entropy unpredictable bytes
+ * @param store stores the messages; a replica may use the store at the same time, but another
+ *     messenger may not
+ * @param keys provides the peer key, with which the transport must have been created
+ * @param transport connects to peers; must not be shared with a replica, because a transport has
+ *     only one listener
+ * @param scheduler the serial executor on which listeners are called
+ * @param ticker measures elapsed time
+ * @param wallClock provides the timestamps of messages
+ * @param entropy provides unpredictable bytes
  */
 public record MessengerPorts(
     Store store,
@@ -33,7 +34,7 @@ public record MessengerPorts(
     Entropy entropy) {
   private static final Logger LOG = LoggerFactory.getLogger(MessengerPorts.class);
 
-  /** Returns ports with the machine's clocks and chance and a daemon thread of their own. */
+  /** Returns ports that use the system's clocks and randomness, and a dedicated daemon thread. */
   public static MessengerPorts of(Store store, KeyStore keys, Transport transport) {
     return new MessengerPorts(
         store,

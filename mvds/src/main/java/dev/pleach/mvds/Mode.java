@@ -1,12 +1,15 @@
 package dev.pleach.mvds;
 
-/** How a message goes to those who may have it already. */
+/** The way in which a message is sent to members that may already have it. */
 public enum Mode {
-  /** It is offered first: least bytes, where members often have it from each other. */
+  /**
+   * Offers the message first. This uses the fewest bytes if members often receive messages from
+   * each other.
+   */
   INTERACTIVE,
   /**
-   * It is sent at once: least time. Members that are away are offered it once they are back, if
-   * they may have it from others.
+   * Sends the message immediately, which has the lowest latency. Offline members that may receive
+   * the message from other members get an offer instead when they reconnect.
    */
   BATCH
 }

@@ -1,12 +1,13 @@
 package dev.pleach.mvds;
 
-/** In what order the messages of a group are heard. */
+/** The order in which the messages of a group are delivered. */
 public enum Order {
   /**
-   * A message comes after those that its sender had seen. What waits for one of them is let through
-   * after a day: its only holder may be gone.
+   * Delivers a message after the messages that its sender had seen. A message that is waiting for
+   * one of those is delivered after a day, because the only peer that has the missing message may
+   * never return.
    */
   CAUSAL,
-  /** A message comes as soon as it is here. */
+  /** Delivers a message as soon as it arrives. */
   ARRIVAL
 }

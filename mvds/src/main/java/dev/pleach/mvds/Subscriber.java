@@ -10,11 +10,14 @@ import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One listener and how far it has heard the log. Everything but the beginning runs on the lane. */
+/**
+ * Delivers a group's log to one listener and tracks the listener's position in the log. After the
+ * subscription has been set up, all delivery runs on the serial executor.
+ */
 final class Subscriber implements Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
 
-  /** How many messages a listener hears before the lane does something else. */
+  /** The maximum number of messages that are delivered before the executor runs other tasks. */
   static final int MESSAGES_PER_TURN_MAX = 64;
 
   private final Digest group;
@@ -45,7 +48,7 @@ final class Subscriber implements Subscription {
     return group;
   }
 
-  /** There may be something new in the log. Any thread may call. */
+  /** Schedules a delivery because the log may have new messages. Thread-safe. */
   void wake() {
     if (isWoken.compareAndSet(false, true)) {
       lane.run(this::turn);
@@ -72,7 +75,7 @@ final class Subscriber implements Subscription {
       return log.apply(heard);
     } catch (StoreException e) {
       if (isClosed) {
-        return List.of(); // the store is closed after the messenger
+        return List.of(); // the messenger was closed, and then its store
       }
       throw e;
     }

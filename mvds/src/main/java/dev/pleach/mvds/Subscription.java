@@ -1,8 +1,11 @@
 package dev.pleach.mvds;
 
-/** Ends a subscription. */
+/** A handle that cancels a subscription. */
 public interface Subscription extends AutoCloseable {
-  /** Ends it; repeating does nothing. A call that runs at that moment ends by itself. */
+  /**
+   * Cancels the subscription. A listener call that is already running completes normally.
+   * Idempotent.
+   */
   @Override
   void close();
 }

@@ -8,7 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import java.util.function.IntSupplier;
 
-/** A store whose device may lose its power at a commit, just before it is written or just after. */
+/** A store that can simulate a power failure just before or just after a commit is written. */
 final class CrashingStore implements ForwardingStore {
   static final int LIVES = 0;
   static final int CRASHES_BEFORE = 1;

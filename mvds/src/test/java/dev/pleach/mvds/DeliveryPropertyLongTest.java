@@ -4,7 +4,7 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
-/** The same property with more tries than every build has room for. */
+/** Runs {@link DeliveryPropertyTest} with more tries than a regular build has time for. */
 @Tag("long")
 @PropertyDefaults(tries = 2_000, shrinking = ShrinkingMode.OFF)
 class DeliveryPropertyLongTest extends DeliveryPropertyTest {}

@@ -18,8 +18,9 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.ShrinkingMode;
 
 /**
- * Whatever is lost, repeated or cut off, whoever crashes or is left out for a while: in the end
- * everybody has heard every message once, and nothing is left to be said.
+ * Tests that every peer eventually receives every message exactly once and that all traffic then
+ * stops. The scenarios lose and duplicate frames, break connections, crash peers and temporarily
+ * remove members.
  */
 @PropertyDefaults(tries = 150, shrinking = ShrinkingMode.OFF)
 class DeliveryPropertyTest {
@@ -121,7 +122,7 @@ class DeliveryPropertyTest {
       try {
         peer.messenger().join(VirtualPeer.GROUP, ids, order);
       } catch (StoreException e) {
-        // It is opened again before it does something else.
+        // The messenger is reopened before its next operation.
       }
     }
 
@@ -130,7 +131,7 @@ class DeliveryPropertyTest {
         peer.group().send(VirtualPeer.bytes(text), mode);
         sent.add(text);
       } catch (StoreException e) {
-        // The application was not told that the message is sent: it may be there or not.
+        // The send was not confirmed, so the message may or may not be stored.
       }
     }
 

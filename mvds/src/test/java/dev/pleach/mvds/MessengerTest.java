@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the public API of {@link Messenger} and {@link Group} on a simulated network. */
 class MessengerTest {
   private static final Duration MOMENT = Duration.ofSeconds(2);
 
@@ -147,7 +148,7 @@ class MessengerTest {
     group.send(bytes("are you there?"));
     time.pass(Duration.ofHours(1));
     assertThat(group.unacknowledged()).hasSize(1);
-    assertThat(network.frames()).isLessThan(25); // ours alone: nobody asks for what it refuses
+    assertThat(network.frames()).isLessThan(25); // only Alice's: Bob requests nothing he rejected
 
     Group joined = bob.messenger().join(late, Set.of(alice.id()));
     time.pass(MOMENT);
@@ -201,7 +202,8 @@ class MessengerTest {
     Group group = alice.group();
     assertThat(group.send(new byte[Group.BODY_BYTES_MAX])).isNotNull();
     assertThatThrownBy(() -> group.send(new byte[Group.BODY_BYTES_MAX + 1]))
-        .hasMessage("a message has up to 61440 bytes, got 61441: send it in several");
+        .hasMessage(
+            "a message can have at most 61440 bytes, got 61441: split it into several messages");
     assertThatThrownBy(() -> alice.messenger().dial(new PeerAddress("/ip4/127.0.0.1/tcp/1")))
         .hasMessageContaining("/ip4/127.0.0.1/tcp/1");
     Transport ofAnother = network.transport(bob.id());

@@ -15,12 +15,18 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Talks to a messenger in bytes, as a program would that knows the specification alone. */
+/**
+ * Tests interoperability by exchanging raw bytes with a messenger, as another implementation of the
+ * specification would.
+ */
 class OtherImplementationTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String GROUP = VirtualPeer.GROUP.hex();
 
-  /** Group, the second 1700000000, the body "hello", and no metadata. */
+  /**
+   * An encoded message with the group, the timestamp 1700000000 in seconds, the body "hello", and
+   * no metadata.
+   */
   private static final String MESSAGE =
       "8af70220" + GROUP + "90f70280e2cfaa06" + "9af70205" + HEX.formatHex(bytes("hello"));
 
@@ -88,7 +94,10 @@ class OtherImplementationTest {
     assertThat(say("d2b80220" + id)).isEqualTo("dab80220" + id);
   }
 
-  /** One that passes over offers of what it has gets the message again, and can acknowledge it. */
+  /**
+   * An implementation that ignores offers of messages it already has receives the full message
+   * again, and can then acknowledge it.
+   */
   @Test
   void ourMessage_isRepeatedUntilItIsAcknowledged() {
     String id = ours.group().send(bytes("hi")).hex();

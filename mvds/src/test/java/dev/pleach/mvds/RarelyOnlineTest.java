@@ -14,9 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Peers that are each online a tenth of the time, some minutes at a time and independently of each
- * other, write to their group while they are there or not. What they send is compared with what a
- * network without faults would need: every message once to everybody, and one acknowledgement.
+ * Tests the traffic overhead between peers that are rarely online. Each peer is online a tenth of
+ * the time, for a few minutes at a time and independently of the others, and writes to the group
+ * whether or not it is online. The traffic is compared with the minimum on a reliable network: each
+ * message once to each peer, plus one acknowledgement.
  */
 @Tag("long")
 class RarelyOnlineTest {
@@ -76,14 +77,16 @@ class RarelyOnlineTest {
     return peers.stream().allMatch(peer -> peer.group().unacknowledged().isEmpty());
   }
 
-  /** What a message takes in a payload: group, time, body, parents, author. */
+  /**
+   * Returns the encoded size of a message in a payload: group, timestamp, body, parents and author.
+   */
   private static int size(Message message) {
     int parents = 34 * message.parents().size();
     int metadata = parents == 0 ? 0 : field(parents);
     return field(field(32) + 12 + field(message.body().length) + metadata + field(96));
   }
 
-  /** A tag of three bytes, a length and so many bytes. */
+  /** Returns the encoded size of a field: a three-byte tag, the length, and the content. */
   private static int field(int length) {
     return 3 + (length < 128 ? 1 : 2) + length;
   }

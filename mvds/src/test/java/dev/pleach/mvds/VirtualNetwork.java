@@ -19,8 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
 
 /**
- * A network in virtual time: frames take a while, and what is under way when a peer leaves is lost.
- * A test may lose and repeat frames besides, as a transport would not.
+ * Simulates a network in virtual time. Frames have a latency, and frames in flight are lost when a
+ * peer goes offline. Unlike a real transport, the network can also drop and duplicate frames on
+ * request.
  */
 final class VirtualNetwork {
   static final Duration LATENCY = Duration.ofMillis(50);
@@ -47,7 +48,7 @@ final class VirtualNetwork {
     return new PeerAddress("virtual:" + peer);
   }
 
-  /** Says how often each frame arrives. */
+  /** Sets the function that decides how many copies of each frame arrive. */
   void deliver(ToIntFunction<byte[]> number) {
     copies = number;
   }

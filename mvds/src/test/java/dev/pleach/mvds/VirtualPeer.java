@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** A device in virtual time, with an application that writes down what it hears. */
+/**
+ * Simulates a device in virtual time, with an application that records the messages it receives.
+ */
 final class VirtualPeer {
   static final Digest GROUP = Digest.sha256("the group".getBytes(StandardCharsets.UTF_8));
 
@@ -23,7 +25,7 @@ final class VirtualPeer {
   private final Random random;
   private Messenger messenger;
 
-  /** What the application has heard, its own messages too, and how far it has come. */
+  /** The messages that the application has received, including its own. */
   final List<Message> heard = new ArrayList<>();
 
   final List<String> acknowledged = new ArrayList<>();
@@ -57,7 +59,7 @@ final class VirtualPeer {
     messenger.close();
   }
 
-  /** The device is replaced; its keys are kept. */
+  /** Simulates replacing the device: the store is lost and the keys are retained. */
   void loseEverything() {
     close();
     store = InMemStore.create();

@@ -9,7 +9,10 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 
-/** Clocks and a lane whose time passes only while tasks are run, all in one thread. */
+/**
+ * Simulates clocks and a serial executor on one thread. Time advances only while the scheduled
+ * tasks are run.
+ */
 final class VirtualTime implements Ticker, WallClock, Scheduler {
   private static final long START_MILLIS = 1_800_000_000_000L;
 
@@ -43,7 +46,7 @@ final class VirtualTime implements Ticker, WallClock, Scheduler {
     return () -> tasks.remove(task);
   }
 
-  /** Runs what is to happen in so long. */
+  /** Advances the time by the given duration and runs the tasks that become due. */
   void pass(Duration duration) {
     long end = nanos + duration.toNanos();
     for (Task next = tasks.peek(); next != null && next.at <= end; next = tasks.peek()) {
@@ -58,11 +61,11 @@ final class VirtualTime implements Ticker, WallClock, Scheduler {
     try {
       task.run();
     } catch (StoreException e) {
-      // A lane reports what a task throws, and goes on.
+      // A real executor reports a task's exception and continues.
     }
   }
 
-  /** Returns true if nothing is to happen any more. */
+  /** Returns true if no task is scheduled. */
   boolean isQuiet() {
     return tasks.isEmpty();
   }
