@@ -15,13 +15,13 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
  * failure.
  *
  * <ul>
- *   <li>{@value #TRIES_PERCENT} is the share of its declared tries that a property runs. The
+ *   <li>{@value #TRIES_PERCENT} is the percentage of its declared tries that a property runs. The
  *       default is 100. No property is reduced below {@value #FEWEST_TRIES} tries.
- *   <li>{@value #SEED} is the seed of every property. By default each property draws a seed.
+ *   <li>{@value #SEED} is the seed of every property. By default each property uses a random seed.
  * </ul>
  *
  * <p>Properties in static nested classes are left unchanged. Such a class is a fixture that a test
- * runs itself, and that test may need all tries to find a planted fault.
+ * runs itself, and that test may need all tries to find an injected fault.
  */
 public final class PropertySettings implements AroundPropertyHook {
   private static final String TRIES_PERCENT = "pleach.test.triesPercent";
@@ -64,7 +64,10 @@ public final class PropertySettings implements AroundPropertyHook {
     return result;
   }
 
-  /** The command names the share of tries because jqwik derives the size of values from it. */
+  /**
+   * Returns the command that repeats a failure. The command includes the percentage of tries,
+   * because jqwik derives the size of values from the number of tries.
+   */
   private static String repeatCommand(PropertyLifecycleContext context, int percent, String seed) {
     return String.join(
         " ",

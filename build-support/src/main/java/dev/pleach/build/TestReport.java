@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Summarizes the Surefire reports of one run, and finds the tests that must not be skipped. */
+/**
+ * Summarizes the Surefire reports of one run, and finds the tests that were skipped although they
+ * must run.
+ */
 public final class TestReport {
   private static final int SLOWEST_LISTED = 10;
 

@@ -43,7 +43,10 @@ record TestResult(String className, double seconds, int tests, int failed, List<
     return new TestResult(suite.getAttribute("name"), seconds, cases.getLength(), failed, skips);
   }
 
-  /** A disabled test has a message. A failed assumption has a stack trace instead. */
+  /**
+   * Returns the reason for a skip. A disabled test has a message, and a failed assumption has a
+   * stack trace instead.
+   */
   private static String reason(Element skipped) {
     String message = skipped.getAttribute("message");
     String text = message.isBlank() ? Objects.toString(skipped.getTextContent(), "") : message;
