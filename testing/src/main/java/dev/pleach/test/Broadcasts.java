@@ -36,7 +36,7 @@ final class Broadcasts {
       public void publish(Topic topic, byte[] message) {
         if (message.length > MESSAGE_BYTES_MAX) {
           throw new IllegalArgumentException(
-              "a message has up to " + MESSAGE_BYTES_MAX + " bytes, not " + message.length);
+              "a message may have at most " + MESSAGE_BYTES_MAX + " bytes, not " + message.length);
         }
         if (process.isAlive()) {
           send(process.transport().self(), topic, message);

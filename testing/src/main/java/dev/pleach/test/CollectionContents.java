@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the documents and conflicts that one device shows in a collection. */
+/**
+ * Captures the documents and conflicts of a collection on one device, and compares them with those
+ * on another device.
+ */
 final class CollectionContents {
   private static final int VALUE_CHARS_MAX = 200;
 

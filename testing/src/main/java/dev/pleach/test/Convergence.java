@@ -68,7 +68,9 @@ final class Convergence {
     return names.stream().flatMap(name -> compareCollection(readers, name).stream()).findFirst();
   }
 
-  /** Returns true if a device knows that it is a relay, or that it was removed. */
+  /**
+   * Returns true if a device knows that it is a relay, or that it was removed from the database.
+   */
   private static boolean isExcluded(Database database) {
     return database.isClosed()
         && database.members().list().stream().anyMatch(Convergence::excludes);
@@ -104,7 +106,11 @@ final class Convergence {
     return new CollectionContents(copy.device().name(), copy.database().collection(name));
   }
 
-  /** A device with the same catalogue and members lacks the collection by choice. */
+  /**
+   * Describes a collection that a device lacks, or returns empty if the device has chosen not to
+   * sync the collection. A device with the same collection catalog and members is assumed to have
+   * made that choice.
+   */
   private Optional<String> describeMissing(Copy owner, Copy other, String name) {
     Database database = other.database();
     boolean isMember = !database.isClosed() || database.members().self().isPresent();

@@ -3,7 +3,7 @@ package dev.pleach.test;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.simulator.SimulatedDisk;
 
-/** Holds an immutable copy of a device's store and keys for {@link TestDevice#restore}. */
+/** An immutable copy of a device's store and keys for {@link TestDevice#restore}. */
 public final class DeviceSnapshot {
   private final TestDevice device;
   private final SimulatedDisk disk;

@@ -21,21 +21,30 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Holds the state that the devices of a network share, and advances time. Not thread-safe. */
+/**
+ * Contains the state that the devices of a network share, and advances virtual time. Not
+ * thread-safe.
+ */
 final class Environment {
   /** The longest virtual time that one call may wait. */
   static final Duration WAIT_MAX = Duration.ofDays(1);
 
-  /** The most writes of all devices during one call that advances time. */
+  /** The maximum number of writes by all devices during one call that advances time. */
   private static final int WRITES_MAX = 10_000;
 
-  /** Exceeds the delay of each background task that follows a write. */
+  /**
+   * The quiet period for devices that are known to be in sync. It exceeds the delay of each
+   * background task that follows a write.
+   */
   private static final Duration QUIET_PERIOD_IN_SYNC = Duration.ofSeconds(15);
 
-  /** Exceeds the longest interval at which Pleach dials, compares with a peer or reads a folder. */
+  /**
+   * The default quiet period. It exceeds the longest interval at which Pleach dials, compares its
+   * state with a peer or reads a folder.
+   */
   private static final Duration QUIET_PERIOD = Duration.ofMinutes(6);
 
-  /** Exceeds the longest interval at which a device asks for a missing attachment. */
+  /** A quiet period that exceeds the longest interval between requests for a missing attachment. */
   private static final Duration QUIET_PERIOD_WITH_ATTACHMENTS = Duration.ofMinutes(17);
 
   private final long seed;
@@ -123,12 +132,15 @@ final class Environment {
     steps.note(event);
   }
 
-  /** Makes settling wait for the retries of a device that fetches attachments by itself. */
+  /**
+   * Makes {@link #settle} wait for the retries of a device that fetches attachments in the
+   * background.
+   */
   void expectAttachmentRetries() {
     quietPeriod = QUIET_PERIOD_WITH_ATTACHMENTS;
   }
 
-  /** Records that a device has changed a document or a folder, which delays settling. */
+  /** Records that a device has changed a document or a folder, which restarts the quiet period. */
   void recordWrite(String device) {
     lastWriteTime = timeline.elapsed();
     lastWriter = device;
@@ -199,7 +211,10 @@ final class Environment {
     return lastWriteTime.plus(duration).compareTo(timeline.elapsed()) <= 0;
   }
 
-  /** Returns true if no retry is pending. Idle heartbeats would otherwise take half of a test. */
+  /**
+   * Returns true if no retry is pending, so that the quiet period can end early. Idle heartbeats
+   * would otherwise take half of a test's run time.
+   */
   private boolean isKnownToBeInSync() {
     return folders.isEmpty()
         && quietPeriod.equals(QUIET_PERIOD)

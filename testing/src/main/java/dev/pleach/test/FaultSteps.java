@@ -24,7 +24,10 @@ public final class FaultSteps {
     return Arbitraries.oneOf(List.of(network(names), network(names), devices(names)));
   }
 
-  /** Generates partitions, healing, whole and interrupted meetings, frame loss and passing time. */
+  /**
+   * Generates partitions, healing, complete and interrupted syncs of two devices, frame loss and
+   * the passing of time.
+   */
   public static Arbitrary<Step> network(String... names) {
     Arbitrary<List<String>> pairs = name(names).list().ofSize(2).uniqueElements();
     return Arbitraries.oneOf(

@@ -76,7 +76,7 @@ final class Links {
     network.separate(one.peerId(), other.peerId());
   }
 
-  /** Lets two devices reach each other while the network settles. */
+  /** Lets two devices reach each other while {@code settle} runs. */
   void connectDuring(TestDevice one, TestDevice other, Consumer<BooleanSupplier> settle) {
     if (one.equals(other)) {
       throw new IllegalArgumentException(one + " cannot meet itself; pass two different devices");
@@ -117,7 +117,9 @@ final class Links {
         });
   }
 
-  /** Dials wherever two running devices can reach each other, as discovery on a LAN does. */
+  /**
+   * Connects each pair of running devices that can reach each other, as discovery on a LAN does.
+   */
   void connectReachable() {
     forEachPair(this::connect);
   }

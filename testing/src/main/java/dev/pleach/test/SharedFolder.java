@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Keeps a sync folder in memory for all devices that use the same address. Not thread-safe. */
+/** Stores a sync folder in memory for all devices that use the same address. Not thread-safe. */
 final class SharedFolder {
   private final String address;
   private final Map<Digest, byte[]> contents = new HashMap<>();
@@ -58,7 +58,7 @@ final class SharedFolder {
     public Digest put(byte[] content) {
       if (content.length > BYTES_MAX) {
         throw new IllegalArgumentException(
-            "a content has up to " + BYTES_MAX + " bytes, not " + content.length);
+            "stored content may have at most " + BYTES_MAX + " bytes, not " + content.length);
       }
       beginWrite();
       Digest name = Digest.sha256(content);

@@ -1,8 +1,9 @@
 package dev.pleach.test;
 
 /**
- * Describes one action of a scenario for {@link TestNetwork#perform}. A step names its devices and
- * keeps no state, because jqwik runs the same step on many networks while it shrinks a failure.
+ * Describes one action of a scenario for {@link TestNetwork#perform}. A step refers to its devices
+ * by name and is stateless, because jqwik runs the same step on many networks while it shrinks a
+ * failure.
  */
 public final class Step {
   private final String description;

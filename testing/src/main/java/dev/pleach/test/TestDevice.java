@@ -97,8 +97,8 @@ public final class TestDevice {
   }
 
   /**
-   * Returns true if a block, an index or a record on the device's disk contains a text as UTF-8.
-   * Use this method to check an erasure. The blocks of a closed database are encrypted, and so do
+   * Returns true if a block, an index or a record on the device's disk contains a string as UTF-8.
+   * Use this method to check an erasure. The blocks of a private database are encrypted, and so do
    * not match.
    */
   public boolean diskContains(String text) {
@@ -229,7 +229,7 @@ public final class TestDevice {
     open();
   }
 
-  /** Cuts the device's power. The disk keeps its committed writes, and the device stays off. */
+  /** Simulates a power failure. The disk retains its committed writes, and the device stays off. */
   public void crash() {
     environment.log(name + " crashes");
     losePower();
@@ -243,8 +243,8 @@ public final class TestDevice {
 
   /**
    * Schedules a {@linkplain #crash crash} at a later write to the store, in place of any crash that
-   * is already scheduled. Writes of the sync and of background tasks count too. A blocking call
-   * during the crash throws {@link ProcessEndedException}.
+   * is already scheduled. Writes of the sync and of background tasks are counted too. A blocking
+   * call during the crash throws {@link ProcessEndedException}.
    *
    * @param writesFromNow 1 for the next write
    * @param point whether the write is lost, or is durable but not acknowledged
@@ -327,8 +327,9 @@ public final class TestDevice {
   }
 
   /**
-   * Describes everything that may keep this device from showing the same documents as its peers,
-   * such as a partition or an incomplete transaction. Returns an empty list if nothing is known.
+   * Describes everything that may prevent this device from returning the same documents as its
+   * peers, such as a partition or an incomplete transaction. Returns an empty list if no reason is
+   * known.
    */
   public List<String> waitingFor() {
     if (!isRunning()) {

@@ -21,7 +21,7 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>Time advances only during {@link #settle}, {@link #meet}, {@link #pass}, {@link #await} and
  * blocking calls that wait for a peer or a timer. Devices sync and listeners run at those times.
- * Devices that can reach each other connect by themselves, as on a local network.
+ * Devices that can reach each other connect automatically, as on a local network.
  *
  * <p>Not thread-safe: only the thread that created the network may use the network or its devices.
  */
@@ -129,8 +129,8 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Connects two devices, calls {@link #settle}, and disconnects the two devices again if they were
-   * disconnected before. All other connections stay as they are.
+   * Syncs two devices: connects the devices, calls {@link #settle}, and disconnects the devices
+   * again if they were disconnected before. All other connections are unchanged.
    *
    * @throws IllegalStateException if one of the devices is not running
    */
@@ -140,9 +140,9 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Lets two devices {@linkplain #meet(TestDevice, TestDevice) meet}, and loses every frame between
-   * them after the first {@code frames}, counted in both directions. The connection then breaks.
-   * Devices that were not disconnected before connect again when time advances.
+   * Starts to {@linkplain #meet(TestDevice, TestDevice) sync two devices}, and drops every frame
+   * between them after the first {@code frames}, counted in both directions. The connection then
+   * breaks. Devices that were not disconnected before connect again when time advances.
    */
   public void meet(TestDevice one, TestDevice other, int frames) {
     if (frames < 0) {
@@ -201,7 +201,7 @@ public final class TestNetwork implements AutoCloseable {
 
   /**
    * Advances virtual time until a stage completes, and returns the stage's result. Use this method
-   * instead of {@code join()} or {@code get()}, which would block the only thread for ever.
+   * instead of {@code join()} or {@code get()}, which would block the only thread forever.
    *
    * @throws RuntimeException the exception with which the stage failed
    * @throws ScenarioFailure if the stage does not complete within one virtual day
@@ -224,8 +224,8 @@ public final class TestNetwork implements AutoCloseable {
   }
 
   /**
-   * Calls {@link #settle}, and asserts that devices show the same documents and conflicts in each
-   * collection that they share. A collection that a device does not keep or has dropped is not
+   * Calls {@link #settle}, and asserts that devices return the same documents and conflicts in each
+   * collection that they share. A collection that a device does not sync or has dropped is not
    * compared on that device, and neither is a database that the device may not read. This method
    * does not end partitions.
    *
@@ -267,7 +267,7 @@ public final class TestNetwork implements AutoCloseable {
 
   /**
    * Runs steps in order, and logs each step. A step that ends because a device crashes during the
-   * step, or because of a full disk, is logged as such and is no failure. Crashed devices are
+   * step, or because of a full disk, is logged as such and is not a failure. Crashed devices are
    * started after each step; if a full disk prevents the start, the disk is freed.
    *
    * @throws ScenarioFailure if a step throws any other exception, or uses a {@code Pleach} from

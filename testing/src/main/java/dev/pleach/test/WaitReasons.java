@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes what a running device is waiting for. Each object is used once. */
+/** Lists the reasons why a running device may not be in sync. Each instance is used once. */
 final class WaitReasons {
   private final Environment environment;
   private final TestDevice device;
@@ -30,7 +30,7 @@ final class WaitReasons {
   List<String> list() {
     ReplicaStatus status = environment.await(replica.status());
     addCount(status.pendingBlocks(), "block(s) wait for their parents");
-    addCount(status.damaged().size(), "document(s) are damaged");
+    addCount(status.damaged().size(), "document(s) are corrupt");
     addCount(
         environment.await(replica.erasures().awaitedEditions()).size(),
         "document(s) wait for the replacement that forgetHistory has written");
@@ -80,7 +80,7 @@ final class WaitReasons {
     if (database.isClosed()) {
       if (database.members().self().isEmpty()) {
         reasons.add(
-            "is no member of a closed database"
+            "is not a member of a private database"
                 + database.members().trouble().map(": "::concat).orElse(""));
       }
       database
@@ -88,8 +88,7 @@ final class WaitReasons {
           .ownUncounted()
           .forEach(
               (name, ids) ->
-                  reasons.add(
-                      "shows its own edits of " + name + ids + " that peers do not accept"));
+                  reasons.add("has local edits of " + name + ids + " that peers do not accept"));
     }
     for (String name : database.collectionsHere()) {
       if (database.collectionState(name) == CollectionState.ARRIVING) {
