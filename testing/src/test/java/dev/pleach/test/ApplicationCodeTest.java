@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that ordinary blocking code runs on one thread in virtual time. */
+/** Tests that ordinary blocking application code runs on one thread in virtual time. */
 class ApplicationCodeTest {
   private final TestNetwork network = TestNetwork.of(1);
   private final TestDevice ann = network.device("ann");

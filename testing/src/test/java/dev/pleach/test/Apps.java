@@ -7,7 +7,7 @@ import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
 import dev.pleach.docdb.UpdateResult;
 
-/** Provides the small application that the tests of the library run. */
+/** Provides the small shop application that the tests of this library run. */
 final class Apps {
   static final String SECRET = "a secret of at least twenty characters";
   static final Filter SPADE = Filter.eq("_id", "spade");

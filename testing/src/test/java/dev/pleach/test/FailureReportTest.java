@@ -21,7 +21,7 @@ import net.jqwik.api.Assume;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
-/** Checks the messages of failures. */
+/** Tests the messages with which a simulation reports failures. */
 class FailureReportTest {
   private static void assertFails(String message, TestNetwork.Test test) {
     assertThatThrownBy(() -> TestNetwork.run(7, test))

@@ -10,7 +10,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Checks the generated faults together with an application. */
+/**
+ * Tests that an application converges under the faults that {@link FaultSteps} generates, and that
+ * runs are repeatable.
+ */
 class FaultStepsProperties {
   private static final String[] NAMES = {"ann", "bob", "cat"};
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that each fault has the documented effect. */
+/** Tests that each simulated fault has the documented effect. */
 class FaultsTest {
   private final TestNetwork network = TestNetwork.of(2);
   private final TestDevice ann = network.device("ann");

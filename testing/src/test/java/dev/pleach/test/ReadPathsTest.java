@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that all public methods that read a document agree. */
+/** Tests that all public methods that read a document return the same state. */
 class ReadPathsTest {
   private final TestNetwork network = TestNetwork.of(3);
   private final TestDevice ann = network.device("ann");

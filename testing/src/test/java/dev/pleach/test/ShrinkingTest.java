@@ -17,7 +17,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs a false property through jqwik, and checks the failure that a user would read. */
+/** Tests the failure message that a user reads after jqwik has shrunk a false property. */
 @Tag("long")
 class ShrinkingTest {
   @Test
@@ -37,7 +37,10 @@ class ShrinkingTest {
             "Steps:\n +1. settle\n +2. (ann|bob) sells\n +3. (ann|bob) sells\n +4. end all faults$");
   }
 
-  /** Surefire does not run nested classes by itself. */
+  /**
+   * A false property that only the enclosing test runs. Surefire does not run nested classes
+   * automatically.
+   */
   static class Overselling {
     @Property(seed = "1", shrinking = ShrinkingMode.FULL)
     void stock_isNeverNegative(@ForAll("steps") List<Step> steps) {
