@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Lists the kinds of step. To add a feature to the tester, add a {@link Feature}, its actions here,
- * and its checks.
+ * Lists the kinds of step that a scenario can contain. To add a feature to the model-based tester,
+ * add a {@link Feature}, its actions here, and its checks.
  */
 enum Action {
   WRITE(10, Edits::write),
@@ -47,7 +47,7 @@ enum Action {
   CHANGE_TIME(3, DeviceActions::changeTime, Feature.CLOCKS),
   DEGRADE_NETWORK(3, NetworkActions::degrade, Feature.FRAME_LOSS);
 
-  /** Performs an action, and draws the action's arguments from its own random numbers. */
+  /** Performs an action, and chooses the action's arguments with the given random generator. */
   interface Body {
     void perform(Run run, SeededRandom random) throws IOException;
   }

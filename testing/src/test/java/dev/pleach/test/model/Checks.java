@@ -9,7 +9,7 @@ import dev.pleach.replica.Replica;
 final class Checks {
   private Checks() {}
 
-  /** Returns true if a device has changes that it does not show yet. */
+  /** Returns true if a device has changes that are not visible yet. */
   static boolean isWithholding(Run run, Peer peer) {
     Replica replica = peer.device.pleach().replica();
     var held = replica.documentsAwaitingTransactions();
@@ -18,7 +18,7 @@ final class Checks {
     return !run.network.await(held).isEmpty() || !run.network.await(awaited).isEmpty();
   }
 
-  /** Returns true if the device believes that it may write. */
+  /** Returns true if the device may write according to its own copy of the member log. */
   static boolean mayWrite(Peer peer) {
     Database database = peer.database();
     return !database.isClosed()

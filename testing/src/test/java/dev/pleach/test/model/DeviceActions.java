@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Performs the faults of single devices. */
+/** Performs the actions that inject faults into a single device. */
 final class DeviceActions {
   private DeviceActions() {}
 
@@ -28,7 +28,7 @@ final class DeviceActions {
     run.check(
         before.equals(after) || run.has(Feature.FULL_DISK) || run.has(Feature.FOLDER),
         Invariant.RESTART_CHANGES_NOTHING,
-        () -> peer + " showed " + Checks.brief(before) + ", and now " + Checks.brief(after));
+        () -> peer + " returned " + Checks.brief(before) + ", and now " + Checks.brief(after));
     run.checkSettled();
   }
 

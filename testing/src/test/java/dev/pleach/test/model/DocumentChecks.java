@@ -10,7 +10,7 @@ final class DocumentChecks {
   private final Run run;
   private final Model model;
 
-  /** False while a member lacks the right to write, so that some of its writes do not count. */
+  /** False while a member lacks the right to write, so that some of its writes have no effect. */
   private final boolean doAllWritesCount;
 
   DocumentChecks(Run run, boolean doAllWritesCount) {
@@ -38,7 +38,7 @@ final class DocumentChecks {
     run.check(
         writes.stream().noneMatch(model.refused::contains),
         Invariant.EXACTLY_ONCE,
-        () -> "a refused write counts in " + document);
+        () -> "a refused write has taken effect in " + document);
     if (document.isEmpty() || model.recreatedByUndo.contains(place)) {
       return;
     }
@@ -49,7 +49,7 @@ final class DocumentChecks {
     run.check(
         new HashSet<>(writes).size() == writes.size(),
         Invariant.EXACTLY_ONCE,
-        () -> "a push counts twice in " + document);
+        () -> "a push was applied twice in " + document);
     long sum = writes.stream().mapToLong(Write::amount).sum();
     // A document that was inserted again lacks the counter too.
     boolean needsOtherFeature =
@@ -75,7 +75,7 @@ final class DocumentChecks {
     }
   }
 
-  /** Checks that a letter or a tree node is there once, unless a write has deleted it. */
+  /** Checks that a character or a tree node occurs exactly once, unless a write has deleted it. */
   private void checkAddition(Place place, Document document, List<Write> writes, Write write) {
     String added = model.added.get(write);
     if (added == null) {
@@ -94,6 +94,6 @@ final class DocumentChecks {
     run.check(
         first < 0 || !isDeleted,
         Invariant.CAUSALITY,
-        () -> "the deleted letter " + added + " is back: " + document);
+        () -> "the deleted character " + added + " is back: " + document);
   }
 }

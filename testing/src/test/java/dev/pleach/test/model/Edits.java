@@ -18,10 +18,16 @@ import java.util.function.BooleanSupplier;
 
 /** Performs the actions that edit documents. */
 final class Edits {
-  /** Each write types another CJK letter, so that a text shows which writes count in it. */
+  /**
+   * The first of the CJK characters that writes insert. Each write inserts a different character,
+   * so that a text reveals which writes have taken effect.
+   */
   private static final int FIRST_LETTER = 0x4e00;
 
-  /** Exceeds one frame, so that an interrupted meeting can deliver a part of a transaction. */
+  /**
+   * The size of the padding. It exceeds one frame, so that an interrupted sync can deliver a part
+   * of a transaction.
+   */
   private static final int PADDING_BYTES = 70_000;
 
   private static final List<String> OPERATORS =
@@ -58,7 +64,7 @@ final class Edits {
     return Document.of("_id", place.id(), "inserted", true, "rank", 0);
   }
 
-  /** Sets the field that the indexes, schemas and live queries look at. */
+  /** Sets the field that the indexes, schemas and live queries use. */
   static void write(Run run, SeededRandom random) {
     int rank = random.nextInt(6);
     update(run, random, "sets rank " + rank, (write, seen) -> Update.set("rank", rank));
@@ -75,7 +81,7 @@ final class Edits {
     update(
         run,
         random,
-        replaces ? "replaces a letter" : "types a letter",
+        replaces ? "replaces a character" : "types a character",
         (write, seen) -> {
           String text = seen.text("text").orElse("");
           int at = (int) (position * (text.length() + 1));
@@ -123,7 +129,7 @@ final class Edits {
     return ids;
   }
 
-  /** Makes a tracked update of a drawn document on a drawn device, or inserts the document. */
+  /** Makes a tracked update of a random document on a random device, or inserts the document. */
   static void update(
       Run run, SeededRandom random, String what, BiFunction<Write, Document, Update> change) {
     update(run, run.drawPeer(random), Place.draw(random), what, change);
@@ -167,11 +173,14 @@ final class Edits {
     }
   }
 
-  /** Inserts a missing document, and creates its collection again if the device has lost it. */
+  /**
+   * Inserts a missing document, and creates its collection again if the device has lost the
+   * collection.
+   */
   private static void insert(Run run, Peer peer, Place place) {
     boolean isHere = peer.find(place.collection()).isPresent();
     if (!isHere && peer.database().collectionNames().contains(place.collection())) {
-      return; // The device does not keep the collection.
+      return; // The device does not sync the collection.
     }
     run.log(peer + (isHere ? " inserts " : " creates the collection and inserts ") + place);
     run.model.recreated.add(place);
@@ -204,7 +213,10 @@ final class Edits {
     }
   }
 
-  /** Transfers money between the two collections, and makes a tracked update besides. */
+  /**
+   * Transfers money between the two collections, and makes a tracked update in the same
+   * transaction.
+   */
   static void transfer(Run run, SeededRandom random) {
     Peer peer = run.drawPeer(random);
     Place place = Place.draw(random);

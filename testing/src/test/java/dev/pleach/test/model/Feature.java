@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Names the features and faults from which a scenario draws three or four. */
+/** Lists the features and faults from which a scenario randomly selects three or four. */
 enum Feature {
   OPERATORS,
   DELETE,
@@ -22,7 +22,7 @@ enum Feature {
   DROP_EVERYWHERE,
   ERASE_COLLECTION,
   PARTIAL_DEVICE,
-  /** Uses a closed database, and changes roles and removes members. */
+  /** Uses a private database, and changes roles and removes members. */
   MEMBERS,
   SCHEMAS,
   INDEXES,

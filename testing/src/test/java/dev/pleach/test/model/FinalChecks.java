@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Ends all faults of a run, lets all devices meet, and checks the final state. */
+/** Ends all faults of a run, syncs all devices, and checks the final state. */
 final class FinalChecks {
   private final Run run;
   private final Model model;
@@ -27,7 +27,7 @@ final class FinalChecks {
   }
 
   void check() {
-    run.log("all faults end, and all devices meet");
+    run.log("all faults end, and all devices sync");
     run.network.recover();
     run.network.settle();
     Set<String> writers = writers();
@@ -57,7 +57,10 @@ final class FinalChecks {
     return names;
   }
 
-  /** A late joiner whose invite has expired or was lost with a restore leaves the run. */
+  /**
+   * Restores the rights of demoted members. A late joiner whose invite has expired or was lost in a
+   * restore is removed from the run.
+   */
   private void restoreRights(Set<String> writers) {
     Members members = run.owner().database().members();
     for (Peer peer : List.copyOf(run.peers)) {
@@ -142,7 +145,10 @@ final class FinalChecks {
     }
   }
 
-  /** A restored device may have lost the only copy of the bytes after it had sent the document. */
+  /**
+   * Checks that a device can read all attachments. The check is skipped after a restore, because a
+   * restored device may have lost the only copy of the bytes after it had sent the document.
+   */
   private void checkAttachments(Peer peer) {
     if (!model.restored.isEmpty()) {
       return;

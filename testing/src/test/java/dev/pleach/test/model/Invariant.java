@@ -2,35 +2,43 @@ package dev.pleach.test.model;
 
 /** Names the rules that every scenario must satisfy. */
 enum Invariant {
-  /** All devices and a fresh joiner show the same documents and conflicts. */
+  /** All devices and a newly joined device return the same documents and conflicts. */
   CONVERGENCE,
-  /** A write that was acknowledged or shown stays, unless somebody has removed the write. */
+  /**
+   * A write that was acknowledged or visible is never lost, unless the write was removed on
+   * purpose.
+   */
   DURABILITY,
-  /** Each increment, push, letter and tree node counts once, and a refused write never counts. */
+  /**
+   * Each increment, push, character and tree node is applied once, and a refused write is never
+   * applied.
+   */
   EXACTLY_ONCE,
-  /** A value does not win against the write that has replaced the value. */
+  /** A value never wins against the write that has replaced the value. */
   CAUSALITY,
-  /** A document keeps the fields of its insert. */
+  /** A document retains the fields with which it was inserted. */
   WHOLE_DOCUMENTS,
   /** Transfers in transactions keep their sum. */
   ATOMICITY,
-  /** A query through an index, and the list of schema misfits, equal a scan. */
+  /** A query through an index, and the list of schema violations, equal the result of a scan. */
   INDEX_EQUALS_SCAN,
   /** A watch and a live list equal their query. */
   LIVE_EQUALS_QUERY,
   /** Each change event begins at the state where the previous event has ended. */
   EVENT_SEQUENCE,
-  /** A device shows the same documents before and after a restart. */
+  /** A device returns the same documents before and after a restart. */
   RESTART_CHANGES_NOTHING,
   /** An erased value is in no document and on no disk. */
   ERASED_IS_GONE,
-  /** A device does not report being in sync or complete while documents are withheld. */
+  /**
+   * A device does not report being in sync or complete while received changes are not yet visible.
+   */
   TRUTHFUL_STATUS,
-  /** A backup restores the documents that its device showed. */
+  /** A backup restores the documents that were visible on its device. */
   BACKUP_RESTORES,
   /** Every device can read each attachment that a document names. */
   ATTACHMENTS_READABLE,
-  /** The devices stop writing when nobody edits. */
+  /** The devices stop writing when the application makes no edits. */
   SETTLES,
   /** Calls and background tasks throw only documented exceptions. */
   DOCUMENTED_EXCEPTIONS

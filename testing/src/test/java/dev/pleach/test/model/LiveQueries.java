@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Follows one collection with a watch and a live list, and compares both with their queries. */
+/** Observes one collection with a watch and a live list, and compares both with their queries. */
 final class LiveQueries {
   private static final Filter FILTER = Filter.lte("rank", 3);
 
@@ -34,7 +34,9 @@ final class LiveQueries {
     this.collection = collection;
   }
 
-  /** Opens the queries of new collections, and forgets those of dropped or erased collections. */
+  /**
+   * Opens the queries of new collections, and removes the queries of dropped or erased collections.
+   */
   static void openMissing(Run run, Peer peer) {
     peer.liveQueries.values().removeIf(LiveQueries::hasEnded);
     for (String name : peer.database().collectionsHere()) {

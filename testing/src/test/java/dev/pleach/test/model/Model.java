@@ -18,17 +18,17 @@ import java.util.function.Predicate;
 
 /**
  * Records what a scenario has done, and derives which writes must survive. The model does not
- * predict merges: it only knows which writes a device has shown, and which writes were removed on
- * purpose.
+ * predict merges: it only knows which writes were visible on a device, and which writes were
+ * removed on purpose.
  */
 final class Model {
   /** All tracked writes by token, including the writes that were never acknowledged. */
   final Map<String, Write> writes = new LinkedHashMap<>();
 
-  /** Writes that were refused with an exception, and must count nowhere. */
+  /** Writes that were refused with an exception, and must not take effect on any device. */
   final Set<Write> refused = new HashSet<>();
 
-  /** Writes that a delete or an undo has removed. A concurrent edit may keep such a write. */
+  /** Writes that a delete or an undo has removed. A concurrent edit may preserve such a write. */
   final Set<Write> removed = new HashSet<>();
 
   /** Documents that were deleted or inserted again, which may replace their fields. */
@@ -37,13 +37,15 @@ final class Model {
   /** Documents in which undo has changed something. */
   final Set<Place> undone = new HashSet<>();
 
-  /** Documents that undo has deleted or brought back; docs/HISTORY.md allows duplicates then. */
+  /**
+   * Documents that undo has deleted or restored; docs/HISTORY.md allows duplicates in that case.
+   */
   final Set<Place> recreatedByUndo = new HashSet<>();
 
-  /** Letters and tree nodes that each write has added. */
+  /** The character or tree node that each write has added. */
   final Map<Write, String> added = new LinkedHashMap<>();
 
-  /** Letters that each write has deleted. */
+  /** The characters that each write has deleted. */
   final Map<Write, String> deletedLetters = new LinkedHashMap<>();
 
   /** Documents from which a tree node was deleted. */
@@ -54,19 +56,22 @@ final class Model {
   final Set<String> purgedCollections = new HashSet<>();
   final Map<Attachment, byte[]> attachments = new HashMap<>();
 
-  /** For each member that has lost the right to write, the writes that the owner had seen. */
+  /** For each member that has lost the right to write, the writes that the owner had received. */
   final Map<String, Set<Write>> demoted = new HashMap<>();
 
   /** Devices that were restored from a snapshot, and may have lost unsent work. */
   final Set<String> restored = new HashSet<>();
 
-  /** The writes that each device has acknowledged or shown, and has not discarded since. */
+  /**
+   * The writes that were acknowledged or visible on each device, and that the device has not
+   * discarded since.
+   */
   private final Map<String, Set<Write>> held = new TreeMap<>();
 
   /**
    * Describes a call that erases a document.
    *
-   * @param shown the writes that the document showed
+   * @param shown the writes that were visible in the document
    */
   record Erasure(
       String author, Place place, DocumentId document, List<Write> shown, boolean isAcknowledged) {
@@ -86,7 +91,7 @@ final class Model {
     return held.computeIfAbsent(device, any -> new LinkedHashSet<>());
   }
 
-  /** Returns the writes that some device holds and that nobody has removed or erased. */
+  /** Returns the writes that some device has and that were neither removed nor erased. */
   List<Write> mustSurvive(Predicate<String> isParticipating) {
     return held.entrySet().stream()
         .filter(entry -> isParticipating.test(entry.getKey()))
@@ -97,14 +102,14 @@ final class Model {
   }
 
   private boolean mayBeErased(Write write) {
-    // A purge changes the document's id too, so the id no longer tells which erasure applies.
+    // A purge changes the document's id too, so the id no longer identifies which erasure applies.
     boolean isPurged = purgedCollections.contains(write.place().collection());
     return erasedScopes.contains(write.scope())
         || erasures.stream()
             .anyMatch(one -> one.covers(write) || (isPurged && one.place().equals(write.place())));
   }
 
-  /** Returns the writes that an erasure must have removed everywhere. */
+  /** Returns the writes that an erasure must have removed from all devices. */
   List<Write> mustBeGone() {
     List<Erasure> certain =
         erasures.stream()

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs many scenarios, and continues after a failure. Choose them with {@code -Dpleach.soak.from}
- * and {@code -Dpleach.soak.count}. {@code -Dpleach.model.features=A+B} replaces the drawn features.
+ * Tests many random scenarios, and continues after a failure. Choose the scenarios with {@code
+ * -Dpleach.soak.from} and {@code -Dpleach.soak.count}. {@code -Dpleach.model.features=A+B} replaces
+ * the randomly selected features.
  */
 @Tag("soak")
 class ModelSoakTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the tester with fixed seeds. */
+/** Tests Pleach against the model with scenarios from fixed seeds. */
 class ModelTest {
   private static final int SCENARIOS = 40;
   private static final int SEARCH_SCENARIOS_MAX = 500;

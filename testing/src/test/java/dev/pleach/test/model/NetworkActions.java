@@ -36,7 +36,7 @@ final class NetworkActions {
   static void changePartitions(Run run, SeededRandom random) {
     int millis = random.between(30, 200);
     boolean settles = random.chance(0.4);
-    run.log("all devices meet" + (settles ? "" : " for " + millis + " ms"));
+    run.log("all devices connect" + (settles ? "" : " for " + millis + " ms"));
     run.network.heal();
     if (settles) {
       run.network.settle();

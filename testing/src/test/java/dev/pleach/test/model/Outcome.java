@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the result of a scenario.
+ * The result of a scenario.
  *
  * @param violations the first violation of each invariant
  * @param steps one line for each step

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Holds a device of a scenario together with the state of the application on the device. */
+/** A device of a scenario, together with the state of the application on the device. */
 final class Peer {
   final TestDevice device;
 

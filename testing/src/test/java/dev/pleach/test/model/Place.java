@@ -4,7 +4,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.simulator.SeededRandom;
 import java.util.List;
 
-/** Names one of the few documents on which all scenarios concentrate. */
+/** The collection and id of one of the few documents that all scenarios edit. */
 record Place(String collection, String id) {
   static final String JOBS = "jobs";
   static final String NOTES = "notes";
@@ -18,7 +18,7 @@ record Place(String collection, String id) {
   static final List<Place> ALL =
       List.of(new Place(JOBS, "x"), new Place(JOBS, "y"), new Place(NOTES, "x"));
 
-  /** Draws the first document in two of three cases. */
+  /** Chooses a random document, which is the first document in two of three cases. */
   static Place draw(SeededRandom random) {
     return random.chance(0.5) ? ALL.get(0) : random.pick(ALL);
   }

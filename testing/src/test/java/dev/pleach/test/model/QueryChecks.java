@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes indexes and schemas, and compares everything that is derived with a scan. */
+/** Changes indexes and schemas, and compares all derived results with a full scan. */
 final class QueryChecks {
   private static final List<Index> INDEXES =
       List.of(Index.ascending("rank"), Index.ascending("log"), Index.ascending("rank").then("sum"));
@@ -58,7 +58,7 @@ final class QueryChecks {
             });
   }
 
-  /** Checks a device of a settled network. */
+  /** Checks the queries and the status of a device after the network has settled. */
   static void check(Run run, Peer peer) {
     for (String name : peer.database().collectionsHere()) {
       Collection collection = peer.database().collection(name);
@@ -99,10 +99,13 @@ final class QueryChecks {
     run.check(
         found.equals(expected),
         Invariant.INDEX_EQUALS_SCAN,
-        () -> peer + " lists the misfits " + found + " instead of " + expected);
+        () -> peer + " lists the schema violations " + found + " instead of " + expected);
   }
 
-  /** Has an effect only while the device is connected, because only then can it be in sync. */
+  /**
+   * Checks that a device with hidden changes does not report being in sync. The check has an effect
+   * only while the device is connected, because only then can the device be in sync.
+   */
   static void checkStatus(Run run, Peer peer) {
     if (Checks.isWithholding(run, peer)) {
       CompletableFuture<Void> inSync =

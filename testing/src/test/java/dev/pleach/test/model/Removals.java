@@ -52,7 +52,7 @@ final class Removals {
     peer.find(name)
         .ifPresent(
             collection -> {
-              run.log(peer + " forgets the history of " + name);
+              run.log(peer + " purges the history of " + name);
               run.model.purgedCollections.add(name);
               collection.forgetHistory(Filter.all());
             });
@@ -68,7 +68,7 @@ final class Removals {
     }
     run.log(peer + " drops " + name + (createsAgain ? " and creates it again" : ""));
     Database database = peer.database();
-    // The Javadoc of dropCollection says that changes which no peer has are lost.
+    // The Javadoc of dropCollection states that changes which no peer has received are lost.
     run.model.heldBy(peer.name()).removeIf(write -> write.place().collection().equals(name));
     peer.liveQueries.remove(name);
     database.dropCollection(name);
@@ -77,7 +77,7 @@ final class Removals {
       run.check(
           count > 0 || database.collectionState(name) == CollectionState.ARRIVING,
           Invariant.TRUTHFUL_STATUS,
-          () -> peer + " reports that " + name + " is here, but has none of its documents");
+          () -> peer + " reports that " + name + " is synced, but has none of its documents");
     }
   }
 

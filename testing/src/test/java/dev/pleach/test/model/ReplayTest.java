@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the scenario that {@code -Dpleach.model.seed} and {@code -Dpleach.model.features} name, and
- * reports every violation, whether known or not. The default scenario is a smoke test.
+ * Tests the single scenario that {@code -Dpleach.model.seed} and {@code -Dpleach.model.features}
+ * specify, and reports every violation, whether known or not. The default scenario is a smoke test.
  */
 class ReplayTest {
   @Test

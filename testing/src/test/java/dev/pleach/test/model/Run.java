@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class Run {
   static final String OWNER = "ann";
 
-  /** Is small enough for the host to become full during a scenario. */
+  /** A quota that is small enough for the host to become full during a scenario. */
   private static final long HOST_QUOTA_BYTES = 4_000;
 
   final TestNetwork network;
@@ -102,7 +102,10 @@ final class Run {
     observeAll();
   }
 
-  /** Adds a device with an invite of the owner. The device gets data when it meets a member. */
+  /**
+   * Adds a device with an invite from the owner. The device receives data when it connects to a
+   * member.
+   */
   Peer join(String name, Role role, String keptCollections) {
     Database database = owner().database();
     Invite invite =
@@ -133,7 +136,7 @@ final class Run {
     return network.device("host");
   }
 
-  /** Draws a device. The choice among the first three does not depend on later devices. */
+  /** Chooses a random device. The choice among the first three does not depend on later devices. */
   Peer drawPeer(SeededRandom random) {
     int first = random.nextInt(3);
     int later = random.nextInt(12);
@@ -156,7 +159,7 @@ final class Run {
     }
   }
 
-  /** Runs a call that an injected fault or a documented refusal may end. */
+  /** Runs a call, and tolerates exceptions from an injected fault or a documented refusal. */
   void attempt(Call call) {
     try {
       call.run();
@@ -218,7 +221,10 @@ final class Run {
     }
   }
 
-  /** Records the writes that a device shows, and opens the live queries that the device lacks. */
+  /**
+   * Records the writes that are visible on a device, and opens the live queries that the device
+   * lacks.
+   */
   void observe(Peer peer) {
     for (List<Document> documents : peer.readAll().values()) {
       documents.forEach(document -> model.heldBy(peer.name()).addAll(model.writesIn(document)));

@@ -11,10 +11,15 @@ import java.util.Set;
 record Scenario(long seed, Set<Feature> features, List<Operation> operations) {
   static final int OPERATIONS = 50;
 
-  /** Has a seed of its own, so that removing other operations does not change its arguments. */
+  /**
+   * An action with its own seed, so that removing other operations does not change its arguments.
+   */
   record Operation(Action action, long seed) {}
 
-  /** Draws three or four features. More features at once would dilute each other. */
+  /**
+   * Generates a scenario with three or four random features. With more features, each feature would
+   * be exercised too rarely.
+   */
   static Scenario draw(long seed) {
     SeededRandom random = SeededRandom.of(seed).split("features");
     Set<Feature> features = EnumSet.noneOf(Feature.class);

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Performs the actions that change who has the data, and by which path the data travels. */
+/**
+ * Performs the actions that change which devices have the data, and how the data is transferred.
+ */
 final class SharingActions {
   private static final int PEERS_MAX = 5;
 
@@ -27,7 +29,7 @@ final class SharingActions {
 
   static void fetchCollection(Run run, SeededRandom random) {
     Peer partial = run.peers.get(2);
-    run.log(partial + " asks for " + Place.NOTES);
+    run.log(partial + " requests " + Place.NOTES);
     partial.database().collection(Place.NOTES);
   }
 
@@ -100,8 +102,7 @@ final class SharingActions {
       run.check(
           restored.entrySet().containsAll(expected.entrySet()),
           Invariant.BACKUP_RESTORES,
-          () ->
-              peer + " shows " + Checks.brief(expected) + ", its backup " + Checks.brief(restored));
+          () -> peer + " has " + Checks.brief(expected) + ", its backup " + Checks.brief(restored));
     }
   }
 
@@ -137,7 +138,10 @@ final class SharingActions {
     }
   }
 
-  /** A copy has new keys, so only an open database accepts the copy as a device. */
+  /**
+   * Adds a device with a copy of another device's store. The copy has new keys, so only a public
+   * database accepts the copy as a device.
+   */
   static void copyStore(Run run, SeededRandom random) {
     Peer original = run.drawPeer(random);
     if (run.peers.size() < PEERS_MAX && !run.has(Feature.MEMBERS)) {

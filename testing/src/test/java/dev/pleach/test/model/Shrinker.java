@@ -6,7 +6,10 @@ import java.util.Set;
 final class Shrinker {
   private Shrinker() {}
 
-  /** Returns a scenario that violates the invariant, and does not after any one further removal. */
+  /**
+   * Returns a minimal scenario that violates the invariant: after any one further removal, the
+   * scenario no longer does.
+   */
   static Scenario shrink(Scenario failing, Invariant invariant) {
     Scenario current = failing;
     Scenario before;

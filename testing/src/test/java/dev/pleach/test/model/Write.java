@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Describes a tracked update. Besides its own change, each update pushes a unique token to the list
  * {@code log}, adds its amount to {@code sum} and sets {@code last} to the token. A document thus
- * shows which updates count in it, and how often.
+ * reveals which updates were applied to it, and how often.
  *
  * @param document identifies the version of the document that the author saw, which erasing changes
  * @param replaced the token in {@code last} that the author saw
@@ -24,7 +24,7 @@ record Write(
     return "<write " + number + ">";
   }
 
-  /** Returns an amount that makes a wrong sum very unlikely to match by chance. */
+  /** Returns an amount that makes a wrong sum very unlikely to match by accident. */
   long amount() {
     return (long) number * number * number + 1;
   }
