@@ -14,7 +14,10 @@ import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Alice asks her application about each peer. */
+/**
+ * Tests that a replica syncs only with the peers that its application's admission check accepts.
+ * Alice is the replica with the check.
+ */
 class AdmittedPeersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -63,9 +66,9 @@ class AdmittedPeersTest {
         peer ->
             switch (how) {
               case "no" -> CompletableFuture.completedFuture(false);
-              case "throws" -> throw new IllegalStateException("as planted");
+              case "throws" -> throw new IllegalStateException("injected failure");
               case "fails" ->
-                  CompletableFuture.failedFuture(new IllegalStateException("as planted"));
+                  CompletableFuture.failedFuture(new IllegalStateException("injected failure"));
               case "null" -> null;
               default -> lateYes();
             });

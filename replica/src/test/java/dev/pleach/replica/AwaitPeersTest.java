@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Waiting until peers hold a write. */
+/** Tests {@link Replica#awaitPeers}, which waits until peers have stored a write. */
 class AwaitPeersTest {
   private static final Duration LONG = Duration.ofHours(1);
   private static final Duration AWHILE = Duration.ofSeconds(30);
@@ -77,7 +77,7 @@ class AwaitPeersTest {
           @Override
           public CommitResult commit(Batch batch) {
             if (isFull[0]) {
-              throw new StoreException("the disk is full, as planted");
+              throw new StoreException("injected failure: the disk is full");
             }
             return under.commit(batch);
           }

@@ -7,7 +7,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
-/** A store whose server goes away in the midst of work: every call throws until it is back. */
+/**
+ * Wraps a store and simulates an outage of its server. The outage can begin at any call, and every
+ * call throws until the outage ends.
+ */
 final class AwayStore {
   private final Store store;
   private long callsLeft = Long.MAX_VALUE;
@@ -22,10 +25,11 @@ final class AwayStore {
   }
 
   /**
-   * Goes away.
+   * Schedules an outage.
    *
-   * @param calls that are answered before
-   * @param lastIsWritten whether the next one after them is done all the same, if it is a commit
+   * @param calls the number of calls that succeed before the outage begins
+   * @param lastIsWritten whether the first failing call, if it is a commit, is written before it
+   *     throws
    */
   void leaveAfter(int calls, boolean lastIsWritten) {
     callsLeft = calls;
@@ -50,11 +54,12 @@ final class AwayStore {
     }
     boolean isAway = --callsLeft < 0;
     if (isAway && !(callsLeft == -1 && writesTheLast && method.getName().equals("commit"))) {
-      throw new StoreException("the store is away, as planted");
+      throw new StoreException("injected failure: the store is unavailable");
     }
     Object answer = invoke(method, under, arguments);
     if (isAway) {
-      throw new StoreException("the store has gone before it could answer, as planted");
+      throw new StoreException(
+          "injected failure: the store became unavailable before it responded");
     }
     return answer;
   }

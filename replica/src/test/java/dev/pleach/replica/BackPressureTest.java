@@ -21,7 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** A peer may send on once what it has sent is durable. */
+/** Tests that a replica lets a peer send more frames only after the received blocks are durable. */
 class BackPressureTest {
   private static final DocumentId DOCUMENT = Histories.name("d").documentId();
 
@@ -29,7 +29,7 @@ class BackPressureTest {
   private final InMemNetwork network = InMemNetwork.on(lane::run);
   private final Store store = InMemStore.create();
 
-  /** For each time that frames were said to be dealt with, whether the document was here. */
+  /** For each time that frames were reported as consumed, whether the document was in the store. */
   private final List<Boolean> wasHere = new ArrayList<>();
 
   private record Watched(Connection real, Runnable onConsumed) implements Connection {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the change feed of a scope: {@link Replica#changes} and {@link Replica#awaitChanges}. */
 class ChangesTest {
   private final Store store = InMemStore.create();
   private final OneReplica one = new OneReplica(store);
@@ -32,7 +33,7 @@ class ChangesTest {
     return one.await(one.replica().changes(OneReplica.ID, after, max));
   }
 
-  /** Reads on until there is nothing more; leaves the position in the field. */
+  /** Reads all remaining changes, and advances the {@code position} field. */
   private List<DocumentId> readOn(int max) {
     List<DocumentId> all = new ArrayList<>();
     for (Changes next = changes(position, max); ; next = changes(position, max)) {
@@ -67,7 +68,7 @@ class ChangesTest {
     return one.await(stage);
   }
 
-  /** As docs/DATABASES.md has it. */
+  /** Follows the change feed. docs/DATABASES.md quotes this code. */
   private void follow(Replica replica, ScopeId scope, Map<DocumentId, String> search) {
     Position position =
         await(replica.state("search/position")).map(Position::of).orElse(Position.START);
@@ -120,7 +121,10 @@ class ChangesTest {
     assertThat(readOn(10)).isEqualTo(ids("b"));
   }
 
-  /** An earlier release records no moves, and writes the time in 8 bytes. */
+  /**
+   * Simulates an earlier release, which does not record changed documents and writes the commit
+   * sequence number as 8 bytes.
+   */
   @Test
   void changes_anEarlierReleaseWroteMeanwhile_beginAnew() {
     List.of("a", "b").forEach(name -> one.set(name, "n", "1"));

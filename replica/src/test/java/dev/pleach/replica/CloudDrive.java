@@ -15,26 +15,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folders that a tool keeps alike on several devices, file by file, in no order, and late. Where
- * two devices have changed a file, that of the later one gets another name.
+ * Simulates a file sync service that copies files between the folders of several devices, one file
+ * at a time, late and in any order. If two devices have changed the same file, the version of the
+ * device that syncs later is renamed.
  */
 final class CloudDrive {
   private final SortedMap<String, byte[]> files = new TreeMap<>();
   private int folders;
 
-  /** The folder on one device. */
+  /** The local folder of one device. */
   final class Folder {
     private final int number = ++folders;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
-    /** The files as they were when both sides last had the same. */
+    /** The version of each file at the time of its last sync. */
     private final SortedMap<String, byte[]> before = new TreeMap<>();
 
     RemoteStorage open() {
       return new RemoteStorage("folder:/cloud", new Contents(this), new Names(this));
     }
 
-    /** Some files are cut off, others have a bit turned. */
+    /** Corrupts some files, by truncating a file or by flipping a bit. */
     void damage(Random random) {
       for (String name : List.copyOf(files.keySet())) {
         byte[] bytes = files.get(name).clone();
@@ -45,22 +46,22 @@ final class CloudDrive {
       }
     }
 
-    /** Returns what is in its files. */
+    /** Returns the contents of all files. */
     List<byte[]> files() {
       return List.copyOf(files.values());
     }
 
-    /** Returns the files by their names, for a test to change. */
+    /** Returns the mutable map of files by name, so that a test can change the files. */
     SortedMap<String, byte[]> byName() {
       return files;
     }
 
-    /** Somebody deletes everything. */
+    /** Deletes all files in this folder. */
     void empty() {
       files.clear();
     }
 
-    /** The tool gets a part of its work done. */
+    /** Syncs each file with the probability {@code probability}. */
     void sync(Random random, double part) {
       SortedMap<String, byte[]> all = new TreeMap<>(files);
       all.putAll(before);

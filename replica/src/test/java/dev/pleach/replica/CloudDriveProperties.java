@@ -17,8 +17,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
 /**
- * Three devices, hardly ever on, and a tool between them that brings files late and in no order:
- * whatever happens, all of them have everything in the end.
+ * Tests that three mostly offline devices converge through a file sync service that delivers files
+ * late and in any order.
  */
 @Tag("long")
 class CloudDriveProperties {
@@ -53,7 +53,7 @@ class CloudDriveProperties {
     written.put(document + " " + field, "x");
   }
 
-  /** Everything arrives, and everybody looks at it. */
+  /** Delivers all files, and lets every device sync with its folder. */
   private void meet(Random random) {
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < devices.size(); i++) {
@@ -107,7 +107,7 @@ class CloudDriveProperties {
     begin(random);
     live(random);
     meet(random);
-    devices.remove(0); // for ever
+    devices.remove(0); // The device never returns.
     folders.remove(0);
     folders.get(0).damage(random);
     folders.get(0).sync(random, 1);
@@ -140,7 +140,7 @@ class CloudDriveProperties {
     assertAllHaveAll();
   }
 
-  /** All write, and now and then go on from a backup. */
+  /** Lets random devices write, and occasionally restores a device from a backup. */
   private void live(Random random) {
     Map<Device, Store> backups = new HashMap<>();
     for (int i = 0; i < STEPS; i++) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** A transport whose dials are counted, and whose network can be said to change. */
+/** Wraps a transport to count its dials and to simulate a change of network. */
 public final class CountedDials implements Transport {
   public int dials;
   private TransportListener listener = connection -> new Unheard();

@@ -28,7 +28,10 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many peers who know one of them, on a network that loses three in ten messages. */
+/**
+ * Tests discovery and sync among many peers that initially know only one peer, on a network that
+ * loses three in ten broadcast messages.
+ */
 class CrowdMeetsTest {
   private static final Topic TOPIC = new Topic("a secret of the hedge");
   private static final double LOSS = 0.3;
@@ -37,7 +40,7 @@ class CrowdMeetsTest {
   private final InMemNetwork network = InMemNetwork.on(lane::run);
   private final Random chance = new Random(1);
 
-  /** Carries every frame, and not every message. */
+  /** A transport that delivers every frame but drops some broadcast messages. */
   private final class Lossy implements Transport, Broadcaster {
     private final Transport inner;
     private final Broadcaster messages;
@@ -150,7 +153,7 @@ class CrowdMeetsTest {
 
   private void noUpdateIsMissing(int peers, int updates) {
     List<Peer> all = peers(peers, true);
-    lane.await(all.get(0).replica.closeAsync()); // whom all knew
+    lane.await(all.get(0).replica.closeAsync()); // Closes the bootstrap peer.
     List<Peer> left = all.subList(1, peers);
     for (int i = 0; i < updates; i++) {
       left.get(i % left.size()).count(i % 100);

@@ -19,11 +19,11 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * A store whose medium has damaged some of its blocks: reading one throws {@link
- * CorruptDataException}, as the contract demands, until it is written again. Everything else is as
- * in the store underneath.
+ * Wraps a store and simulates the corruption of selected blocks. Reading a corrupt block throws
+ * {@link CorruptDataException}, as the store contract requires, until the block is written again.
+ * Everything else is forwarded to the underlying store.
  *
- * <p>May be used by several threads at once. {@link #close} leaves the store underneath open.
+ * <p>Thread-safe. {@link #close} leaves the underlying store open.
  */
 public final class DamagedStore implements ForwardingStore {
   private final Store store;
@@ -32,37 +32,39 @@ public final class DamagedStore implements ForwardingStore {
   private final AtomicLong reads = new AtomicLong();
   private volatile boolean failsRows;
 
-  /** Begins with nothing damaged. */
+  /** Creates a wrapper in which no block is corrupt. */
   public DamagedStore(Store store) {
     this.store = store;
   }
 
-  /** Damages a block from now on. */
+  /** Marks a block as corrupt. */
   public void damage(Cid cid) {
     damaged.add(cid);
   }
 
-  /** The medium thinks better of it. */
+  /**
+   * Makes a corrupt block readable again without a write, as after a transient fault of the disk.
+   */
   public void mend(Cid cid) {
     damaged.remove(cid);
   }
 
-  /** Returns the blocks that are damaged now. */
+  /** Returns the blocks that are currently corrupt. */
   public Set<Cid> damaged() {
     return Set.copyOf(damaged);
   }
 
-  /** Returns how often somebody tried to read a damaged block. */
+  /** Returns the number of attempts to read a corrupt block. */
   public long readings() {
     return readings.get();
   }
 
-  /** Returns how often a block was read, damaged or not. */
+  /** Returns the number of block reads, including reads of corrupt blocks. */
   long reads() {
     return reads.get();
   }
 
-  /** Counts anew. */
+  /** Resets the number that {@link #reads()} returns to zero. */
   void forgetReads() {
     reads.set(0);
   }
@@ -90,7 +92,7 @@ public final class DamagedStore implements ForwardingStore {
         reads.incrementAndGet();
         if (damaged.contains(cid)) {
           readings.incrementAndGet();
-          throw new CorruptDataException("block " + cid + " is damaged, as planted");
+          throw new CorruptDataException("block " + cid + " is corrupt (injected failure)");
         }
         return blocks.get(cid);
       }
@@ -112,14 +114,14 @@ public final class DamagedStore implements ForwardingStore {
     };
   }
 
-  /** From now on index rows cannot be read, or can again. */
+  /** Sets whether reads of index rows fail. */
   public void failRows(boolean fail) {
     failsRows = fail;
   }
 
   private void readRow() {
     if (failsRows) {
-      throw new StoreException("rows cannot be read, as planted");
+      throw new StoreException("injected failure: rows cannot be read");
     }
   }
 

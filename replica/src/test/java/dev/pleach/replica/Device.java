@@ -13,7 +13,10 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A device without network: now and then it is on, and looks into a storage. */
+/**
+ * Simulates a device without a network, which runs only occasionally and syncs through a remote
+ * storage.
+ */
 final class Device {
   private final Random chance;
   private final KeyStore keys;
@@ -26,14 +29,14 @@ final class Device {
     this(storage, new Random());
   }
 
-  /** Makes one whose keys, clock and names of files follow from a seed. */
+  /** Creates a device whose keys, clock and file names are derived from a seed. */
   Device(Supplier<RemoteStorage> storage, Random seeds) {
     this.storage = storage;
     this.chance = new Random(seeds.nextLong());
     this.keys = InMemKeyStore.create(chance::nextBytes);
   }
 
-  /** Turns the device on, and nothing else. */
+  /** Opens the device's replica without joining a scope or syncing. */
   Replica open() {
     millis += chance.nextInt(1_000);
     long now = millis;
@@ -53,20 +56,20 @@ final class Device {
     return store;
   }
 
-  /** As after a backup was restored, or the disk was copied. */
+  /** Replaces the store, as if a backup had been restored or the disk had been copied. */
   void use(Store other) {
     store = other;
   }
 
-  /** Something that a device does while it is on. */
+  /** An action that a device performs while its replica is open. */
   interface Work {
     void with(Replica replica);
   }
 
   /**
-   * Turns the device on, reads, works, writes, and turns it off.
+   * Opens the replica, syncs with the storage, runs an action, syncs again, and closes the replica.
    *
-   * @return how things stood with the storage in the end
+   * @return the status of the storage after the last sync
    */
   StorageStatus on(Work work) {
     Replica replica = open();
@@ -74,7 +77,7 @@ final class Device {
       try {
         await(replica.join(ScopeMembership.open(Histories.SECRET)));
         StorageSync sync = replica.via(opened);
-        await(replica.roots()); // the look at the start goes first, and so not beside the work
+        await(replica.roots()); // Lets the initial sync run before the action.
         await(sync.sync());
         work.with(replica);
         return await(sync.sync());
@@ -84,7 +87,9 @@ final class Device {
     }
   }
 
-  /** As {@link #on}, whatever the storage does. */
+  /**
+   * Runs an action like {@link #on}, but does not wait for the syncs and ignores their failures.
+   */
   void tryOn(Work work) {
     Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
@@ -95,7 +100,7 @@ final class Device {
     }
   }
 
-  /** Returns how many fields a document has here. */
+  /** Returns the number of fields that a document has on this device. */
   int fields(String document) {
     Replica replica = open();
     try {

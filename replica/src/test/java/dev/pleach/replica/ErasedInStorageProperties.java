@@ -21,8 +21,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
 /**
- * Devices that are never on together erase documents, and a tool brings their files late and in no
- * order. A sealed file shows nothing anyway, so what counts is what a newcomer can read there.
+ * Tests that erased documents are removed from a remote storage. The devices never run at the same
+ * time, and a file sync service delivers their files late and in any order. The files are encrypted
+ * and reveal no plaintext anyway, so the tests check what a new device can read from them.
  */
 @Tag("long")
 class ErasedInStorageProperties {
@@ -75,7 +76,7 @@ class ErasedInStorageProperties {
     }
   }
 
-  /** Returns the documents that have blocks in any file, whether a log refers to it or not. */
+  /** Returns the documents that have blocks in any file, including files that no log refers to. */
   private Set<DocumentId> inFiles(Random random) {
     folders.get(0).sync(random, 1);
     return StorageFiles.documents(SCOPE, folders.get(0).files());
@@ -121,7 +122,8 @@ class ErasedInStorageProperties {
   void logOfADeviceThatIsGoneForEver_isSweptByAnother(@ForAll Random random) {
     begin(random);
     live(random, 1);
-    IntStream.range(0, 40).forEach(i -> write(random, 2, i % 2 == 0 ? "x" : "a")); // it merges
+    // These writes make the device merge the entries of its log.
+    IntStream.range(0, 40).forEach(i -> write(random, 2, i % 2 == 0 ? "x" : "a"));
     folders.remove(2).sync(random, 1);
     devices.remove(2);
     folders.get(0).sync(random, 1);

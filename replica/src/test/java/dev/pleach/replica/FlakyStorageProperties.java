@@ -17,8 +17,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
 /**
- * A storage that fails at any call, before or after it has done what it was asked for, as a network
- * does; and devices that go out then. Nothing is lost, and nothing stays half there.
+ * Tests that no write is lost or left incomplete when a remote storage is unreliable. Any call may
+ * fail before or after it has taken effect, as on a network, and devices shut down after such
+ * failures.
  */
 @Tag("long")
 class FlakyStorageProperties {

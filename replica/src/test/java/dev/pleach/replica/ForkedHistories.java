@@ -17,14 +17,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Histories of several authors, two of whom fork their chains. */
+/** Generates random histories of several authors, two of whom fork their chains. */
 public final class ForkedHistories {
   private static final DocumentId DOC = Histories.NAME.documentId();
   private static final int AUTHORS = 5;
 
   private ForkedHistories() {}
 
-  /** A history in which some authors fork their chains, now and then. */
+  /** Generates a history in which some authors occasionally fork their chains. */
   public static List<SignedBlock> make(Random random, int blocks) {
     List<SignedBlock> all = new ArrayList<>();
     while (all.size() < blocks) {
@@ -49,7 +49,10 @@ public final class ForkedHistories {
     return block.author().equals(Histories.author(author));
   }
 
-  /** Any order in which links come first. */
+  /**
+   * Returns the blocks in a random topological order: each block follows the blocks that it links
+   * to.
+   */
   public static List<SignedBlock> shuffled(Random random, List<SignedBlock> all) {
     List<SignedBlock> left = new ArrayList<>(all);
     List<SignedBlock> order = new ArrayList<>();
@@ -71,7 +74,7 @@ public final class ForkedHistories {
     return cids;
   }
 
-  /** Cuts into runs of a few. */
+  /** Splits the blocks into short runs of random length. */
   public static List<List<SignedBlock>> packs(Random random, List<SignedBlock> blocks) {
     List<List<SignedBlock>> packs = new ArrayList<>();
     for (int from = 0; from < blocks.size(); ) {
@@ -82,7 +85,7 @@ public final class ForkedHistories {
     return packs;
   }
 
-  /** A block and all it stands on, in the order given. */
+  /** Returns a block and all of its ancestors, in the order that they have in {@code all}. */
   static List<SignedBlock> closure(List<SignedBlock> all, SignedBlock top) {
     Map<Cid, SignedBlock> blocks = new HashMap<>();
     all.forEach(signed -> blocks.put(signed.block().cid(), signed));

@@ -15,7 +15,10 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
-/** A lane and a clock that a test turns by hand: everything runs in its thread, in one order. */
+/**
+ * A scheduler and virtual clock that a test advances manually. All tasks run on the test's thread
+ * in a deterministic order.
+ */
 public final class HandTurnedLane implements Scheduler, Ticker {
   private static final int TASKS_MAX = 5_000_000;
 
@@ -44,30 +47,30 @@ public final class HandTurnedLane implements Scheduler, Ticker {
     return () -> timers.remove(timer);
   }
 
-  /** Returns the ports of a replica that lives on this lane. */
+  /** Returns the ports for a replica that runs on this scheduler. */
   public ReplicaPorts ports(Store store, KeyStore keys, Random random, Transport transport) {
     return new ReplicaPorts(
         store, keys, this, this, SystemPorts.wallClock(), random::nextBytes, List.of(transport));
   }
 
-  /** Runs whatever is ready, until nothing is. */
+  /** Runs the ready tasks until no task is ready. */
   public void turn() {
     for (int i = 0; !ready.isEmpty(); i++) {
       if (i > TASKS_MAX) {
-        throw new AssertionError("the lane never comes to rest");
+        throw new AssertionError("the task queue never becomes empty");
       }
       ready.remove().run();
     }
   }
 
-  /** Runs so many of the tasks that are ready, and no more. */
+  /** Runs at most the given number of ready tasks. */
   public void turnSome(int tasks) {
     for (int i = 0; i < tasks && !ready.isEmpty(); i++) {
       ready.remove().run();
     }
   }
 
-  /** Lets time pass, running what falls due in its order. */
+  /** Advances the clock, and runs the tasks that become due in their order. */
   public void pass(Duration time) {
     long until = now + time.toNanos();
     turn();
@@ -80,7 +83,7 @@ public final class HandTurnedLane implements Scheduler, Ticker {
     now = Math.max(now, until);
   }
 
-  /** The task that runs takes so long. */
+  /** Advances the clock without running tasks, to simulate the time that the current task takes. */
   public void spend(Duration time) {
     now += time.toNanos();
   }
@@ -102,7 +105,9 @@ public final class HandTurnedLane implements Scheduler, Ticker {
     }
   }
 
-  /** Returns ports of an empty replica on this lane; the seed draws its chances. */
+  /**
+   * Returns the ports for an empty replica on this scheduler, with randomness derived from a seed.
+   */
   public ReplicaPorts ports(KeyStore keys, long seed, Transport transport) {
     return new ReplicaPorts(
         InMemStore.create(),

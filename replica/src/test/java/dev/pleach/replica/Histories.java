@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Builds signed histories for tests, with keys that follow from small numbers. */
+/** Builds signed histories for tests, with keys that are derived from small author numbers. */
 public final class Histories {
   public static final ScopeSecret SECRET = DatabaseId.of(new byte[32]).scopeSecret("tests");
   public static final DocumentName NAME = name("doc");
 
-  /** Making a key costs as much as signing, and tests ask for the same ones all the time. */
+  /**
+   * Caches the keys, because creating a key costs as much as signing and tests reuse the same keys.
+   */
   private static final Map<Integer, SigningKey> KEYS = new ConcurrentHashMap<>();
 
   private final DocumentName name;
@@ -53,7 +55,10 @@ public final class Histories {
     return AuthorId.of(key(author).publicKey());
   }
 
-  /** The author's next block, on the author's newest and on these. */
+  /**
+   * Creates the author's next block, which links to the author's latest block and to the given
+   * parents.
+   */
   public SignedBlock next(int author, SignedBlock... parents) {
     List<Block> on = List.of(parents).stream().map(SignedBlock::block).toList();
     Block block =

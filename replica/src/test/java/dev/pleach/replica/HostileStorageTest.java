@@ -26,9 +26,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a storage does is found out and named, and costs nothing that is here. */
+/**
+ * Tests that a replica detects and reports each kind of misbehaviour of a remote storage, and loses
+ * no local data.
+ */
 class HostileStorageTest {
-  /** Longer than what lies in a record itself. */
+  /** A value that is too long to be stored inline in a record. */
   private static final String LONG =
       new Random(1)
           .ints(12_000, 'a', 'z')
@@ -37,12 +40,13 @@ class HostileStorageTest {
 
   private final InMemStorage memory = new InMemStorage();
 
-  /** What the storage makes of contents and records that are read. */
+  /** Transforms each content that is read. */
   private UnaryOperator<Optional<byte[]>> contents = UnaryOperator.identity();
 
+  /** Transforms each record that is read. */
   private UnaryOperator<Optional<byte[]>> records = UnaryOperator.identity();
 
-  /** True if the storage shows nobody any record. */
+  /** True if the storage hides all records. */
   private boolean isHidden;
 
   private int contentsPut;
@@ -141,7 +145,7 @@ class HostileStorageTest {
     return bob.on(replica -> {}).findings();
   }
 
-  /** Once the storage does what it should, everything is there. */
+  /** Ends the faults, and asserts that Bob then receives everything. */
   private void assertHeals() {
     contents = UnaryOperator.identity();
     records = UnaryOperator.identity();
@@ -162,7 +166,7 @@ class HostileStorageTest {
   void contentsAreSwapped_areIncomplete() {
     write(alice, "a", LONG);
     write(alice, "b", LONG + LONG);
-    Map<Integer, byte[]> first = new ConcurrentHashMap<>(); // contents are fetched side by side
+    Map<Integer, byte[]> first = new ConcurrentHashMap<>(); // Fetches run concurrently.
     contents = content -> content.map(bytes -> first.computeIfAbsent(0, any -> bytes));
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
     assertHeals();
@@ -252,7 +256,8 @@ class HostileStorageTest {
     write(alice, "c", "1");
     byte[] first = names.read(name).orElseThrow().bytes();
 
-    // The other one has not seen that yet: its record takes the name, as tools let one of two win.
+    // The copy has not seen that write. Its record replaces the other record, as when a file sync
+    // service picks one of two conflicting versions.
     names.write(name, before.bytes(), Optional.of(names.read(name).orElseThrow().version()));
     alice.use(copy);
     write(alice, "d", "1");
@@ -274,7 +279,7 @@ class HostileStorageTest {
     assertThat(bob.roots()).isEqualTo(alice.roots());
   }
 
-  /** It would be merged with its neighbours by then. */
+  /** Loses a content that the writer would later merge with adjacent contents. */
   @Test
   void contentIsLostWhileItsWriterGoesOn_nothingStops() {
     write(alice, "a", LONG);

@@ -13,9 +13,12 @@ import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import org.junit.jupiter.api.Test;
 
-/** What is kept at an end is what a look at every document finds, and nothing that is older. */
+/**
+ * Tests that the scope summary that is stored at shutdown equals a full scan of the documents, and
+ * that a stale summary is never used.
+ */
 class KeptTalliesTest {
-  /** Enough to keep their sketch as well. */
+  /** Enough documents for the summary to include their sketch. */
   private static final int DOCUMENTS = 1_010;
 
   private final Store store = InMemStore.create();

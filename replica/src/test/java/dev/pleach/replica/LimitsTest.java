@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is remembered of peers and of what they send has an end, and what it is. */
+/**
+ * Tests the limits on the state that a replica retains about peers and about the data that they
+ * send.
+ */
 class LimitsTest {
   private static final ScopeId SCOPE = Histories.NAME.scope();
 

@@ -1,10 +1,10 @@
 package dev.pleach.replica;
 
-/** Options as if memory were short: one document at a time. */
+/** Creates replica options that simulate low memory by caching only one document at a time. */
 public final class LittleMemory {
   private LittleMemory() {}
 
-  /** Returns the usual options with room for one document. */
+  /** Returns the default options with a cache capacity of one document. */
   public static ReplicaOptions options() {
     ReplicaOptions usual = ReplicaOptions.defaults();
     return new ReplicaOptions(

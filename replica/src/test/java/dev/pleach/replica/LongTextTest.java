@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
-/** A text takes whatever is pasted into it or taken out of it, however many blocks that needs. */
+/** Tests insertions into and deletions from a text that are too large for one block. */
 class LongTextTest {
   private static final Path BOOK = Path.of("book");
 
@@ -50,13 +50,16 @@ class LongTextTest {
     assertThat(text()).isEqualTo(expected.toString());
   }
 
-  /** Inserts so many letters in the middle, or deletes as many from there on as there are. */
+  /**
+   * Inserts about {@code size} characters in the middle of the text. A negative size deletes up to
+   * that many characters, starting in the middle.
+   */
   private static void change(DocumentEditor editor, StringBuilder expected, int size) {
     int length = expected.codePointCount(0, expected.length());
     int middle = length / 2;
     int at = expected.offsetByCodePoints(0, middle);
     if (size >= 0) {
-      String letters = "h\uD83C\uDF3F".repeat(size / 2); // a letter and a leaf of four bytes
+      String letters = "h\uD83C\uDF3F".repeat(size / 2); // The emoji takes four bytes.
       editor.insertText(BOOK, middle, letters);
       expected.insert(at, letters);
     } else {

@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
-/** Files that devices have counted on get lost, and their writer does not come back. */
+/**
+ * Tests that the remaining devices repair a remote storage that has lost the files of a writer that
+ * never returns.
+ */
 class LostFilesTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
@@ -29,14 +32,14 @@ class LostFilesTest {
   private final Device gone = new Device(folder::open, random);
   private final Device stays = new Device(folder::open, random);
 
-  /** Writes more than lies in a record itself. */
+  /** Writes a value that is too long to be stored inline in a record. */
   private void write(Device device, String document, String field) {
     byte[] noise = new byte[3_000];
     random.nextBytes(noise);
     device.on(replica -> Device.set(replica, document, field, HexFormat.of().formatHex(noise)));
   }
 
-  /** Returns the name of the record of the device that is gone. */
+  /** Lets both devices write, and returns the record name of the device that never returns. */
   private String bothHaveWritten() {
     write(gone, "list", "milk");
     String record = files.lastKey();
@@ -51,7 +54,9 @@ class LostFilesTest {
   }
 
   private void assertMendedOnce(int fields) {
-    assertThat(stays.on(replica -> {}).blocksOut()).as("what was lost, alone").isEqualTo(1);
+    assertThat(stays.on(replica -> {}).blocksOut())
+        .as("only the lost block is written")
+        .isEqualTo(1);
     assertThat(stays.on(replica -> {}).blocksOut()).isZero();
     assertThat(fieldsOfANewcomer("list")).isEqualTo(fields);
   }
@@ -106,7 +111,7 @@ class LostFilesTest {
         (device, its) -> {
           write(device, "other", "first");
           its.empty();
-          device.on(replica -> {}); // so the milk is in the logs of both
+          device.on(replica -> {}); // Both logs now contain the field "milk".
           Set<String> before = Set.copyOf(its.byName().keySet());
           write(device, "other", "second");
           lost.put(device, new HashSet<>(its.byName().keySet()));

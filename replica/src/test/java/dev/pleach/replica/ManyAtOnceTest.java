@@ -21,7 +21,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Requests of so many edits that their new documents do not stay in memory. */
+/** Tests requests with so many edits that their new documents are not cached. */
 class ManyAtOnceTest {
   private static final Path COUNT = Path.of("count");
 

@@ -26,9 +26,15 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A replica with too many scopes to name them all to each peer: it asks for those of the peer. */
+/**
+ * Tests a replica that has too many scopes to advertise them all to each peer, and therefore
+ * queries the peer for its scopes.
+ */
 class ManyScopesAndPeersTest {
-  /** With {@link #CROWD} peers more than are named; later peers are asked. */
+  /**
+   * With {@link #CROWD} peers, this many scopes exceed the limit for advertising. The replica
+   * queries later peers instead.
+   */
   private static final int SCOPES = 300;
 
   private static final int CROWD = 55;
@@ -61,7 +67,7 @@ class ManyScopesAndPeersTest {
     lane.pass(MOMENT);
   }
 
-  /** Returns a replica of which further peers are asked. */
+  /** Returns a replica with so many scopes and peers that it queries each further peer. */
   private Replica crowded() {
     Replica node = replica(range(0, SCOPES));
     for (int i = 0; i < CROWD; i++) {
@@ -96,7 +102,10 @@ class ManyScopesAndPeersTest {
         .allMatch(peer -> peer.isInSync() && peer.faults() == 0);
   }
 
-  /** Who dials gives hints; of a peer that is dialled the scopes are searched for. */
+  /**
+   * A peer that dials sends hints for its scopes. If the node dials, the node searches for the
+   * peer's scopes.
+   */
   @Property(tries = 6)
   void whateverAPeerHas_bothSyncWhatTheyShare(
       @ForAll long seed,

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An edit is merged before it is durable; what memory holds must be what the store holds. */
+/**
+ * Tests that cached documents stay consistent with the store, although an edit is merged in memory
+ * before it is durable.
+ */
 class MemoryTest {
   private static final Path COUNT = Path.of("count");
 
@@ -68,7 +71,7 @@ class MemoryTest {
   void commitFails_memoryEqualsTheStore(FaultyStore.Moment moment) {
     lane.await(increment(open(disk)));
     FaultyStore failing = FaultyStore.failingAt(1, moment, disk);
-    Replica replica = open(failing); // joins a second time, which writes nothing
+    Replica replica = open(failing); // Joining again writes nothing.
     watch(replica);
     assertThat(read(replica)).isEqualTo(1);
 
@@ -102,7 +105,7 @@ class MemoryTest {
     assertThat(read(replica)).isEqualTo(3);
   }
 
-  /** A document that left memory in the middle of a request is read again with what it did. */
+  /** A document that is evicted during a request is reloaded with the request's earlier edits. */
   @Test
   void requestOverMoreDocumentsThanMemoryHolds_isWhole_andToldAsEver() {
     Replica replica = open(disk, LittleMemory.options());

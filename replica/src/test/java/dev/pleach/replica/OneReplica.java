@@ -10,7 +10,10 @@ import dev.pleach.port.Store;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A replica without peers on a lane that a test turns by hand, a member of the usual scope. */
+/**
+ * Runs a replica without peers on a {@link HandTurnedLane}. The replica has joined the default test
+ * scope.
+ */
 final class OneReplica {
   static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   static final ScopeId ID = SCOPE.scopeId();
@@ -41,7 +44,10 @@ final class OneReplica {
     return lane;
   }
 
-  /** As after a crash: nothing is closed, and what the old one still wanted to do is never done. */
+  /**
+   * Simulates a crash and a restart. Nothing is closed, and the pending tasks of the old replica
+   * never run.
+   */
   void crash() {
     lane = new HandTurnedLane();
     replica = open();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicators that only pull, or only push. Alice has the replicator. */
+/** Tests replicators that only pull or only push. Alice is the replica with the replicator. */
 class OneWayTest {
   private static final Duration AWHILE = Duration.ofSeconds(30);
 
@@ -31,7 +31,10 @@ class OneWayTest {
     lane.await(alice.replica.disconnect(bob.replica.peerId()));
   }
 
-  /** Both have documents of their own, have changed shared ones, and one has forked its chains. */
+  /**
+   * Makes the replicas diverge: both create documents and change shared documents, and one forks
+   * its chains.
+   */
   private void diverge(Random random, int shared) {
     for (int i = 0; i < shared; i++) {
       alice.write("shared " + i);
@@ -134,7 +137,7 @@ class OneWayTest {
     lane.await(alice.replica.addReplicator(bob.address()));
     lane.pass(AWHILE);
     alice.restart();
-    bob.restart(); // at another address
+    bob.restart(); // Bob gets a new address.
     List<Cid> hers = alice.write("hers");
     List<Cid> his = bob.write("his");
 

@@ -25,11 +25,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** A type that this project does not know lives in replicas like its own ones. */
+/**
+ * Tests that replicas store, merge and sync an application-defined data type like a built-in type.
+ */
 class OwnDataTypeTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  /** Words that only grow in number. */
+  /** A grow-only set of words. */
   private static final DataType<?, Set<String>, String> WORDS = words(128, OwnDataTypeTest::text);
 
   private final HandTurnedLane lane = new HandTurnedLane();

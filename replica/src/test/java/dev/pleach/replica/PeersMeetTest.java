@@ -23,7 +23,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Peers who know one of them find the others by what is said under a topic. */
+/**
+ * Tests that peers that initially know only one peer discover each other through announcements on a
+ * topic.
+ */
 class PeersMeetTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final Topic TOPIC = new Topic("a secret of the hedge");
@@ -54,7 +57,7 @@ class PeersMeetTest {
       pool = replica.meet(topic);
     }
 
-    /** Begins anew with what the store has, without having closed anything in good order. */
+    /** Reopens the replica on the same store without a clean shutdown. */
     void restart() {
       transport.close();
       transport = network.transport(keys.peerKey());
@@ -114,7 +117,9 @@ class PeersMeetTest {
   void twentyWhoKnowOne_formAMeshWithinTenSeconds() {
     List<Peer> twenty = peersWhoKnowTheFirst(20);
     lane.pass(Duration.ofSeconds(10));
-    assertThat(reached(twenty, twenty.get(0))).as("without the one they knew").isEqualTo(19);
+    assertThat(reached(twenty, twenty.get(0)))
+        .as("peers reachable without the bootstrap peer")
+        .isEqualTo(19);
     lane.pass(Duration.ofMinutes(2));
     assertThat(reached(twenty, twenty.get(0))).isEqualTo(19);
     assertThat(twenty.subList(1, 20))
@@ -172,7 +177,7 @@ class PeersMeetTest {
     Peer first = three.get(0);
     lane.await(first.pool.cancel());
     lane.pass(Duration.ofSeconds(10));
-    assertThat(first.linked()).as("they had dialled it themselves").hasSize(2);
+    assertThat(first.linked()).as("the other peers opened these connections").hasSize(2);
     assertThat(lane.await(three.get(1).pool.status()).peers())
         .filteredOn(peer -> peer.peer().equals(first.replica.peerId()))
         .allMatch(peer -> !peer.isPresent());
@@ -236,7 +241,7 @@ class PeersMeetTest {
             lane.ports(bob.store, bob.keys, bob.random, bob.transport), ReplicaOptions.defaults());
     lane.await(bob.replica.stayConnected(alice.address()));
     lane.pass(Duration.ofSeconds(1));
-    lane.await(alice.pool.cancel()); // else she is found at another address
+    lane.await(alice.pool.cancel()); // Otherwise Bob finds Alice at another address.
     bob.replica.meet(TOPIC);
     lane.pass(Duration.ofSeconds(1));
     bob.restart();
@@ -250,7 +255,7 @@ class PeersMeetTest {
     Peer bob = new Peer(2, TOPIC);
     bob.connect(alice);
     lane.pass(Duration.ofSeconds(10));
-    lane.await(alice.pool.cancel()); // else she dials him
+    lane.await(alice.pool.cancel()); // Otherwise Alice dials Bob.
     lane.await(bob.replica.disconnect(alice.replica.peerId()));
     lane.pass(Duration.ofMinutes(10));
     assertThat(bob.linked()).isEmpty();

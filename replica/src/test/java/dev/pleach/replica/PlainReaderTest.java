@@ -21,15 +21,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * A reader that was written from Vac's specifications alone: {@code RemoteLog} of 3/REMOTE-LOG and
- * {@code Message} of 2/MVDS, fields by their numbers there and no others.
+ * Tests that a public log can be parsed by a reader that is based only on Vac's specifications. The
+ * reader uses {@code RemoteLog} of 3/REMOTE-LOG and {@code Message} of 2/MVDS, and only the field
+ * numbers that those specifications define.
  */
 class PlainReaderTest {
   private static final int EDITS = 300;
 
   private final RemoteStorage storage = new InMemStorage().open();
 
-  /** Returns the fields of a message that hold bytes, by number. */
+  /** Returns the length-delimited fields of a Protobuf message, by field number. */
   private static Map<Integer, List<byte[]>> fields(byte[] message) {
     Map<Integer, List<byte[]>> fields = new TreeMap<>();
     ByteBuffer in = ByteBuffer.wrap(message);
@@ -59,7 +60,7 @@ class PlainReaderTest {
   }
 
   private byte[] content(byte[] cid) {
-    assertThat(cid).startsWith(0x01, 0x55, 0x12, 0x20); // version 1, raw, SHA-256
+    assertThat(cid).startsWith(0x01, 0x55, 0x12, 0x20); // CID version 1, raw, SHA-256
     byte[] digest = new byte[32];
     System.arraycopy(cid, 4, digest, 0, digest.length);
     return storage.contents().get(Digest.of(digest)).orElseThrow();
@@ -82,7 +83,7 @@ class PlainReaderTest {
     return messages;
   }
 
-  /** The id of a message without a timestamp, by 2/MVDS. */
+  /** Computes the id of a message without a timestamp, as 2/MVDS defines it. */
   private static Digest id(byte[] message) {
     Map<Integer, List<byte[]>> of = fields(message);
     ByteArrayOutputStream hashed = new ByteArrayOutputStream();

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** As many problems are told as were planted. */
+/** Tests that a replica reports exactly one {@link Problem} for each injected fault. */
 class ProblemsTest {
   private static final Duration AWHILE = Duration.ofSeconds(30);
 
@@ -33,7 +33,7 @@ class ProblemsTest {
     lane.pass(AWHILE);
   }
 
-  /** Changes the next frames of a kind that Alice sends. */
+  /** Corrupts the next frames of a given kind that Alice sends. */
   private void spoil(int frames, Predicate<Message> kind, Function<byte[], byte[]> how) {
     int[] left = {frames};
     alice.change =
@@ -43,7 +43,7 @@ class ProblemsTest {
                 : frame;
   }
 
-  /** Turns a bit of the signature, which ends a pack and nearly ends a push. */
+  /** Flips a bit of the signature, which is at the end of a pack and near the end of a push. */
   private static byte[] badlySigned(byte[] frame) {
     frame[frame.length - 40] ^= 1;
     return frame;
@@ -136,7 +136,7 @@ class ProblemsTest {
             if (left[0]-- <= 0) {
               return under.commit(batch);
             }
-            StoreException failure = new StoreException("the disk is full, as planted");
+            StoreException failure = new StoreException("injected failure: the disk is full");
             planted.add(failure);
             throw failure;
           }
@@ -179,10 +179,10 @@ class ProblemsTest {
             lane::run,
             problem -> {
               if (heard.add(problem) && heard.size() == 1) {
-                throw new IllegalStateException("as planted");
+                throw new IllegalStateException("injected failure");
               }
             });
-    Problem problem = Problem.of(Problem.Kind.DIAL_FAILED, "as planted");
+    Problem problem = Problem.of(Problem.Kind.DIAL_FAILED, "injected failure");
     for (int i = 0; i < Problems.WAITING_MAX + 7; i++) {
       problems.problem(problem);
     }

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Tests the default scheduler and the other ports that {@link ReplicaPorts#of} creates. */
 @Timeout(60)
 class ReplicaPortsTest {
   private final KeyStore keys = InMemKeyStore.create();
@@ -29,7 +30,7 @@ class ReplicaPortsTest {
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     lane.run(
         () -> {
-          throw new IllegalStateException("planted");
+          throw new IllegalStateException("injected failure");
         });
     IntStream.range(0, 1_000).forEach(i -> lane.run(() -> order.add(i)));
     lane.run(() -> last.complete(Thread.currentThread().isDaemon()));
@@ -41,7 +42,7 @@ class ReplicaPortsTest {
   void of_lane_runsLater_unlessCancelled() throws Exception {
     List<String> ran = new ArrayList<>();
     CompletableFuture<List<String>> last = new CompletableFuture<>();
-    lane.run( // where nothing else runs before the cancellation
+    lane.run( // No other task can run before the cancellation.
         () -> {
           lane.runAfter(Duration.ZERO, () -> ran.add("cancelled")).cancel();
           lane.runAfter(Duration.ofMillis(1), () -> ran.add("later"));

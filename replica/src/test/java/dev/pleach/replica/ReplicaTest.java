@@ -33,7 +33,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** One replica alone, on a lane that the test turns by hand. */
+/**
+ * Tests a single {@link Replica} without peers, on a scheduler whose tasks the test runs manually.
+ */
 class ReplicaTest {
   private static final Path COUNT = Path.of("count");
   private static final Value LIST = Value.of(List.of(Value.of(1), Value.of("two"), Value.NULL));
@@ -65,14 +67,14 @@ class ReplicaTest {
             store,
             keys,
             scheduler,
-            () -> 0, // no read takes long, however busy the machine is
+            () -> 0, // No read appears slow, even on a busy machine.
             SystemPorts.wallClock(),
             SystemPorts.entropy(),
             List.of()),
         options);
   }
 
-  /** As if memory were short: one document at a time. */
+  /** Reopens the replica with a cache capacity of one document. */
   private void reopenWithOneHotDocument() {
     await(replica.closeAsync());
     replica = open(LittleMemory.options());
@@ -130,7 +132,10 @@ class ReplicaTest {
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
-  /** What an edit merges without reading it back is what its blocks say. */
+  /**
+   * An edit is merged in memory without decoding its blocks. The result must equal the state that
+   * the stored blocks produce.
+   */
   @Test
   void edit_ofEveryKind_showsWhatItsBlocksShowAfterRestart() {
     join();
@@ -169,7 +174,7 @@ class ReplicaTest {
                 new DocumentEdit(
                     Histories.NAME,
                     (editor, now) -> {
-                      throw new OutOfMemoryError("as if");
+                      throw new OutOfMemoryError("injected failure");
                     })));
     CompletionStage<?> after = replica.edit(List.of(count(Histories.NAME)));
     turn();
@@ -189,7 +194,7 @@ class ReplicaTest {
             Histories.NAME.scope(),
             (id, state) -> {},
             change -> {
-              throw new AssertionError("as if");
+              throw new AssertionError("injected failure");
             }));
     CompletionStage<?> durable = replica.edit(List.of(count(Histories.NAME)));
     assertThatThrownBy(this::turn).isInstanceOf(AssertionError.class);
@@ -391,11 +396,11 @@ class ReplicaTest {
     DocumentName pinned = Histories.name("d0");
     await(replica.pin(pinned));
     reopenWithOneHotDocument();
-    assertThat(hot()).as("read at the start").isEqualTo(1);
+    assertThat(hot()).as("the pinned document is loaded at startup").isEqualTo(1);
     readAll(5);
     turn();
     await(replica.edit(List.of(count(Histories.name("d4")))));
-    assertThat(hot()).as("it and the last one").isEqualTo(2);
+    assertThat(hot()).as("the pinned document and the last used document").isEqualTo(2);
     assertThat(await(replica.status()).pinned()).containsExactly(pinned.documentId());
     assertThat(await(replica.unpin(pinned.documentId()))).isTrue();
     assertThat(await(replica.unpin(pinned.documentId()))).isFalse();
@@ -443,7 +448,7 @@ class ReplicaTest {
     assertThat(await(replica.scopes())).isEmpty();
   }
 
-  /** Earlier releases wrote such memberships, and did not open their store again. */
+  /** Earlier releases wrote such memberships, and then failed to open their store. */
   @Test
   void open_storeWithAMembershipOfUnknownPolicy_leavesItOutAlone() {
     join();

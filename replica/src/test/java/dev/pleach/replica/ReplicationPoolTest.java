@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Pools on one lane turned by hand. Names that begin with rx or ywebrtc are faults that others had:
- * RxDB's pull request 9125 and y-webrtc's issue of that number.
+ * Tests {@link ReplicationPool} on a {@link HandTurnedLane}. Tests whose names begin with {@code
+ * rx} or {@code ywebrtc} cover bugs that other projects had. The number identifies the report in
+ * RxDB, such as pull request 9125, or the issue in y-webrtc.
  */
 class ReplicationPoolTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
@@ -33,7 +34,7 @@ class ReplicationPoolTest {
   private final HandTurnedLane lane = new HandTurnedLane();
   private final InMemNetwork network = InMemNetwork.on(lane::run);
 
-  /** A device with a pool, and what the pool told. */
+  /** A device with a pool, which records the events of the pool. */
   private final class Peer extends ToldByPool {
     final Store store = InMemStore.create();
     final CountedDials transport;
@@ -192,7 +193,7 @@ class ReplicationPoolTest {
     assertThat(told).isBetween(1, 2);
     alice.set("local", 1);
     lane.pass(Duration.ofMinutes(10));
-    assertThat(alice.failures).as("said once, not again and again").hasSize(told);
+    assertThat(alice.failures).as("the failure is not reported repeatedly").hasSize(told);
     assertThat(alice.transport.dials).isZero();
   }
 
@@ -228,7 +229,7 @@ class ReplicationPoolTest {
   void rx9125_requestToDeadPeerFails() {
     List<Peer> three = peers(3);
     three.get(0).set("a", 1);
-    // The link dies while the update is under way; the others carry it round.
+    // The connection breaks while the update is in transit. The third peer forwards the update.
     network.cut(three.get(0).id(), three.get(1).id());
     lane.pass(Duration.ofSeconds(30));
     assertEqual(three);
@@ -261,7 +262,7 @@ class ReplicationPoolTest {
       Peer alice = fresh.new Peer(1);
       alice.set("before", 1);
       Peer bob = fresh.new Peer(2);
-      fresh.lane.turnSome(turns); // a commit at every instant of the first meeting
+      fresh.lane.turnSome(turns); // Commits at each step of the first sync.
       alice.set("during", turns);
       bob.set("there", turns);
       fresh.lane.pass(Duration.ofSeconds(10));
@@ -362,7 +363,7 @@ class ReplicationPoolTest {
         new PoolListener() {
           @Override
           public void changed(PoolPeer peer) {
-            throw new IllegalStateException("a listener that is wrong");
+            throw new IllegalStateException("injected listener failure");
           }
         });
     Peer bob = new Peer(2);
@@ -382,7 +383,7 @@ class ReplicationPoolTest {
             PoolOptions.defaults()
                 .withPeers(
                     peer -> {
-                      throw new IllegalStateException("a word that is wrong");
+                      throw new IllegalStateException("injected peer filter failure");
                     }));
     Peer bob = new Peer(2, PoolOptions.defaults().withFixed(List.of(alice.address())));
     lane.pass(Duration.ofSeconds(5));
@@ -424,7 +425,9 @@ class ReplicationPoolTest {
     ReplicationPool second = alice.replica.replicate(TOPIC, PoolOptions.defaults());
     lane.await(alice.pool.cancel());
     lane.pass(Duration.ofSeconds(5));
-    assertThat(lane.await(second.status()).connected()).as("the other pool goes on").isEqualTo(1);
+    assertThat(lane.await(second.status()).connected())
+        .as("the other pool stays connected")
+        .isEqualTo(1);
     for (int i = 0; i < 100; i++) {
       lane.await(second.cancel());
       second = alice.replica.replicate(TOPIC, PoolOptions.defaults());
@@ -461,9 +464,7 @@ class ReplicationPoolTest {
     List<Long> after = new ArrayList<>();
     six.forEach(peer -> after.add(bytes(peer)));
     for (int i = 0; i < 6; i++) {
-      assertThat(after.get(i) - before.get(i))
-          .as("a sign of life to each, no more")
-          .isLessThan(500);
+      assertThat(after.get(i) - before.get(i)).as("only heartbeats are sent").isLessThan(500);
     }
   }
 
@@ -499,7 +500,9 @@ class ReplicationPoolTest {
     lane.pass(Duration.ofSeconds(5));
     assertEqual(List.of(alice, bob));
     alice.pool = alice.replica.replicate(new Topic("later"), PoolOptions.defaults());
-    assertThat(alice.stateOf(bob)).as("it was there before").isEqualTo(PoolPeer.State.IN_SYNC);
+    assertThat(alice.stateOf(bob))
+        .as("the peer was connected before the pool was created")
+        .isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A device goes on from an older copy of its data: whatever was written by it or by others stays.
+ * Tests that no write of any device is lost when a device continues from an older backup of its
+ * data.
  */
 class RestoredDeviceTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
@@ -76,7 +77,7 @@ class RestoredDeviceTest {
       return lane.await(replica.read(Histories.name("week").documentId())).orElseThrow().toValue();
     }
 
-    /** Returns the days that each document has here. */
+    /** Returns the field names of all documents on this device, each prefixed with its document. */
     Set<String> days() {
       Set<String> days = new TreeSet<>();
       for (String document : DOCUMENTS) {
@@ -153,7 +154,10 @@ class RestoredDeviceTest {
     assertThat(lane.await(bob.replica.convictions())).isEmpty();
   }
 
-  /** Not even a device whose key store always gives the same key makes the same block twice. */
+  /**
+   * A restored device never creates the same block twice, even if its key store always returns the
+   * same key.
+   */
   @Test
   void theSameSum_addedBeforeAndAfterARestore_countsTwice() {
     KeyStore keys = InMemKeyStore.of(Histories.key(50), Histories.key(51));
@@ -173,7 +177,7 @@ class RestoredDeviceTest {
     }
   }
 
-  /** A key store of somebody else's may know nothing of fresh keys. */
+  /** A third-party key store may not support key renewal. */
   @Test
   void oneWhoseKeyStoreKeepsItsKey_losesNothingEither() {
     KeyStore keys = InMemKeyStore.of(Histories.key(50), Histories.key(51));
@@ -195,7 +199,7 @@ class RestoredDeviceTest {
     assertThat(bob.week()).isEqualTo(all);
   }
 
-  /** A device of three, the copies of its data that there are, and its present life. */
+  /** One of three devices, with its backups and its currently running instance. */
   private final class Owner {
     private final KeyStore keys = InMemKeyStore.create(random::nextBytes);
     private final List<Store> backups = new ArrayList<>(List.of(InMemStore.create()));
@@ -207,7 +211,10 @@ class RestoredDeviceTest {
     }
   }
 
-  /** What any device has, all have in the end, however often some went on from old copies. */
+  /**
+   * All devices eventually have every write that any device has, regardless of the number of
+   * restores.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
   void threeThatAreRestoredAgainAndAgain_loseNothingThatAnyOfThemHas(long seed) {

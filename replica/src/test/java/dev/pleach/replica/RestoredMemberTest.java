@@ -32,8 +32,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member's device goes on from an older copy of its data, as {@link RestoredDeviceTest} has it in
- * open scopes: its fresh author key is as good as the first.
+ * Tests that a member's device can continue from an older backup, and that its renewed author key
+ * has the same rights as the first key. {@link RestoredDeviceTest} covers the same case for public
+ * scopes.
  */
 class RestoredMemberTest {
   private static final Duration A_WHILE = Duration.ofSeconds(20);
@@ -43,7 +44,7 @@ class RestoredMemberTest {
   private final Random random = new Random(1);
   private DatabaseId database = DatabaseId.of(new byte[32]);
 
-  /** A store that can be copied at any time: all batches so far, written again. */
+  /** A store that records all batches, so that it can be copied at any time by replaying them. */
   private static final class Disk {
     private final List<Batch> written = new ArrayList<>();
     private final Store inner = InMemStore.create();
@@ -76,7 +77,7 @@ class RestoredMemberTest {
     }
   }
 
-  /** A device with its keys, and its present life. */
+  /** A device with its keys, its backups and its currently running replica. */
   private final class Owned {
     private final KeyStore keys;
     private final List<List<Batch>> backups = new ArrayList<>();
@@ -110,7 +111,7 @@ class RestoredMemberTest {
       joinTodos();
     }
 
-    /** The collection has a name as soon as this device can read. */
+    /** Joins the collection's scope, which is known as soon as this device has read access. */
     void joinTodos() {
       todos =
           lane.await(members.names())
@@ -122,7 +123,7 @@ class RestoredMemberTest {
       backups.add(disk.backup());
     }
 
-    /** Ends this life, and begins another from one of the copies. */
+    /** Closes the replica, and opens a new replica from one of the backups. */
     void restore(int backup) {
       lane.await(replica.closeAsync());
       transport.close();
@@ -220,7 +221,9 @@ class RestoredMemberTest {
     assertThat(bob.author()).isNotEqualTo(before);
   }
 
-  /** The log forks, too: who was invited before and after the restore stays. */
+  /**
+   * The member log forks too. Members that were invited before or after the restore remain members.
+   */
   @Test
   void onlyDeviceOfTheOwner_goesOnFromABackup_andDecidesAsBefore() {
     Owned alice = device();
@@ -258,7 +261,10 @@ class RestoredMemberTest {
     }
   }
 
-  /** Its fresh author key is made known by whatever it writes first, an invite too. */
+  /**
+   * The owner's first write after the restore publishes the renewed author key, even if that write
+   * is an invite.
+   */
   @Test
   void ownerThatHasMetItsLaterBlocks_invitesBeforeItWritesAnythingElse() {
     Owned alice = device();
@@ -274,7 +280,7 @@ class RestoredMemberTest {
     assertThat(carol.days()).containsExactly("monday");
   }
 
-  /** Each entry of the log costs every member some work. */
+  /** Redundant entries matter, because every member must process each entry of the member log. */
   @Test
   void scopeThatAllMembersJoin_isNamedInTheLogByOneOfThem() {
     Owned alice = device();
@@ -296,7 +302,10 @@ class RestoredMemberTest {
     return ScopeMembership.memberLog(database).memberLogName().documentId();
   }
 
-  /** What any device has, all have in the end, however often some went on from old copies. */
+  /**
+   * All devices eventually have every write that any device has, regardless of the number of
+   * restores.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void threeThatAreRestoredAgainAndAgain_loseNothingThatAnyOfThemHas(long seed) {

@@ -12,7 +12,10 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Gives an archive to a replica that runs on a store, on a thread of its own. */
+/**
+ * Imports an archive through a running replica, which is opened on a given store with a dedicated
+ * thread.
+ */
 public final class RunningImport implements Scheduler {
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
 

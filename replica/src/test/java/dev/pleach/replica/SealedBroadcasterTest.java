@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encryption of topics and messages by {@link SealedBroadcaster}. */
 class SealedBroadcasterTest {
   private static final Topic TOPIC = new Topic("cursor");
   private static final PeerId ALICE = peer(1);
@@ -20,7 +21,9 @@ class SealedBroadcasterTest {
 
   private record Sent(Topic topic, byte[] message) {}
 
-  /** A network that shows all that goes over it, and on which anybody can be heard. */
+  /**
+   * A network that records all published messages, and delivers a message from any claimed sender.
+   */
   private static final class Wire implements Broadcaster {
     final List<Sent> sent = new ArrayList<>();
     final List<Listener> listeners = new ArrayList<>();

@@ -24,7 +24,10 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Replicators for some scopes, paused ones, and what they say of how a peer stands. */
+/**
+ * Tests replicators that are limited to selected scopes, paused replicators, and the peer status
+ * that replicators report.
+ */
 class SelectedReplicationTest {
   private static final ScopeMembership TODOS = scope(1);
   private static final ScopeMembership PHOTOS = scope(2);
@@ -42,7 +45,7 @@ class SelectedReplicationTest {
     return ScopeMembership.open(ScopeSecret.of(secret));
   }
 
-  /** A device with three scopes; its store outlives a restart. */
+  /** A device with three scopes, whose store survives a restart. */
   private final class Device {
     private final Store store = InMemStore.create();
     private final Random random;
@@ -148,7 +151,7 @@ class SelectedReplicationTest {
     assertThatThrownBy(() -> replicate(TODOS)).hasMessageContaining("remove that replicator first");
   }
 
-  /** The peer has moved, so that it alone can dial after the restart. */
+  /** The peer's address has changed, so only the peer can dial after the restart. */
   @Test
   void selection_holdsAfterARestart_whoeverDials() {
     replicate(TODOS);

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A member of a topic that connects to everybody and says nothing. */
+/** Tests a pool in which one member of the topic connects to every peer but never sends a frame. */
 class SilentMemberTest implements PeerDiscovery.Listener {
   private static final Topic TOPIC = new Topic("hedge");
 
@@ -43,7 +43,7 @@ class SilentMemberTest implements PeerDiscovery.Listener {
     CompletableFuture<Void> inSync = alice.awaitInSync().toCompletableFuture();
     pool(2);
     lane.pass(Duration.ofSeconds(10));
-    assertThat(inSync).as("it may still greet").isNotDone();
+    assertThat(inSync).as("the silent peer may still send its handshake").isNotDone();
     lane.pass(Duration.ofSeconds(50));
     assertThat(lane.await(alice.status()).connected()).isEqualTo(2);
     assertThat(inSync).isCompleted();

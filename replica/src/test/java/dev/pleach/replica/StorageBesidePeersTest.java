@@ -12,7 +12,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Peers that are connected and use one storage too. */
+/** Tests peers that are connected to each other and also share a remote storage. */
 class StorageBesidePeersTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final InMemStorage storage = new InMemStorage();
@@ -49,7 +49,10 @@ class StorageBesidePeersTest {
     }
   }
 
-  /** A device that others see alone brings what it hears from them to those who see the storage. */
+  /**
+   * A device with access to the storage uploads the blocks that it receives from peers without
+   * access.
+   */
   @Test
   void peerWithoutTheStorage_isHeardThroughOneThatHasIt() {
     try (Replica phone = open();

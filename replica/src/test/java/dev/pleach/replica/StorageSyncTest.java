@@ -8,7 +8,7 @@ import dev.pleach.port.Store;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Devices that are never on at the same time, and a storage between them. */
+/** Tests sync through a remote storage between devices that never run at the same time. */
 class StorageSyncTest {
   private final InMemStorage storage = new InMemStorage();
   private final Device alice = new Device(storage::open);

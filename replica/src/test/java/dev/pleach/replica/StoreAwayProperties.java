@@ -17,13 +17,16 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
-/** The servers of two stores go away, at any call, and come back: the replicas just go on. */
+/**
+ * Tests that two replicas continue and converge when the servers of their stores become unavailable
+ * at any call and later recover.
+ */
 class StoreAwayProperties {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final int OUTAGES = 3;
   private static final int DOCUMENTS = 6;
 
-  /** More than a pack takes. */
+  /** More edits than the minimum number of blocks for a pack. */
   private static final int MANY_EDITS = 70;
 
   @Property(tries = 20)
@@ -73,7 +76,7 @@ class StoreAwayProperties {
         }
       }
 
-      /** Returns the sum of what all documents show. */
+      /** Returns the sum of the counters of all documents. */
       long sum() {
         long sum = 0;
         for (int i = 0; i < DOCUMENTS; i++) {
@@ -87,14 +90,17 @@ class StoreAwayProperties {
       }
     }
 
-    /** What a task lets out an engine's thread would log. */
+    /**
+     * Advances time, and ignores injected exceptions that escape from a task. A real engine thread
+     * would log such exceptions.
+     */
     private void pass(Duration time) {
       while (true) {
         try {
           lane.pass(time);
           return;
         } catch (StoreException e) {
-          assertThat(e).hasMessageContaining("planted");
+          assertThat(e).hasMessageContaining("injected failure");
         }
       }
     }

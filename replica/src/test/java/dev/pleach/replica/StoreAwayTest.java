@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does whose store is away at the wrong moment. */
+/** Tests a replica whose store or engine thread is unavailable during a close or a write. */
 class StoreAwayTest {
   private final AwayStore server = new AwayStore(InMemStore.create());
   private final OneReplica alice = new OneReplica(server.store());
@@ -45,7 +45,7 @@ class StoreAwayTest {
         alice
             .replica()
             .edit(Histories.NAME, (editor, now) -> editor.set(Path.of("n"), Value.of(1)));
-    alice.replica().close(); // nobody turns the lane
+    alice.replica().close(); // The scheduler runs no tasks.
     assertFails(edit, ReplicaClosedException.class);
     assertThat(server.store().heads().heads(Histories.NAME.documentId()).heads()).isEmpty();
   }

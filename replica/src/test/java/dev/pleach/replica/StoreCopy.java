@@ -11,7 +11,7 @@ import dev.pleach.port.Store;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code cp -r} makes of a data directory. */
+/** Copies a store in memory, as {@code cp -r} copies a data directory. */
 final class StoreCopy {
   private static final List<String> INDEXES =
       List.of(

@@ -35,7 +35,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What is exported comes back, whole and verified, or is refused. */
+/**
+ * Tests that an exported archive is imported completely and with verification, and that an invalid
+ * archive is rejected.
+ */
 class StoreExportTest {
   private static final PeerId SELF = new PeerId(Histories.key(900).publicKey());
   private static final DatabaseId DATABASE = DatabaseId.of(new byte[32]);
@@ -43,7 +46,7 @@ class StoreExportTest {
   private final Store store = InMemStore.create();
   private final StoreLoader loader = new StoreLoader(store);
 
-  /** Writes a document of several authors; few signatures are kept. */
+  /** Writes a document with several authors. Only a few blocks retain their signatures. */
   private void write(String id, int blocks, long seed) {
     Random random = new Random(seed);
     DocumentName name = Histories.name(id);
@@ -86,7 +89,7 @@ class StoreExportTest {
         return Histories.key(author);
       }
     }
-    throw new AssertionError("an author of nobody");
+    throw new AssertionError("unknown author");
   }
 
   private byte[] export() throws IOException {
@@ -186,7 +189,7 @@ class StoreExportTest {
           written.add(out.size());
         });
     assertThat(said).isSorted().endsWith(100L).hasSizeGreaterThan(2);
-    assertThat(written).as("looking through the store takes as long as writing").startsWith(0, 0);
+    assertThat(written).as("scanning the store takes as long as writing").startsWith(0, 0);
     said.clear();
     StoreImport.run(
             InMemStore.create(),

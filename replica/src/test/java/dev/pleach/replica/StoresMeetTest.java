@@ -23,15 +23,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas whose stores got parts of one history elsewhere meet, and agree without a time limit.
+ * Tests that replicas whose stores contain different parts of one history converge without waiting
+ * for a timeout.
  */
 public class StoresMeetTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  /** Nothing waits for a second: no exchange is tried again. */
+  /** The time limit for convergence. It is below one second, so no exchange can be retried. */
   private static final int AT_ONCE_MILLIS = 500;
 
-  /** Stories of the last test; 933 once took longer. */
+  /**
+   * The first seed of the randomized test. The default range includes seed 933, which once exceeded
+   * the time limit.
+   */
   private static final int FROM = Integer.getInteger("pleach.meet.from", 850);
 
   private static final int COUNT = Integer.getInteger("pleach.meet.count", 150);
@@ -90,7 +94,7 @@ public class StoresMeetTest {
     return SignedBlock.sign(block, Histories.key(author));
   }
 
-  // ---- a document whose author forked
+  // Documents whose author has forked its chain
 
   @Test
   void whoHasOneBranch_isToldOfTheOther_byWhomBothReachedTogether() {
@@ -133,9 +137,12 @@ public class StoresMeetTest {
     assertNobodyIsBlamed();
   }
 
-  // ---- blocks that vouch and wait
+  // Signed descendant blocks that wait for their parents
 
-  /** Each side has an unsigned block, and keeps what vouches for it, whose parent the other has. */
+  /**
+   * Each side has an unsigned block and buffers the signed descendant that authenticates the block.
+   * Only the other side has the descendant's parent.
+   */
   @Test
   void vouchersThatComeInAtTheOtherSideOnly_areNotedAsADifference() {
     Histories history = new Histories(Histories.NAME);
@@ -148,7 +155,7 @@ public class StoresMeetTest {
     connect(
         open(stored(List.of(ofAlice, unsigned(three), threeOnBobs))),
         open(stored(List.of(ofBob, unsigned(four), fourOnAlices))));
-    assertEqualAtOnce("vouchers on both sides");
+    assertEqualAtOnce("buffered signed descendants on both sides");
   }
 
   @Test
@@ -157,12 +164,13 @@ public class StoresMeetTest {
     List<SignedBlock> made = List.of(unsigned(low), wrongHeight(1, Optional.of(low), List.of()));
     Replica newcomer = open(new IntakeSide().store);
     List<Replica> others = List.of(open(stored(made)), open(stored(made)));
-    others.forEach(one -> newcomer.addReplicator(one.listenAddresses().get(0))); // both at once
-    assertEqualAtOnce("a voucher of wrong height");
+    // Connects to both peers concurrently.
+    others.forEach(one -> newcomer.addReplicator(one.listenAddresses().get(0)));
+    assertEqualAtOnce("a signed descendant with a wrong height");
     assertNobodyIsBlamed();
   }
 
-  /** Returns a block that stands at 9, whatever it stands on. */
+  /** Returns a block that claims height 9, regardless of the heights of its ancestors. */
   public static SignedBlock wrongHeight(
       int author, Optional<SignedBlock> back, List<SignedBlock> parents) {
     Block block =
@@ -182,7 +190,7 @@ public class StoresMeetTest {
     return SignedBlock.sign(block, Histories.key(author));
   }
 
-  // ---- any parts of any history
+  // Random parts of random histories
 
   @Test
   @Tag("long")

@@ -27,11 +27,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A replica on a lane that is turned by hand, whose frames are looked at on their way out. */
+/**
+ * Runs a replica on a {@link HandTurnedLane}, and intercepts its outgoing frames so that a test can
+ * count or modify them.
+ */
 final class TappedDevice {
   static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  /** Where the last byte of {@code caps} stands in the frame of a greeting. */
+  /** The offset of the last byte of {@code caps} in a handshake frame. */
   private static final int CAPS_AT = 5;
 
   private final HandTurnedLane lane;
@@ -47,7 +50,10 @@ final class TappedDevice {
   UnaryOperator<Transport> around = inner -> inner;
   UnaryOperator<byte[]> change = frame -> frame;
 
-  /** Whether greetings say nothing of directions, so that the peer acts as an earlier release. */
+  /**
+   * Whether handshakes omit the capability for one-way replication, so that the peer behaves like
+   * an earlier release.
+   */
   boolean hidesFlows;
 
   long framesSent;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer that is thrown out for what no honest peer does, and comes back. */
+/**
+ * Tests the temporary ban of a peer that is disconnected for a protocol violation and then
+ * reconnects.
+ */
 class ThrownOutTest {
   private final HandTurnedLane lane = new HandTurnedLane();
   private final InMemNetwork network = InMemNetwork.on(lane::run);
@@ -26,7 +29,7 @@ class ThrownOutTest {
   private Replica replica;
   private Connection connection;
 
-  /** What mallory hears. */
+  /** Records the frames and close events that Mallory receives. */
   private final class Ear implements ConnectionListener {
     private final List<byte[]> frames = new ArrayList<>();
     private int ended;
@@ -89,12 +92,12 @@ class ThrownOutTest {
     int ended = 0;
     for (Duration wait : List.of(Duration.ofSeconds(1), Duration.ofSeconds(2))) {
       dial();
-      assertThat(ear.frames).as("a greeting").isNotEmpty();
+      assertThat(ear.frames).as("a handshake is sent").isNotEmpty();
       sendGarbage();
       assertThat(ear.ended).isEqualTo(ended + 1);
       lane.pass(wait.minusMillis(10));
       dial();
-      assertThat(ear.frames).as("no greeting").isEmpty();
+      assertThat(ear.frames).as("no handshake is sent").isEmpty();
       assertThat(ear.ended).isEqualTo(ended + 2);
       assertThat(lane.await(replica.status()).peers()).isEmpty();
       lane.pass(Duration.ofMillis(20));

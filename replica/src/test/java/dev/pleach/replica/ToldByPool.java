@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Notes what a pool tells. */
+/** Records the events that a replication pool reports. */
 class ToldByPool implements PoolListener {
   final List<PoolPeer> changes = new ArrayList<>();
   final List<String> failures = new ArrayList<>();

@@ -23,7 +23,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Two or three engines with the real head exchange between them, on one lane turned by hand. */
+/**
+ * Tests sync between two or three replicas that use the real head exchange protocol on one {@link
+ * HandTurnedLane}.
+ */
 class TwoReplicasTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
@@ -32,7 +35,7 @@ class TwoReplicasTest {
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
 
-  /** A device: what survives a restart, and the replica that runs on it now. */
+  /** A device: the store and keys that survive a restart, and the currently running replica. */
   private final class Peer {
     private final Store store = InMemStore.create();
     private final Random random;
@@ -143,7 +146,7 @@ class TwoReplicasTest {
     alice.join();
     bob.join();
     connect(bob, alice);
-    assertInSync("of nothing");
+    assertInSync("without documents");
     alice.increment("doc");
     lane.pass(Duration.ofSeconds(5));
     assertInSync("after a live push");
@@ -279,7 +282,10 @@ class TwoReplicasTest {
     assertEqual(alice, bob);
   }
 
-  /** A document of this peer with a block by everybody, and a second first one by some. */
+  /**
+   * Adds a document to a peer's store in which every author has one block, and the given range of
+   * authors has forked by writing a second block with the first sequence number.
+   */
   private static void fork(Peer peer, int firstForker, int lastForker) {
     SignedBlock honest = new Histories(Histories.NAME).next(1);
     List<SignedBlock> blocks = new ArrayList<>(List.of(honest));
@@ -339,7 +345,7 @@ class TwoReplicasTest {
 
     assertThat(inSync).isCompleted();
     assertThat(bob.read("a")).isEqualTo(alice.read("a"));
-    lane.await(bob.replica.awaitInSync()); // nothing to wait for
+    lane.await(bob.replica.awaitInSync()); // Completes immediately.
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.ConnectionListener;
 
-/** Whatever comes over a connection is passed over. */
+/** A connection listener that ignores all events. */
 public final class Unheard implements ConnectionListener {
   @Override
   public void frame(byte[] frame) {}

@@ -18,16 +18,20 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
+/** Tests {@link ViewOfView}, a view that is populated from the rows of another view. */
 class ViewOfViewTest {
   private static final int DOCUMENTS = 400;
 
-  /** A row of the source does not say enough of titles that begin so. */
+  /**
+   * For titles with this prefix, the test's view treats the source row as insufficient and requires
+   * the document.
+   */
   private static final String LONG = "7";
 
   private final OneReplica one = new OneReplica(InMemStore.create());
   private int merged;
 
-  /** A row for each document under its title backwards. */
+  /** A view with one row for each document, keyed by the reversed title. */
   private final class Backwards implements ViewOfView {
     @Override
     public String source() {

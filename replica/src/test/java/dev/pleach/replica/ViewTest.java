@@ -21,13 +21,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that a {@link View} is built, updated, scanned and dropped consistently with its documents.
+ */
 class ViewTest {
   private static final List<String> DOCUMENTS = List.of("a", "b", "c", "d", "e", "f", "g");
 
   private final Store store = InMemStore.create();
   private final OneReplica one = new OneReplica(store);
 
-  /** One row for each title, its value the field n. */
+  /**
+   * Emits one row for each document, with the title as the key and the field {@code n} as the
+   * value.
+   */
   private static void byTitle(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
     rows.put(bytes(text(state, "title")), bytes(text(state, "n")));
   }
@@ -63,7 +69,7 @@ class ViewTest {
     return rows;
   }
 
-  /** What the view must show, from the documents alone. */
+  /** Computes the expected rows of the view directly from the documents. */
   private List<String> expected() {
     List<ViewRow> rows = new ArrayList<>();
     for (String name : DOCUMENTS) {
@@ -231,7 +237,7 @@ class ViewTest {
     assertThat(opening.join().get(bytes("x"))).hasSize(201);
   }
 
-  /** Whatever is cut off wherever, what a view shows follows from the documents. */
+  /** The rows of a view match the documents, regardless of where a crash interrupts the work. */
   @Property(tries = 40)
   void view_throughCrashesAndNewVersions_isWhatDocumentsSay(@ForAll long seed) {
     new ViewTest().tellAStory(new Random(seed));
@@ -257,7 +263,7 @@ class ViewTest {
       }
       one.crash();
       for (int i = random.nextInt(3); i > 0; i--) {
-        edit(random); // the view is not open
+        edit(random); // The view is not open.
       }
     }
     assertThat(rows(open(version))).isEqualTo(expected());
