@@ -12,17 +12,17 @@
 
   <artifactId>pleach-benchmarks</artifactId>
   <name>Pleach benchmarks</name>
-  <description>Measurements with JMH, and comparisons with peers.</description>
+  <description>JMH benchmarks, and comparisons with other libraries.</description>
 
   <properties>
-    <!-- for this repository alone -->
+    <!-- This module is not published. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- JMH fills in the fields of states; the classes that it writes are not ours to judge. -->
+    <!-- JMH initializes the fields of state classes. The classes that JMH generates are not checked. -->
     <nullaway.more>-XepExcludedPaths:.*/jmh_generated/.* -XepOpt:NullAway:ExcludedFieldAnnotations=org.openjdk.jmh.annotations.Param -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</nullaway.more>
-    <!-- nothing of its own to be covered -->
+    <!-- This module has no production code to cover. -->
     <jacoco.skip>true</jacoco.skip>
   </properties>
 
@@ -71,7 +71,7 @@
       <groupId>dev.pleach</groupId>
       <artifactId>pleach-adapters-libp2p</artifactId>
     </dependency>
-    <!-- what Pleach.open(folder) needs -->
+    <!-- The dependencies of Pleach.open(folder). -->
     <dependency>
       <groupId>dev.pleach</groupId>
       <artifactId>pleach</artifactId>
@@ -93,7 +93,7 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
-    <!-- what collections are measured beside -->
+    <!-- The databases that collections are compared with. -->
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
@@ -112,7 +112,7 @@
   </dependencies>
 
   <build>
-    <!-- target/benchmarks.jar with target/lib beside it runs them all; docs/benchmarks.md says how. -->
+    <!-- target/benchmarks.jar runs all benchmarks and needs target/lib. See docs/benchmarks.md. -->
     <finalName>benchmarks</finalName>
     <plugins>
       <plugin>
@@ -167,7 +167,7 @@
 
   <profiles>
     <profile>
-      <!-- One of these tests starts a node; no other build need wait for that module. -->
+      <!-- One long test starts a node. Other builds do not have to wait for the node module. -->
       <id>long</id>
       <dependencies>
         <dependency>

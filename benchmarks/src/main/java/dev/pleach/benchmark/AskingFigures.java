@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Live results, aggregations, searches for words and sorts by a language, in RocksDB. Times are
- * processor time of all Java threads.
+ * Measures live queries, aggregations, text searches and locale-aware sorts on a RocksDB store. All
+ * times are the processor time of all Java threads.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.AskingFigures [COUNT]
@@ -32,7 +32,7 @@ public final class AskingFigures {
 
   private AskingFigures() {}
 
-  /** Takes the number of documents (20,000). */
+  /** Runs the measurement. The optional argument is the number of documents (default 20,000). */
   public static void main(String[] arguments) {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000;
     try (ScratchDirectory directory = ScratchDirectory.create();
@@ -100,9 +100,12 @@ public final class AskingFigures {
     time("a word without an index", 2, i -> defects.find(Filter.text("w" + i)).toList());
     time("making the text index", 1, i -> defects.createIndex(Index.text("title")));
     time("a rare word", 200, i -> defects.find(Filter.text("w" + i)).toList());
-    time("a rare word and one of all", 50, i -> defects.find(Filter.text("wall w" + i)).toList());
     time(
-        "first 20 with a word of all",
+        "a rare word and a word of every document",
+        50,
+        i -> defects.find(Filter.text("wall w" + i)).toList());
+    time(
+        "first 20 with a word of every document",
         5,
         i -> defects.find(Filter.text("wall")).limit(20).toList());
   }

@@ -1,10 +1,13 @@
 package dev.pleach.benchmark;
 
-/** An argument or a file that cannot be used; the message names it and the remedy. */
+/**
+ * Reports a command-line argument or input file that cannot be used. The message names the input
+ * and the remedy.
+ */
 public final class BadInputException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** States what is wrong, and what to do. */
+  /** Creates the exception with a message that states the problem and the remedy. */
   public BadInputException(String message) {
     super(message);
   }

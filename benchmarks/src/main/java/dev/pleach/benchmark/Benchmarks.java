@@ -16,9 +16,9 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs benchmarks by JMH's own command line, with processor time reported beside every score;
- * commands of our own measure a selection, compare two measurements, and merge beside other
- * libraries:
+ * Runs the benchmarks from the command line. JMH arguments run JMH, with the processor time
+ * reported next to every score. Three additional commands measure a selection of benchmarks,
+ * compare two result files, and compare Pleach with other libraries:
  *
  * <pre>
  * java -jar benchmarks/target/benchmarks.jar Commit -p store=memory
@@ -31,8 +31,8 @@ public final class Benchmarks {
   private Benchmarks() {}
 
   /**
-   * Takes {@code quick}, {@code compare}, {@code peers} or the arguments of JMH; {@code -l} lists
-   * the benchmarks, {@code -h} the arguments.
+   * Runs {@code quick}, {@code compare} or {@code peers}, or passes the arguments to JMH. {@code
+   * -l} lists the benchmarks, and {@code -h} lists the JMH arguments.
    */
   public static void main(String[] arguments)
       throws CommandLineOptionException, RunnerException, IOException {
@@ -53,15 +53,17 @@ public final class Benchmarks {
   }
 
   /**
-   * Returns a file that an option names, and checks before minutes are spent that it can be
-   * written.
+   * Returns the output file that an option names. Checks the path first, so that a run of several
+   * minutes does not fail at its end.
+   *
+   * @throws BadInputException if the path is a folder, or if its parent folder does not exist
    */
   public static Path writable(String option, String text) {
     Path file = Path.of(text);
     Path folder = file.toAbsolutePath().getParent();
     if (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder)) {
       throw new BadInputException(
-          option + " " + file + " cannot be written; name a file in a folder that is there");
+          option + " " + file + " cannot be written; name a file in an existing folder");
     }
     return file;
   }
@@ -83,7 +85,7 @@ public final class Benchmarks {
     }
   }
 
-  /** What all runs have, on top of what was asked for. */
+  /** Adds the options that every run uses to the requested options. */
   static ChainedOptionsBuilder measuring(Options asked) {
     return new OptionsBuilder()
         .parent(asked)

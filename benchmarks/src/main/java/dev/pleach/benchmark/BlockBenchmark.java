@@ -20,13 +20,16 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What a block costs on its way out and in: encode and hash, strict decode, sign, verify. */
+/**
+ * Measures the operations on a single block: encoding with hashing, strict decoding, signing and
+ * signature verification.
+ */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class BlockBenchmark extends SteadyBenchmark {
-  /** A block on its author's previous one and one parent. */
+  /** A block that links to its author's previous block and to one parent. */
   @State(Scope.Thread)
   public static class Blocks {
-    /** Payload: a keystroke, a batch of edits, the most there may be. */
+    /** The payload size: a keystroke, a batch of edits, or the maximum size. */
     @Param({"30", "1000", "262144"})
     public int payloadBytes;
 
@@ -48,7 +51,7 @@ public class BlockBenchmark extends SteadyBenchmark {
                 "created", Value.of(1_800_000_000_000L)));
     private final byte[] mapBytes = DagCbor.encode(map);
 
-    /** Makes everything from fixed keys. */
+    /** Creates the blocks from fixed keys. */
     @Setup
     public void make() {
       key = Writer.key(0);
@@ -75,37 +78,40 @@ public class BlockBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** Append: fields, canonical bytes, CID. */
+  /** Appends a block, which builds its fields, canonical bytes and CID. */
   @Benchmark
   public Block encode(Blocks blocks) {
     return blocks.next();
   }
 
-  /** Strict decode: read, write again, compare, CID. */
+  /**
+   * Decodes a block strictly: parses the bytes, encodes them again, compares both, and computes the
+   * CID.
+   */
   @Benchmark
   public Decoded<Block> decode(Blocks blocks) {
     return Block.decode(blocks.bytes);
   }
 
-  /** Strict decode of a map of six entries, 90 bytes. */
+  /** Strictly decodes a map of six entries (90 bytes). */
   @Benchmark
   public Decoded<Value> decodeMap(Blocks blocks) {
     return DagCbor.decode(blocks.mapBytes, blocks.mapBytes.length);
   }
 
-  /** Encoding of the same map. */
+  /** Encodes a map of six entries (90 bytes). */
   @Benchmark
   public byte[] encodeMap(Blocks blocks) {
     return DagCbor.encode(blocks.map);
   }
 
-  /** A signature over a CID. */
+  /** Signs the CID of a block. */
   @Benchmark
   public SignedBlock sign(Blocks blocks) {
     return SignedBlock.sign(blocks.block, blocks.key);
   }
 
-  /** The strict check of one, its author's key known already. */
+  /** Strictly verifies the signature of a block whose author's key is already known. */
   @Benchmark
   public boolean verify(Blocks blocks) {
     return blocks.signed.isVerified();

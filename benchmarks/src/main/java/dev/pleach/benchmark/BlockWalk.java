@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a walk over blocks would cost, in the way of DefraDB's replicators and its block exchange:
- * the head of every document is shown to the other side, and each missing block is asked for by its
- * CID once a block that links to it has come, one answer each. It is reckoned in the walk's favour:
- * heads are shown all at once, links are followed on all branches at once, a CID is all that a
- * request takes, no field has blocks of its own, and no head is shown by both sides.
+ * Estimates the cost of syncing by walking the graph block by block, as DefraDB's replicators and
+ * block exchange do. The head of every document is announced to the other peer. Each missing block
+ * is requested by its CID once a block that links to it has arrived, with one response per block.
+ *
+ * <p>The estimate favours the walk: all heads are announced at once, all branches are followed in
+ * parallel, a request costs only a CID, no field has blocks of its own, and no head is announced by
+ * both peers.
  */
 public final class BlockWalk implements Comparison {
   private static final int ID_BYTES = 32;
   private static final int CID_BYTES = 36;
 
-  /** For the ServiceLoader. */
+  /** Creates the comparison. The {@code ServiceLoader} calls this constructor. */
   public BlockWalk() {}
 
   @Override
@@ -38,8 +40,9 @@ public final class BlockWalk implements Comparison {
   }
 
   /**
-   * How many round trips it takes to fetch these: a block is heard of from the shortest way down to
-   * it from a head, since a walk asks as soon as it hears.
+   * Returns the number of round trips needed to fetch the missing blocks. The walk requests a block
+   * as soon as it learns the CID, so the shortest path from a head to the block determines when the
+   * block arrives.
    */
   static int depth(List<Block> missing) {
     Map<Cid, Integer> fetchedIn = new HashMap<>();

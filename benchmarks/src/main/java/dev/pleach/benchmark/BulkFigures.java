@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Many documents at once, in RocksDB or SQLite: processor time of the whole process from a cold
- * start, with the JVM's compilers and the store's own threads, and the room that they take.
+ * Measures bulk operations on many documents in RocksDB or SQLite, and the disk space that the
+ * documents use. Times are the processor time of the whole process from a cold start, including the
+ * JIT compilers and the store's own threads.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.BulkFigures [DOCUMENTS [sqlite]]
@@ -31,7 +32,10 @@ public final class BulkFigures {
 
   private BulkFigures() {}
 
-  /** Takes the number of documents (50,000) and the store. */
+  /**
+   * Runs the measurement. The optional arguments are the number of documents (default 50,000) and
+   * the store.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 50_000;
     List<String> words = words();
@@ -56,16 +60,18 @@ public final class BulkFigures {
       long bytes = device.pleach().usage().store().orElseThrow();
       System.out.printf(
           Locale.ROOT, "store: %.1f MB, %.2f times the JSON%n", bytes / 1e6, 1.0 * bytes / json);
-      print("an index is made", timed(() -> people.createIndex(Index.ascending("city"))));
+      print("an index is built", timed(() -> people.createIndex(Index.ascending("city"))));
       try (Device empty = Device.overLibp2p(scratch.path().resolve("second"), stores)) {
         long began = CpuClock.processNow();
         Collection copy =
             empty.pleach().join(database.invite()).awaitCollection("people", Device.PATIENCE);
         Device.await(100, () -> isInSync(empty, device));
-        print("they fill an empty peer, both sides", CpuClock.processNow() - began);
+        print("an empty peer fetches all documents, both sides", CpuClock.processNow() - began);
         Device.await(100, () -> copy.countDocuments() == count);
       }
-      print("all are updated", timed(() -> people.updateMany(Filter.all(), Update.inc("age", 1))));
+      print(
+          "all documents are updated",
+          timed(() -> people.updateMany(Filter.all(), Update.inc("age", 1))));
     }
   }
 
@@ -89,7 +95,10 @@ public final class BulkFigures {
         .toList();
   }
 
-  /** Returns some 270 bytes of JSON; words are as unequally frequent as in a language. */
+  /**
+   * Returns a document of about 270 bytes of JSON. Its word frequencies are as skewed as in a
+   * natural language.
+   */
   private static Document person(int number, List<String> words) {
     Random random = new Random(number * 0x9e3779b97f4a7c15L);
     List<String> own =

@@ -28,9 +28,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a closed database costs beside an open one, in processor time of whole nodes in memory: to
- * write documents, one commit each, and to fetch them all. The two take turns in one process, and
- * medians are compared. Before that, what it takes to ask the member log about one block.
+ * Measures the overhead of a private database compared with a public database. The measured value
+ * is the processor time that complete in-memory nodes need to write documents, one commit each, and
+ * to fetch all of them. The two kinds of database alternate in one process, and their medians are
+ * compared. The program first measures how long the member log takes to authorize one block.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ClosedFigures [DOCUMENTS [ROUNDS]]
@@ -41,11 +42,15 @@ public final class ClosedFigures {
 
   private ClosedFigures() {}
 
-  /** Takes the number of documents (10,000) and of rounds that count (9), after a third as many. */
+  /**
+   * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
+   * the number of measured rounds (default 9). A third as many warm-up rounds run first.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
     int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;
-    System.out.printf(Locale.ROOT, "one block by the member log: %.3f µs%n", questionMicros());
+    System.out.printf(
+        Locale.ROOT, "authorizing one block with the member log: %.3f µs%n", questionMicros());
     List<Round> open = new ArrayList<>();
     List<Round> closed = new ArrayList<>();
     for (int i = -(rounds / 3); i < rounds; i++) {
@@ -60,7 +65,7 @@ public final class ClosedFigures {
     print("fetched", open.stream().map(Round::fetch), closed.stream().map(Round::fetch));
   }
 
-  /** Processor time in seconds. */
+  /** The processor time of one round, in seconds. */
   private record Round(double write, double fetch) {}
 
   private static void print(String what, Stream<Double> ofOpen, Stream<Double> ofClosed) {
@@ -68,7 +73,7 @@ public final class ClosedFigures {
     Samples closed = new Samples("s", ofClosed.toList());
     System.out.printf(
         Locale.ROOT,
-        "%s: open %s %s, closed %s %s, closed ÷ open %.2f%n",
+        "%s: public %s %s, private %s %s, private ÷ public %.2f%n",
         what,
         open.shownMedian(),
         open.shownSpread(),
@@ -105,7 +110,7 @@ public final class ClosedFigures {
       allowed += log.knows(heads) && log.at(heads).mayWrite(author, scope) ? 1 : 0;
     }
     if (allowed != 2L * QUESTIONS) {
-      throw new IllegalStateException("the founder may write");
+      throw new IllegalStateException("the founder must be allowed to write");
     }
     return (cpuSeconds() - began) / QUESTIONS * 1e6;
   }

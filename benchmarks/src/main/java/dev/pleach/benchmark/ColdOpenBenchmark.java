@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * First read of a long document after a start: the replica opens on a store that is open and warm,
- * and merges the document from its blocks.
+ * Measures the first read of a long document after a start. The replica opens on a store that is
+ * already open and warm, and merges the document from its blocks.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -35,17 +35,17 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 10)
 @Fork(1)
 public class ColdOpenBenchmark {
-  /** A store with one long document. */
+  /** A store that contains one long document. */
   @State(Scope.Benchmark)
   public static class Stored {
     private static final DocumentName NAME = LoneReplica.document("long");
     private static final int EDITS_IN_FLIGHT = 1_000;
 
-    /** Where the blocks are. */
+    /** The store that contains the blocks. */
     @Param({"memory", "rocksdb"})
     public StoreKind store;
 
-    /** Length of the document, one key changed by each block. */
+    /** The number of blocks in the document. Each block changes one key. */
     @Param("10000")
     public int blocks;
 
@@ -53,7 +53,7 @@ public class ColdOpenBenchmark {
     private ScratchDirectory directory;
     private Store opened;
 
-    /** Writes the document, closes the store and opens it again. */
+    /** Writes the document, and then closes and reopens the store. */
     @Setup(Level.Trial)
     public void write() {
       directory = ScratchDirectory.create();
@@ -73,16 +73,16 @@ public class ColdOpenBenchmark {
       return lone.replica().edit(NAME, (editor, now) -> editor.set(key, value));
     }
 
-    /** Reads the document by a new replica. */
+    /** Reads the document with a new replica. */
     Optional<DocumentSnapshot> read() {
       try (LoneReplica lone = new LoneReplica(opened, keys)) {
         Optional<DocumentSnapshot> read = LoneReplica.await(lone.replica().read(NAME.documentId()));
-        CpuClock.pause(); // the lane's thread ends here
+        CpuClock.pause(); // The engine thread ends when the replica closes.
         return read;
       }
     }
 
-    /** Begins to count. */
+    /** Starts measuring the processor time. */
     @Setup(Level.Iteration)
     public void begin() {
       CpuClock.start();
@@ -96,7 +96,7 @@ public class ColdOpenBenchmark {
     }
   }
 
-  /** Opens and reads. */
+  /** Opens a replica and reads the document. */
   @Benchmark
   public Optional<DocumentSnapshot> open(Stored stored) {
     return stored.read();

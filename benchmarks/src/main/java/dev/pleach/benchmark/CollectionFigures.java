@@ -20,8 +20,9 @@ import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 
 /**
- * A collection beside a table of SQLite and one of H2, each of JSON documents with two indexes:
- * processor time of the whole process, with what the databases do in the background.
+ * Compares a collection with an SQLite table and an H2 table, each containing JSON documents with
+ * two indexes. Times are the processor time of the whole process, including the background work of
+ * the databases.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.CollectionFigures [DOCUMENTS...]
@@ -35,7 +36,10 @@ public final class CollectionFigures {
 
   private CollectionFigures() {}
 
-  /** Takes the numbers of documents (1000, 100000). */
+  /**
+   * Runs the measurement. The optional arguments are the numbers of documents (default 1000 and
+   * 100000).
+   */
   public static void main(String[] arguments) throws Exception {
     int[] sizes =
         arguments.length > 0
@@ -50,7 +54,7 @@ public final class CollectionFigures {
     }
   }
 
-  /** A collection of documents that can be closed and opened again. */
+  /** A measured collection of documents that can be closed and reopened. */
   private interface Contestant extends AutoCloseable {
     void insert(int from, int to) throws Exception;
 
@@ -91,7 +95,10 @@ public final class CollectionFigures {
     }
   }
 
-  /** What a store puts in order after the inserts is part of their cost, and of no query's. */
+  /**
+   * Waits until the process is idle. The store's background work after the inserts belongs to the
+   * cost of the inserts, not to the cost of a query.
+   */
   private static void settle() throws InterruptedException {
     long before = CpuClock.processNow();
     for (int quiet = 0; quiet < 3; ) {
@@ -207,7 +214,7 @@ public final class CollectionFigures {
     }
   }
 
-  /** A table of JSON documents. */
+  /** An SQL table of JSON documents. */
   private static final class Table implements Contestant {
     private final String url;
     private final String city;
@@ -242,7 +249,9 @@ public final class CollectionFigures {
               "CREATE INDEX by_at ON tasks (" + at + ")"));
     }
 
-    /** H2 has no index on an expression, so both fields are columns as well. */
+    /**
+     * Creates the H2 table. H2 cannot index an expression, so both indexed fields are also columns.
+     */
     static Table h2(Path directory) throws SQLException {
       return new Table(
           "jdbc:h2:" + directory.toAbsolutePath().resolve("tasks"),

@@ -23,16 +23,16 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
 
 /**
- * A commit from edit to acknowledgement: one key of a small task (eight keys) is changed, the block
- * is signed, stored, merged. {@link CommitFloorBenchmark} stands beside it: what the disk and the
- * signature alone take.
+ * Measures a commit from the edit to the acknowledgement. One key of a small task (eight keys) is
+ * changed, and the block is signed, stored and merged. {@link CommitFloorBenchmark} measures the
+ * lower bound, which is the cost of the disk write and the signature alone.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CommitBenchmark extends SteadyBenchmark {
   private static final int CALLERS = 64;
   private static final int DOCUMENTS = 64;
 
-  /** A task of a to-do list, as applications write them. */
+  /** A typical task of a to-do list. */
   private static final Value TASK =
       Value.of(
           Map.of(
@@ -45,10 +45,10 @@ public class CommitBenchmark extends SteadyBenchmark {
               "done", Value.of(false),
               "estimate", Value.of(90)));
 
-  /** A replica with a few tasks. */
+  /** A replica that contains a few tasks. */
   @State(Scope.Benchmark)
   public static class Tasks {
-    /** Where blocks go. */
+    /** The store that receives the blocks. */
     @Param({"memory", "rocksdb"})
     public StoreKind store;
 
@@ -57,7 +57,7 @@ public class CommitBenchmark extends SteadyBenchmark {
     private Store opened;
     private LoneReplica lone;
 
-    /** Writes the tasks. */
+    /** Opens the replica and writes the tasks. */
     @Setup(Level.Trial)
     public void open() {
       directory = ScratchDirectory.create();
@@ -81,30 +81,33 @@ public class CommitBenchmark extends SteadyBenchmark {
           (editor, now) -> editor.set(Path.of("note"), Value.of("call back, try " + next)));
     }
 
-    /** Closes and deletes everything. */
+    /** Closes the replica and deletes the store. */
     @TearDown(Level.Trial)
     public void close() {
-      CpuClock.pause(); // JMH counts this to the last iteration
+      CpuClock.pause(); // JMH attributes this teardown to the last iteration.
       lone.close();
       opened.close();
       directory.close();
     }
   }
 
-  /** One caller, who waits for each commit. */
+  /** Commits from one caller that waits for each commit. */
   @Benchmark
   public EditResult oneCaller(Tasks tasks) {
     return LoneReplica.await(tasks.edit());
   }
 
-  /** 64 threads, each waiting for its own commits; the score is that of one thread. */
+  /**
+   * Commits from 64 threads that each wait for their own commits. The score is the time for one
+   * thread.
+   */
   @Benchmark
   @Threads(CALLERS)
   public EditResult callers64(Tasks tasks) {
     return LoneReplica.await(tasks.edit());
   }
 
-  /** 64 commits in flight, handed in by one thread without waiting for each. */
+  /** Submits 64 commits from one thread before waiting for any of them. */
   @Benchmark
   @OperationsPerInvocation(CALLERS)
   public void inFlight64(Tasks tasks) {

@@ -16,21 +16,21 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What no signed and durable commit can do without. */
+/** Measures the lower bound of a signed, durable commit: forcing a record to disk, and signing. */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class CommitFloorBenchmark extends SteadyBenchmark {
   private static final int RECORD_BYTES = 200;
   private static final int SIGNED_BYTES = 40;
   private static final int GROUP = 64;
 
-  /** A file that grows. */
+  /** An append-only file. */
   @State(Scope.Benchmark)
   public static class Log {
     private final ByteBuffer record = ByteBuffer.allocateDirect(RECORD_BYTES);
     private ScratchDirectory directory;
     private FileChannel file;
 
-    /** Makes the file. */
+    /** Creates the file. */
     @Setup(Level.Trial)
     public void open() throws IOException {
       directory = ScratchDirectory.create();
@@ -60,7 +60,7 @@ public class CommitFloorBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** A key and what a block gives to be signed. */
+  /** A signing key and a message as long as the signed bytes of a block. */
   @State(Scope.Thread)
   public static class Signer {
     private final SigningKey key = SigningKey.ofSeed(new byte[32]);
@@ -72,14 +72,14 @@ public class CommitFloorBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** A record of 200 bytes, forced to disk. */
+  /** Appends a record of 200 bytes and forces it to disk. */
   @Benchmark
   public void force(Log log) throws IOException {
     log.append();
     log.force();
   }
 
-  /** 64 records of 200 bytes, forced to disk together. */
+  /** Appends 64 records of 200 bytes and forces them to disk together. */
   @Benchmark
   @OperationsPerInvocation(GROUP)
   public void forceShared64(Log log) throws IOException {
@@ -89,7 +89,7 @@ public class CommitFloorBenchmark extends SteadyBenchmark {
     log.force();
   }
 
-  /** A signature. */
+  /** Signs one message. */
   @Benchmark
   public Signature sign(Signer signer) {
     return signer.sign();

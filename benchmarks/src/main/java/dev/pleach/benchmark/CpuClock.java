@@ -6,12 +6,12 @@ import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 
 /**
- * Counts the processor time that the measured part of an iteration takes. On a machine that others
- * use as well it is the figure to compare, where the wall clock says mostly how busy they were.
+ * Measures the processor time of the measured part of an iteration. On a shared machine, processor
+ * time is the value to compare, because the elapsed time mostly reflects the other load.
  *
- * <p>JMH counts all fixtures to some iteration, those of a trial to the first and the last. So
- * expensive ones exclude themselves by {@link #pause} and {@link #resume}; and whoever ends threads
- * pauses before, since the time of a thread that has ended is lost.
+ * <p>JMH attributes every fixture to an iteration; the fixtures of a trial go to the first and the
+ * last iteration. Expensive fixtures therefore exclude themselves with {@link #pause} and {@link
+ * #resume}. Code that ends threads must pause first, because the time of an ended thread is lost.
  */
 public final class CpuClock {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -25,11 +25,12 @@ public final class CpuClock {
   private CpuClock() {}
 
   /**
-   * Processor time so far.
+   * An amount of processor time.
    *
-   * @param threadNanos of all Java threads: fine-grained, without the JVM's own
-   * @param processNanos of the whole process, with compiler, collector and native threads, in steps
-   *     of some milliseconds
+   * @param threadNanos the time of all Java threads, which is fine-grained and excludes the JVM's
+   *     own threads
+   * @param processNanos the time of the whole process, including the compiler, the garbage
+   *     collector and native threads, with a resolution of several milliseconds
    */
   public record Reading(long threadNanos, long processNanos) {
     static final Reading ZERO = new Reading(0, 0);
@@ -43,14 +44,14 @@ public final class CpuClock {
     }
   }
 
-  /** Begins at zero. */
+  /** Resets the clock to zero and starts it. */
   public static synchronized void start() {
     sum = Reading.ZERO;
     isRunning = false;
     resume();
   }
 
-  /** Goes on counting; does nothing while it counts. */
+  /** Resumes the clock. Does nothing if the clock is running. */
   static synchronized void resume() {
     if (!isRunning) {
       since = now();
@@ -58,7 +59,7 @@ public final class CpuClock {
     }
   }
 
-  /** Stops counting; does nothing while it is stopped. */
+  /** Pauses the clock. Does nothing if the clock is paused. */
   static synchronized void pause() {
     if (isRunning) {
       sum = sum.plus(now().minus(since));
@@ -66,13 +67,13 @@ public final class CpuClock {
     }
   }
 
-  /** Stops and returns what was counted. */
+  /** Stops the clock and returns the measured time. */
   public static synchronized Reading stop() {
     pause();
     return sum;
   }
 
-  /** Returns the processor time that the process has taken since it began, nanoseconds. */
+  /** Returns the processor time that the process has used since its start, in nanoseconds. */
   static long processNow() {
     return SYSTEM.getProcessCpuTime();
   }
@@ -81,7 +82,7 @@ public final class CpuClock {
     long threads =
         Arrays.stream(THREADS.getAllThreadIds())
             .map(THREADS::getThreadCpuTime)
-            .filter(nanos -> nanos > 0) // -1: ended meanwhile
+            .filter(nanos -> nanos > 0) // The time is -1 if the thread has ended in the meantime.
             .sum();
     return new Reading(threads, SYSTEM.getProcessCpuTime());
   }

@@ -11,17 +11,17 @@ import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.ScalarResult;
 
 /**
- * Reports processor time per operation beside each score: {@code cpu.java}, that of all Java
- * threads, and {@code cpu.all}, that of the process with its compiler, collector and native
- * threads.
+ * Reports the processor time per operation next to each JMH score. {@code cpu.java} is the time of
+ * all Java threads. {@code cpu.all} is the time of the process, including the compiler, the garbage
+ * collector and native threads.
  */
 public final class CpuProfiler implements InternalProfiler {
-  /** Label of the processor time of all Java threads. */
+  /** The label of the processor time of all Java threads. */
   static final String JAVA = "cpu.java";
 
   private static final double NANOS_PER_MICRO = 1_000.0;
 
-  /** JMH makes profilers by their names. */
+  /** Creates the profiler. JMH calls this constructor by reflection. */
   public CpuProfiler() {}
 
   @Override

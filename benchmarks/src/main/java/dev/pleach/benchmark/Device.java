@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * A device as users have it: everything lies in a folder, in RocksDB, and is there after a restart.
- * For one thread.
+ * Runs Pleach as on a user's device: all data is stored in a folder, by default in RocksDB, and
+ * survives a restart. Not thread-safe.
  */
 final class Device implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -48,22 +48,22 @@ final class Device implements AutoCloseable {
     this.pleach = openPleach();
   }
 
-  /** Starts one that meets nobody, in a folder that need not be there. */
+  /** Starts a device without a transport. The folder does not have to exist. */
   static Device alone(Path folder) {
     return new Device(folder, key -> Optional.empty());
   }
 
-  /** Starts one that meets others in memory. */
+  /** Starts a device that connects to other devices over an in-memory network. */
   static Device in(InMemNetwork network, Path folder) {
     return new Device(folder, key -> Optional.of(network.transport(key)));
   }
 
-  /** Starts one that meets others over libp2p on loopback. */
+  /** Starts a device that connects to other devices over libp2p on loopback. */
   static Device overLibp2p(Path folder) {
     return overLibp2p(folder, Device::rocksDb);
   }
 
-  /** As above, with a store that is opened in its folder by a function. */
+  /** Starts a device that uses libp2p on loopback, and opens its store with the given function. */
   static Device overLibp2p(Path folder, Function<Path, Store> stores) {
     Libp2pOptions options =
         Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
@@ -94,30 +94,30 @@ final class Device implements AutoCloseable {
     return pleach;
   }
 
-  /** Ends, and leaves everything in the folder. */
+  /** Stops the device and leaves its data in the folder. */
   @Override
   public void close() {
     pleach.close();
     store.close();
   }
 
-  /** Starts again after {@link #close}. */
+  /** Restarts the device after {@link #close}. */
   void start() {
     store = openStore();
     pleach = openPleach();
   }
 
-  /** Waits until something has come. */
+  /** Waits until the condition is true. */
   static void await(BooleanSupplier condition) throws InterruptedException {
     await(5, condition);
   }
 
-  /** Waits until something has come, and looks again after so many milliseconds. */
+  /** Waits until the condition is true, polling at the given interval. */
   static void await(int lookAgainMillis, BooleanSupplier condition) throws InterruptedException {
     long began = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new IllegalStateException("not all came within " + PATIENCE);
+        throw new IllegalStateException("the expected data did not arrive within " + PATIENCE);
       }
       Thread.sleep(lookAgainMillis);
     }

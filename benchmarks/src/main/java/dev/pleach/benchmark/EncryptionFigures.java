@@ -3,8 +3,9 @@ package dev.pleach.benchmark;
 import dev.pleach.benchmark.CommitBenchmark.Tasks;
 
 /**
- * What encryption adds to a durable commit of {@link CommitBenchmark}: processor time of Java
- * threads, medians of rounds that a plain and an encrypted store take in turns.
+ * Measures the overhead of encryption on a durable commit of {@link CommitBenchmark}. A plain store
+ * and an encrypted store alternate, and the program prints the median processor time of the Java
+ * threads.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.EncryptionFigures [ROUNDS]
@@ -16,7 +17,7 @@ public final class EncryptionFigures {
 
   private EncryptionFigures() {}
 
-  /** Takes the number of rounds (40). */
+  /** Runs the measurement. The optional argument is the number of rounds (default 40). */
   public static void main(String[] arguments) {
     int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 40;
     Tasks plain = open(StoreKind.rocksdb);

@@ -11,9 +11,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * What it takes to erase a tenth of a collection in RocksDB, and what the store takes before,
- * afterwards, and if it never held them; the same for a collection that is dropped. Each size is
- * that of the compacted store.
+ * Measures the time to erase a tenth of a collection in RocksDB, and the time to drop a collection.
+ * The program also prints the size of the store before and after each step, relative to a store
+ * that never contained the documents. Each size is measured after compaction.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ErasureFigures [DOCUMENTS]
@@ -24,7 +24,7 @@ public final class ErasureFigures {
 
   private ErasureFigures() {}
 
-  /** Takes the number of documents (100,000). */
+  /** Runs the measurement. The optional argument is the number of documents (default 100,000). */
   public static void main(String[] arguments) {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
     try (ScratchDirectory scratch = ScratchDirectory.create();
@@ -45,12 +45,12 @@ public final class ErasureFigures {
       compare(size(device, "after erasing"), never);
 
       timed("erasing one by its _id", () -> people.eraseById("person1"));
-      timed("forgetting the history of a tenth", () -> people.forgetHistory(Filter.eq("group", 2)));
-      compare(size(device, "after forgetting"), never);
+      timed("purging the history of a tenth", () -> people.forgetHistory(Filter.eq("group", 2)));
+      compare(size(device, "after purging"), never);
     }
   }
 
-  /** Writes documents of some 270 bytes, which compress as little as people's do. */
+  /** Writes documents of about 270 bytes that compress as poorly as real data. */
   private static void fill(Collection collection, int documents, IntPredicate some) {
     for (int from = 0; from < documents; from += PART) {
       collection.insertMany(
@@ -85,6 +85,9 @@ public final class ErasureFigures {
   }
 
   private static void compare(long bytes, long never) {
-    System.out.printf(Locale.ROOT, "  %.3f times one that never held them%n", 1.0 * bytes / never);
+    System.out.printf(
+        Locale.ROOT,
+        "  %.3f times the size of a store that never contained the documents%n",
+        1.0 * bytes / never);
   }
 }

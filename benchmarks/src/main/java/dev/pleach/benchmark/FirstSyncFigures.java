@@ -8,8 +8,9 @@ import dev.pleach.docdb.Invite;
 import java.util.stream.IntStream;
 
 /**
- * How long new nodes take to get a collection of small documents, over libp2p on loopback and into
- * RocksDB, beside the time in which the first node wrote them:
+ * Measures how long new nodes take to fetch a collection of small documents over libp2p on loopback
+ * into RocksDB. For comparison, the program prints how long the first node took to write the
+ * documents.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.FirstSyncFigures [DOCUMENTS [NODES]]
@@ -18,7 +19,10 @@ import java.util.stream.IntStream;
 public final class FirstSyncFigures {
   private FirstSyncFigures() {}
 
-  /** Takes the number of documents (5,571) and of nodes that fetch them, one by one (5). */
+  /**
+   * Runs the measurement. The optional arguments are the number of documents (default 5,571) and
+   * the number of nodes that fetch the documents one after the other (default 5).
+   */
   public static void main(String[] arguments) throws InterruptedException {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 5_571;
     int nodes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5;

@@ -1,6 +1,6 @@
 package dev.pleach.benchmark;
 
-/** Things of which there come to be more and more. */
+/** A quantity whose growth is measured, such as the number of documents or peers. */
 enum Growing {
   DOCUMENTS("documents", 1_000, GrowingData::documents),
   EDITS("edits of a document", 1_000, GrowingData::edits),
@@ -30,12 +30,12 @@ enum Growing {
     return title;
   }
 
-  /** Returns how many there are with many users. */
+  /** Returns the size that is typical for many users. */
   int usual() {
     return usual;
   }
 
-  /** Makes so many, and measures what is done where they are. */
+  /** Builds a data set of the given size and measures the operations on it. */
   void run(int size, GrowthMeter meter) throws Exception {
     work.run(size, meter);
   }

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 
-/** More and more in a collection. */
+/**
+ * Measures how operations scale with the number of documents, edits and attachments, and with the
+ * size of an attachment.
+ */
 final class GrowingData {
   static final String NOTES = "notes";
   private static final int IN_FLIGHT = 64;
@@ -28,7 +31,7 @@ final class GrowingData {
 
   private GrowingData() {}
 
-  /** Inserts so many notes, numbered from the first. */
+  /** Inserts {@code count} notes with consecutive ids, starting at {@code first}. */
   static void insert(Collection notes, int first, int count) {
     InFlight.run(
         IN_FLIGHT,
@@ -38,7 +41,10 @@ final class GrowingData {
                 Document.of("_id", first + i).with("text", "number " + (first + i))));
   }
 
-  /** Edits notes so many times, each time the one that is named for it. */
+  /**
+   * Makes {@code count} edits. The function maps the number of an edit to the id of the edited
+   * note.
+   */
   static void edit(Collection notes, int count, IntUnaryOperator number) {
     InFlight.run(
         IN_FLIGHT,
@@ -84,7 +90,9 @@ final class GrowingData {
     }
   }
 
-  /** A new peer, and one that was away for some changes. */
+  /**
+   * Measures the first sync of a new peer, and the sync of a peer that has missed a few changes.
+   */
   private static void fetch(Invite invite, Collection notes, Growth comingBack, GrowthMeter meter)
       throws Exception {
     int count = (int) notes.estimatedDocumentCount();
@@ -100,7 +108,8 @@ final class GrowingData {
     Device other = meter.newDevice();
     Collection first = join(other, invite);
     Device.await(() -> first.estimatedDocumentCount() == count);
-    Device.await(() -> first.findById(last).equals(notes.findById(last))); // to the last edit
+    // Waits for the last edit.
+    Device.await(() -> first.findById(last).equals(notes.findById(last)));
     other.close();
     meter.measure(
         "a peer comes back after ten changes",
@@ -115,12 +124,15 @@ final class GrowingData {
         });
   }
 
-  /** Joins a database; returns as soon as its notes are known, not that they are here. */
+  /**
+   * Joins a database. Returns as soon as the notes collection is known; its documents may arrive
+   * later.
+   */
   static Collection join(Device device, Invite invite) {
     return device.pleach().join(invite).awaitCollection(NOTES, Device.PATIENCE);
   }
 
-  /** From a closed data directory to the first document. */
+  /** Measures the time from a closed data directory to the first read of a document. */
   private static void restart(Device device, Database database, GrowthMeter meter)
       throws Exception {
     meter.measure(
@@ -140,7 +152,7 @@ final class GrowingData {
       insert(notes, 0, 1);
       meter.measureOnce("make all", Growth.WITH_SIZE, () -> edit(notes, size, i -> 0));
       meter.measure("one more", Growth.NONE, () -> edit(notes, 1, i -> 0));
-      // Whoever merges the first changes since the start reads the document's history.
+      // The first merge after a start reads the history of the document.
       fetch(database.invite(), notes, Growth.WITH_SIZE, meter);
       restart(device, database, meter);
     }
@@ -181,7 +193,7 @@ final class GrowingData {
 
   private static void require(Optional<Document> found) {
     if (found.isEmpty()) {
-      throw new IllegalStateException("a document that was written is not found");
+      throw new IllegalStateException("a written document was not found");
     }
   }
 }

@@ -9,7 +9,10 @@ import dev.pleach.docdb.InviteTerms;
 import java.util.ArrayList;
 import java.util.List;
 
-/** More and more that a node takes part in, and others who do. */
+/**
+ * Measures how operations scale with the number of collections, databases, connected peers and
+ * members.
+ */
 final class GrowingNode {
   private GrowingNode() {}
 
@@ -87,7 +90,7 @@ final class GrowingNode {
     }
   }
 
-  /** Makes a database with notes, and returns when a peer knows them. */
+  /** Creates a database with a notes collection, and waits until the peer knows the collection. */
   private static Database share(Device device, Device peer) {
     Database database = device.pleach().createDatabase();
     database.createCollection(GrowingData.NOTES);

@@ -8,7 +8,10 @@ import dev.pleach.replica.StorageSync;
 import java.nio.file.Files;
 import java.util.List;
 
-/** More and more that has gone through a storage, between devices that never meet. */
+/**
+ * Measures how sync through a remote storage scales with the number of commits. The devices never
+ * connect to each other.
+ */
 final class GrowingStorage {
   private static final int EDITS_EACH = 9;
   private static final int CHANGES = 10;
@@ -48,7 +51,7 @@ final class GrowingStorage {
     }
   }
 
-  /** Waits until a device has all notes, and the last one as it is. */
+  /** Waits until a device has all notes, including the latest version of the last note. */
   private static void read(String storage, Invite invite, Device device, Collection notes)
       throws InterruptedException {
     int count = (int) notes.estimatedDocumentCount();

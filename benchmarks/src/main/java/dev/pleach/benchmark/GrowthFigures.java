@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Whether ten times as much takes ten times as long: processor time of what users do, where there
- * is as much as usual and ten times that. Ends with exit code 1 and the names of what takes longer
- * than it may:
+ * Measures how common operations scale, by comparing their processor time at a typical size and at
+ * ten times that size. If operations exceed their allowed growth, the program prints their names
+ * and exits with code 1.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.GrowthFigures [NAME[=SIZE]...]
@@ -21,14 +21,18 @@ import java.util.TreeMap;
 public final class GrowthFigures {
   private static final int TIMES = 10;
 
-  /** What is too slow twice more, from nothing, is not the noise of a shared machine. */
+  /**
+   * The number of attempts. An operation that is also too slow in two fresh runs is not explained
+   * by the noise of a shared machine.
+   */
   private static final int TRIES = 3;
 
   private GrowthFigures() {}
 
   /**
-   * Takes beginnings of the names of rows, such as {@code documents} or {@code "documents: query"};
-   * all if there are none. A number after {@code =} is taken for the usual size.
+   * Runs the measurement. Each argument is a prefix of row names, such as {@code documents} or
+   * {@code "documents: query"}. Without arguments, all rows are measured. A number after {@code =}
+   * replaces the typical size.
    */
   public static void main(String[] arguments) throws Exception {
     TextTable table = new TextTable();
@@ -45,15 +49,15 @@ public final class GrowthFigures {
     }
     System.out.print(table);
     if (!slow.isEmpty()) {
-      System.out.println("grows faster than it may: " + String.join("; ", slow));
+      System.out.println("grows faster than allowed: " + String.join("; ", slow));
     }
     System.exit(slow.isEmpty() ? 0 : 1);
   }
 
-  /** One kind of thing at both sizes. */
+  /** Measures one dimension at both sizes. */
   private record Comparison(Growing growing, int size, String wanted) {
     void run(TextTable table, List<String> slow) throws Exception {
-      measure(size, wanted); // warms up
+      measure(size, wanted); // Warms up the JVM.
       Map<String, Figure> large = measure(size * TIMES, wanted);
       Map<String, Figure> small = measure(size, wanted);
       for (Map.Entry<String, Figure> row : small.entrySet()) {

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Processor time of the whole process for single operations, at one size. An operation is repeated
- * until a clock that ticks every 10 ms can tell; the lowest of three such figures counts, since
- * whatever else runs only adds to it. For one thread.
+ * Measures the processor time of the whole process for individual operations at one data size. An
+ * operation is repeated until a clock with a resolution of 10 ms can measure it. The lowest of
+ * three such results is used, because other work can only add time. Not thread-safe.
  */
 final class GrowthMeter {
   private static final long ENOUGH_NANOS = 150_000_000;
@@ -24,21 +24,21 @@ final class GrowthMeter {
   private long aside;
 
   /**
-   * Begins without figures.
+   * Creates a meter without results.
    *
-   * @param folder an empty one, for the devices
-   * @param isWanted tells by its name whether to measure an operation
+   * @param folder an empty folder for the devices
+   * @param isWanted selects the operations to measure by name
    */
   GrowthMeter(Path folder, Predicate<String> isWanted) {
     this.folder = folder;
     this.isWanted = isWanted;
   }
 
-  /** How much longer an operation may take where there is ten times as much. */
+  /** The factor by which an operation may slow down when there is ten times as much data. */
   enum Growth {
-    /** It has nothing to do with the size. */
+    /** The operation does not depend on the size. */
     NONE(2),
-    /** It deals with all there is. */
+    /** The operation processes all the data. */
     WITH_SIZE(15);
 
     final double factorMax;
@@ -49,38 +49,38 @@ final class GrowthMeter {
   }
 
   /**
-   * What an operation took.
+   * The result for one operation.
    *
-   * @param nanos processor time
+   * @param nanos the processor time
    */
   record Figure(Growth growth, double nanos) {}
 
-  /** Something that users do. */
+  /** A user operation to measure. */
   interface Operation {
     void run() throws Exception;
   }
 
-  /** Something that users do with a device. */
+  /** A user operation on a device. */
   interface Use {
     void of(Device device) throws Exception;
   }
 
-  /** Returns the figures by the names of operations, in the order in which they were measured. */
+  /** Returns the results by operation name, in the order of measurement. */
   Map<String, Figure> figures() {
     return figures;
   }
 
-  /** Returns a number that was not returned before. */
+  /** Returns a number that has not been returned before. */
   int next() {
     return numbered++;
   }
 
-  /** Returns a folder that is not there yet. */
+  /** Returns the path of a folder that does not exist yet. */
   Path newFolder() {
     return folder.resolve("folder" + next());
   }
 
-  /** Starts a device that meets the others. */
+  /** Starts a device on the network that all devices of this meter share. */
   Device newDevice() {
     return Device.in(network, newFolder());
   }
@@ -105,7 +105,7 @@ final class GrowthMeter {
     figures.put(name, new Figure(growth, lowest));
   }
 
-  /** Does once what has to be done in any case, and measures it. */
+  /** Runs an operation once, even if it is not selected, and records its time if it is selected. */
   void measureOnce(String name, Growth growth, Operation operation) throws Exception {
     long nanos = time(operation);
     if (isWanted.test(name)) {
@@ -113,12 +113,12 @@ final class GrowthMeter {
     }
   }
 
-  /** Measures what a new device does, without its start and its end. */
+  /** Measures an operation on a new device, excluding the startup and shutdown of the device. */
   void measureNew(String name, Growth growth, Supplier<Device> start, Use use) throws Exception {
     measure(name, growth, () -> useNew(start, use));
   }
 
-  /** Uses a new device; its start and its end do not count. */
+  /** Runs an operation on a new device. The startup and shutdown of the device are not timed. */
   void useNew(Supplier<Device> start, Use use) throws Exception {
     long began = CpuClock.processNow();
     Device device = start.get();
@@ -134,7 +134,7 @@ final class GrowthMeter {
     return CpuClock.processNow() - began - aside;
   }
 
-  /** Does a part of an operation that does not count. */
+  /** Runs a part of an operation without timing it. */
   void aside(Operation part) throws Exception {
     long began = CpuClock.processNow();
     part.run();

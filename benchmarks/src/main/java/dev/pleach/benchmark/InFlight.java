@@ -6,15 +6,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
-/** Calls that are answered later, several at a time. */
+/** Runs asynchronous calls in batches. */
 final class InFlight {
   private InFlight() {}
 
   /**
-   * Makes calls and waits for all.
+   * Makes the calls and waits for all of them.
    *
-   * @param most so many are made before any is waited for
-   * @param call takes a number from 0 on
+   * @param most the number of calls that are started before waiting
+   * @param call starts the call with the given index, counted from 0
    */
   static void run(int most, int count, IntFunction<? extends CompletionStage<?>> call) {
     List<CompletableFuture<?>> running = new ArrayList<>();

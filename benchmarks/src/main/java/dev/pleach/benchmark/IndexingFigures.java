@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 
 /**
- * How long a durable insert into a small collection takes while nothing else happens, and while an
- * index is built over another one.
+ * Measures the latency of a durable insert into a small collection, both on an idle node and while
+ * an index is built for another collection.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.IndexingFigures [DOCUMENTS]
@@ -24,7 +24,10 @@ public final class IndexingFigures {
 
   private IndexingFigures() {}
 
-  /** Takes the number of documents that are indexed (100000). */
+  /**
+   * Runs the measurement. The optional argument is the number of indexed documents (default
+   * 100000).
+   */
   public static void main(String[] arguments) throws Exception {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
     try (ScratchDirectory directory = ScratchDirectory.create();
@@ -55,7 +58,7 @@ public final class IndexingFigures {
     return batch;
   }
 
-  /** Returns the median of as many inserts as are wanted, milliseconds. */
+  /** Inserts documents while the predicate is true, and returns the median time in milliseconds. */
   private static double inserts(Collection collection, String name, IntPredicate isWanted) {
     List<Double> took = new ArrayList<>();
     while (isWanted.test(took.size())) {

@@ -33,8 +33,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Intake of blocks that a peer sent, per block: decoded, verified, judged, stored, in packs of 512
- * blocks of one document.
+ * Measures the time per block to ingest blocks from a peer: decoding, signature verification,
+ * validation and storing. The blocks arrive in packs of 512 blocks of one document.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -48,15 +48,21 @@ public class IntakeBenchmark {
   private static final PeerId SENDER = new PeerId(Writer.key(9_999).publicKey());
   private static final SigningKey SELF = Writer.key(9_998);
 
-  /** Who writes, what is signed, how it comes. */
+  /** The pattern of authors, signatures and deliveries. */
   public enum Shape {
-    /** Four authors take turns, 64 blocks in a row; the last of these is signed. */
+    /** Four authors alternate in runs of 64 blocks. The last block of each run is signed. */
     segments(4, SEGMENT_BLOCKS, false, PACK_BLOCKS),
-    /** As before, and every block is signed; the last signature of each author is verified. */
+    /**
+     * Four authors alternate in runs of 64 blocks, and every block is signed. Only the last
+     * signature of each author is verified.
+     */
     signed(4, SEGMENT_BLOCKS, true, PACK_BLOCKS),
-    /** Each block is of another author, so every signature is verified. */
+    /** Each block has a different author, so every signature is verified. */
     authors(PACK_BLOCKS, 1, true, PACK_BLOCKS),
-    /** One block after the other, as live updates come: each is verified and stored for itself. */
+    /**
+     * The blocks arrive one at a time, like live updates. Each block is verified and stored
+     * separately.
+     */
     live(4, SEGMENT_BLOCKS, true, 1);
 
     private final int authorCount;
@@ -80,14 +86,14 @@ public class IntakeBenchmark {
     }
   }
 
-  /** Blocks of several documents, and an empty store for each round. */
+  /** The blocks of several documents, and an empty store for each iteration. */
   @State(Scope.Benchmark)
   public static class Packs {
-    /** Where blocks go. */
+    /** The store that receives the blocks. */
     @Param({"memory", "rocksdb"})
     public StoreKind store;
 
-    /** What comes. */
+    /** The pattern of the received blocks. */
     @Param public Shape shape;
 
     private final List<Delivery> deliveries = new ArrayList<>();
@@ -95,7 +101,7 @@ public class IntakeBenchmark {
     private Store opened;
     private IntakeFixture intake;
 
-    /** Writes and signs the blocks. */
+    /** Creates and signs the blocks. */
     @Setup(Level.Trial)
     public void write() {
       for (int i = 0; i < PACKS; i++) {
@@ -151,7 +157,7 @@ public class IntakeBenchmark {
     }
   }
 
-  /** All deliveries, one after the other. */
+  /** Ingests all deliveries in order. */
   @Benchmark
   @OperationsPerInvocation(PACKS * PACK_BLOCKS)
   public int intake(Packs packs) {

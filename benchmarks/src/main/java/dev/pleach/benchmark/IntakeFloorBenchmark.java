@@ -12,10 +12,13 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What no intake can do without: one strict decoding per block, one verification per signature. */
+/**
+ * Measures the lower bound of ingesting blocks: one strict decoding per block, and one verification
+ * per signature.
+ */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class IntakeFloorBenchmark extends SteadyBenchmark {
-  /** A block as it comes. */
+  /** A signed block as received from a peer. */
   @State(Scope.Thread)
   public static class Sent {
     private final SignedBlock block =
@@ -28,13 +31,13 @@ public class IntakeFloorBenchmark extends SteadyBenchmark {
     private final byte[] bytes = block.block().bytes();
   }
 
-  /** Strict decoding with the hash. */
+  /** Strictly decodes and hashes the block. */
   @Benchmark
   public Decoded<Block> decode(Sent sent) {
     return Block.decode(sent.bytes);
   }
 
-  /** Strict verification. */
+  /** Strictly verifies the signature. */
   @Benchmark
   public boolean verify(Sent sent) {
     return sent.block.isVerified();

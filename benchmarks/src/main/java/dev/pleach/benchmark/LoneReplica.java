@@ -26,7 +26,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** A replica, in most cases without peers, on a lane of its own, member of one scope. */
+/**
+ * Runs a replica for a benchmark. The replica has its own engine thread, is a member of one scope,
+ * and usually has no peers.
+ */
 public final class LoneReplica implements AutoCloseable {
   static final ScopeSecret SECRET = DatabaseId.of(new byte[32]).scopeSecret("benchmarks");
   private static final int MAP_ROOT = 1;
@@ -37,20 +40,20 @@ public final class LoneReplica implements AutoCloseable {
   private final List<Transport> transports;
   private final Replica replica;
 
-  /** Opens one; without transports it has no peers. */
+  /** Opens a replica. Without transports, the replica has no peers. */
   public LoneReplica(Store store, KeyStore keys, Transport... transports) {
     this(store, keys, Ticker.system(), scheduler -> scheduler, transports);
   }
 
   /**
-   * Opens a replica whose time stands still. The replica packs its documents completely when it is
+   * Opens a replica with a frozen clock. The replica packs its documents completely when it is
    * closed and never before, so the stored bytes do not depend on the speed of the machine.
    */
   public static LoneReplica unhurried(Store store, KeyStore keys) {
     return new LoneReplica(store, keys, () -> 0, WithoutTimers::new);
   }
 
-  /** Never runs a task that has a delay. */
+  /** A scheduler that never runs delayed tasks. */
   private record WithoutTimers(Scheduler inner) implements Scheduler {
     @Override
     public void run(Runnable task) {
@@ -97,20 +100,20 @@ public final class LoneReplica implements AutoCloseable {
     return replica;
   }
 
-  /** Waits for a result. */
+  /** Waits for the stage to complete and returns its result. */
   public static <T> T await(CompletionStage<T> stage) {
     return stage.toCompletableFuture().join();
   }
 
-  /** Closes the replica, its transports and its lane, not the store. */
+  /** Closes the replica, its transports and its engine thread. The store stays open. */
   @Override
   public void close() {
     replica.close();
     transports.forEach(Transport::close);
     scheduler.close();
-    var unused = executor.shutdownNow(); // timers that are left would hold it up
+    var unused = executor.shutdownNow(); // Pending timers would delay the shutdown.
     try {
-      // Else its thread might end, and its time be lost, while the next figure is taken.
+      // Otherwise the thread could end during the next measurement, and its time would be lost.
       executor.awaitTermination(1, TimeUnit.MINUTES);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -17,21 +17,26 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
 /**
- * A database of many collections in RocksDB: a server that has made them all, and a phone that
- * keeps 100, each with a document. Times are processor time of all Java threads, so of both devices
- * where two take part.
+ * Measures a database with many collections in RocksDB. A server has created all collections, and a
+ * phone syncs 100 of them, each with one document. Times are the processor time of all Java
+ * threads, so they include both devices where two take part. The rows labelled "greeting" measure
+ * the handshake after a reconnect.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ManyCollectionsFigures \
  *     [COLLECTIONS [closed] [twin]]
  * </pre>
  *
- * <p>With {@code twin} a second device takes all collections, too.
+ * <p>With {@code closed}, the database is private. With {@code twin}, a second device also syncs
+ * all collections.
  */
 public final class ManyCollectionsFigures {
   private static final int KEPT = 100;
 
-  /** Creations and inserts that are timed at the end, in turns. */
+  /**
+   * The number of collection creations and of inserts that are timed at the end, in alternating
+   * batches.
+   */
   private static final int TIMED = 500;
 
   private final Device server;
@@ -46,7 +51,10 @@ public final class ManyCollectionsFigures {
             .id();
   }
 
-  /** Takes the number of collections (10000), and the words above. */
+  /**
+   * Runs the measurement. The optional arguments are the number of collections (default 10000),
+   * {@code closed} and {@code twin}.
+   */
   public static void main(String[] arguments) throws Exception {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
     List<String> words = List.of(arguments);
@@ -146,7 +154,9 @@ public final class ManyCollectionsFigures {
     say(who + ": the greeting's bytes", bytes / 1e3, "kB");
   }
 
-  /** Takes as long as it takes: a first sync of 100,000 names does minutes on a busy machine. */
+  /**
+   * Waits without a timeout, because a first sync of 100,000 names takes minutes on a busy machine.
+   */
   private static void awaitInSync(Device device, int kept) throws InterruptedException {
     while (!isInSync(device, kept)) {
       Thread.sleep(100);
@@ -168,7 +178,7 @@ public final class ManyCollectionsFigures {
             () -> {
               part.awaitHere(name(KEPT), Device.PATIENCE);
               if (part.collection(name(KEPT)).findById(KEPT).isEmpty()) {
-                throw new IllegalStateException("the collection has arrived without its document");
+                throw new IllegalStateException("the collection arrived without its document");
               }
             }),
         "ms");

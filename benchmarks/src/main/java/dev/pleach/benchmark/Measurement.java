@@ -3,15 +3,18 @@ package dev.pleach.benchmark;
 import java.util.Optional;
 
 /**
- * What one run says of one benchmark.
+ * The result of one benchmark in one run.
  *
- * @param id equal for the same benchmark in two runs: name, mode, threads and parameters
- * @param name the same for people
- * @param score by the wall clock
- * @param processorTime of all Java threads, where it was measured
+ * @param id identifies the benchmark across runs by its name, mode, threads and parameters
+ * @param name the display name
+ * @param score the score in elapsed time
+ * @param processorTime the processor time of all Java threads, if it was measured
  */
 record Measurement(String id, String name, Samples score, Optional<Samples> processorTime) {
-  /** The figure that depends less on what else the machine does. */
+  /**
+   * Returns the processor time if available, because it depends less on other load, and otherwise
+   * the score.
+   */
   Samples best() {
     return processorTime.orElse(score);
   }

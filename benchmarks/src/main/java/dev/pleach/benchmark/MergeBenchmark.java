@@ -21,27 +21,27 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * Merging of two branches written apart on a common history. {@code replay} makes the state from
- * all events, {@code advance} brings their branch into a state that has ours; both end with a
- * snapshot. Decoding is not part of it, but for {@code singly}.
+ * Measures the merge of two branches that were written concurrently on a common history. {@code
+ * replay} builds the state from all events. {@code advance} merges the remote branch into a state
+ * that contains the local branch. Both end with a snapshot. Only {@code singly} includes decoding.
  */
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 public class MergeBenchmark extends SteadyBenchmark {
-  /** Two branches. */
+  /** Two concurrent branches of one document. */
   @State(Scope.Benchmark)
   public static class Branches {
     private static final int COMMON_OPS = 1_000;
     private static final DocumentName NAME = LoneReplica.document("merged");
 
-    /** What is written. */
+    /** The kind of content that the branches write. */
     @Param({"map", "text"})
     public MergeShape shape;
 
-    /** Ops of our branch and of theirs. */
+    /** The number of ops in the local branch and in the remote branch. */
     @Param({"1000+1000", "1000+10"})
     public String ops;
 
-    /** Ops of one commit. */
+    /** The number of ops in one commit. */
     @Param("4")
     public int opsPerBlock;
 
@@ -51,7 +51,7 @@ public class MergeBenchmark extends SteadyBenchmark {
     private int from;
     private DocumentState merged;
 
-    /** Writes both branches; the same on each run. */
+    /** Writes both branches. Their content is the same in every run. */
     @Setup(Level.Trial)
     public void write() {
       String[] sizes = ops.split("\\+", 2);
@@ -87,12 +87,12 @@ public class MergeBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** A state that has our branch, another one for each call. */
+  /** A state that contains the local branch. Each invocation gets a new copy. */
   @State(Scope.Thread)
   public static class Ours {
     private DocumentState state;
 
-    /** Copies it. */
+    /** Copies the state. */
     @Setup(Level.Invocation)
     public void copy(Branches branches) {
       CpuClock.pause();
@@ -101,12 +101,15 @@ public class MergeBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** A graph that has our branch and takes more, another one for each call. */
+  /**
+   * A graph that contains the local branch and receives more blocks. Each invocation gets a new
+   * graph.
+   */
   @State(Scope.Thread)
   public static class Live {
     private EventGraph<Payload> graph;
 
-    /** Builds it. */
+    /** Builds the graph. */
     @Setup(Level.Invocation)
     public void build(Branches branches) {
       CpuClock.pause();
@@ -115,19 +118,22 @@ public class MergeBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** The state of all events, from nothing. */
+  /** Builds the state of all events from scratch. */
   @Benchmark
   public DocumentSnapshot replay(Branches branches) {
     return DocumentCrdt.MAP.replay(branches.all).snapshot();
   }
 
-  /** Their branch in one go. */
+  /** Merges the remote branch in one step. */
   @Benchmark
   public DocumentSnapshot advance(Branches branches, Ours ours) {
     return DocumentCrdt.MAP.advance(ours.state, branches.all, branches.from).snapshot();
   }
 
-  /** Their branch block by block, each decoded and followed by a snapshot, as live updates come. */
+  /**
+   * Merges the remote branch block by block, like live updates. Each block is decoded and followed
+   * by a snapshot.
+   */
   @Benchmark
   public void singly(Branches branches, Ours ours, Live live, Blackhole snapshots) {
     DocumentState state = ours.state;

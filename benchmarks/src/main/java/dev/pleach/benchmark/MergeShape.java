@@ -7,9 +7,12 @@ import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Random;
 
-/** What is written into documents that are to be merged, by the names it has as a parameter. */
+/**
+ * The kind of content in the documents that are merged. The constant names are JMH parameter
+ * values.
+ */
 public enum MergeShape {
-  /** A map of 200 keys, each op writing one of them. */
+  /** A map of 200 keys. Each op writes one key. */
   map {
     @Override
     void begin(Writer writer, AuthorId author) {
@@ -28,7 +31,10 @@ public enum MergeShape {
           });
     }
   },
-  /** A text; an author types words at a place, corrects, now and then goes elsewhere. */
+  /**
+   * A text. An author types words at one position, corrects them, and occasionally moves the
+   * cursor.
+   */
   text {
     @Override
     void begin(Writer writer, AuthorId author) {
@@ -65,9 +71,12 @@ public enum MergeShape {
   private static final Path TEXT = Path.of("body");
   private static final List<String> LETTERS = List.of("e", "t", "a", "o", "i", "n", " ", "s");
 
-  /** Makes the document. */
+  /** Creates the document. */
   abstract void begin(Writer writer, AuthorId author);
 
-  /** Makes one commit of so many ops; neighbouring letters may end up in one run. */
+  /**
+   * Makes one commit with the given number of ops. Adjacent characters may be combined into one
+   * run.
+   */
   abstract void commit(Writer writer, AuthorId author, Random random, int ops);
 }

@@ -13,19 +13,19 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Strict reading of messages. */
+/** Measures the strict decoding of sync messages. */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class MessageBenchmark extends SteadyBenchmark {
-  /** Messages as they come. */
+  /** An encoded message as received from a peer. */
   @State(Scope.Thread)
   public static class Sent {
-    /** A short one, one of medium length, the longest. */
+    /** The kind of message: a short one, one of medium length, or the longest one. */
     @Param({"reset", "delta", "pack"})
     public String kind;
 
     private byte[] bytes;
 
-    /** Writes the message. */
+    /** Encodes the message. */
     @org.openjdk.jmh.annotations.Setup
     public void write() {
       Value none = Value.of(new byte[0]);
@@ -60,7 +60,7 @@ public class MessageBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** From bytes to a message. */
+  /** Decodes the message from its bytes. */
   @Benchmark
   public Decoded<Message> decode(Sent sent) {
     return MessageCodec.decode(sent.bytes);

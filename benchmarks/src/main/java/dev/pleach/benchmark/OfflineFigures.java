@@ -30,10 +30,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Two peers that are online a part of the time, some minutes at a time and independently of each
- * other, and write all day: what they send, beside what the same takes between peers that are
- * always online, and how long a change is under way. With a storage between them, and without. The
- * time is simulated, the engines are not.
+ * Measures the sync between two peers that write all day but are only online part of the time. Each
+ * peer is online for a few minutes at a time, independently of the other peer. The program prints
+ * the bytes sent, relative to peers that are always online, and the time until a change reaches the
+ * other peer. It measures both with and without a remote storage. The time is simulated, but the
+ * engines are real.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.OfflineFigures [PLOT.svg]
@@ -54,7 +55,10 @@ public final class OfflineFigures {
   private final List<Double> delays = new ArrayList<>();
   private long bytes;
 
-  /** Minutes since the beginning: whoever comes back every few milliseconds is not let in. */
+  /**
+   * The simulated minutes since the start. The engines need this time, because they reject a peer
+   * that reconnects every few milliseconds.
+   */
   private volatile double now;
 
   private OfflineFigures(boolean hasStorage) {
@@ -69,10 +73,13 @@ public final class OfflineFigures {
 
   private record Event(double minute, Kind kind, int peer) {}
 
-  /** What came of the days. */
+  /** The bytes sent and the delays of the changes in one simulation. */
   record Result(long bytes, double medianHours, double longestHours) {}
 
-  /** Prints a row for each part of the time, and draws them if a file is named. */
+  /**
+   * Prints a row for each percentage of online time. Also writes a plot if the argument names a
+   * file.
+   */
   public static void main(String[] arguments) throws IOException {
     long needed = new OfflineFigures(false).run(events(100)).bytes();
     System.out.println(
@@ -174,13 +181,13 @@ public final class OfflineFigures {
       bytes += other.bytesIn() + other.bytesOut();
       await(peer.replica.disconnect(other.peer()));
       while (peers.stream().anyMatch(one -> !await(one.replica.status()).peers().isEmpty())) {
-        Thread.onSpinWait(); // the other end is told of it a moment later
+        Thread.onSpinWait(); // The other end sees the disconnect a moment later.
       }
     }
     peer.isOnline = false;
   }
 
-  /** Whoever is online gets what there is. */
+  /** Waits until the online peers have received all available changes, and records the delays. */
   private void agree(double minute) {
     for (Peer peer : peers) {
       peer.via.ifPresent(via -> await(via.sync()));

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** Draws what {@link OfflineFigures} has measured: two panels with two lines each, as SVG. */
+/**
+ * Draws the results of {@link OfflineFigures} as an SVG image with two panels of two lines each.
+ */
 final class OfflinePlot {
   private static final int WIDTH = 330;
   private static final int HEIGHT = 220;
@@ -19,7 +21,10 @@ final class OfflinePlot {
     this.rows = List.copyOf(rows);
   }
 
-  /** One part of the time: bytes as a multiple of what is needed, hours until the other has it. */
+  /**
+   * The results for one percentage of online time: the bytes as a multiple of the baseline, and the
+   * hours until a change reaches the other peer.
+   */
   record Row(
       int percentOnline,
       double bytesAlone,

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What happens at a node with a long history when somebody joins: how long the new peer takes, and
- * how long the node's own writes wait meanwhile. Both over libp2p on loopback and in RocksDB:
+ * Measures a new peer joining a node with a long history: how long the first sync takes, and how
+ * long the node's own writes wait in the meantime. Both nodes use RocksDB and libp2p on loopback.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.OldNodeFigures [DOCUMENTSxEDITS...]
@@ -21,12 +21,15 @@ import java.util.List;
 public final class OldNodeFigures {
   private static final int IN_FLIGHT = 64;
 
-  /** Packing begins 10 s after an edit. */
+  /** The time to wait until the history is packed. Packing starts 10 s after an edit. */
   private static final int UNTIL_PACKED_MILLIS = 20_000;
 
   private OldNodeFigures() {}
 
-  /** Takes histories such as 200x100, that many documents with so many edits each. */
+  /**
+   * Runs the measurement. Each argument describes a history; 200x100 means 200 documents with 100
+   * edits each.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     List<String> histories =
         arguments.length > 0 ? List.of(arguments) : List.of("200x100", "1x10000", "1x20000");
@@ -51,7 +54,7 @@ public final class OldNodeFigures {
         Collection there = next.pleach().join(invite).awaitCollection("notes", Device.PATIENCE);
         Device.await(50, () -> there.countDocuments(Filter.eq("times", edits)) == documents);
         System.out.printf(
-            "%d x %d edits: there after %.1f s, %.1f s of processor time; slowest of %s%n",
+            "%d x %d edits: synced after %.1f s, %.1f s of processor time; slowest of %s%n",
             documents,
             edits,
             (System.nanoTime() - began) / 1e9,

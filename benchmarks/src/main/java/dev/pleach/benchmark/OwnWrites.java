@@ -5,7 +5,10 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 
-/** Somebody who goes on writing in a document, and waits for each write. */
+/**
+ * Updates one document repeatedly on a background thread, waits for each write, and records the
+ * slowest write.
+ */
 final class OwnWrites implements AutoCloseable {
   private static final int PAUSE_MILLIS = 20;
 
@@ -18,9 +21,9 @@ final class OwnWrites implements AutoCloseable {
   private volatile int count;
 
   /**
-   * Begins.
+   * Starts the writer thread.
    *
-   * @param id of a document that is made for it
+   * @param id the id of the document that is created for the writes
    */
   OwnWrites(Collection collection, String id) {
     this.collection = collection;
@@ -45,10 +48,13 @@ final class OwnWrites implements AutoCloseable {
     }
   }
 
-  /** Returns how many writes there were, and how long the slowest took, and forgets them. */
+  /**
+   * Returns a summary of the number of writes and the time of the slowest write, and resets both
+   * values.
+   */
   String take() {
     double millis = Math.max(slowest, isOver ? 0 : System.nanoTime() - began) / 1e6;
-    String text = String.format("%d own writes %.0f ms", count, millis);
+    String text = String.format("%d local writes %.0f ms", count, millis);
     slowest = 0;
     count = 0;
     return text;

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A pack of 4,096 blocks of one op each, per block: from bytes on the wire to blocks that are
- * verified and not yet stored.
+ * Measures the time per block to turn a received pack into verified blocks that are not yet stored.
+ * The pack contains 4,096 blocks of one op each.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class PackBenchmark extends SteadyBenchmark {
@@ -29,13 +29,13 @@ public class PackBenchmark extends SteadyBenchmark {
   /** A deflated compact pack. */
   @State(Scope.Benchmark)
   public static class Sent {
-    /** Authors that take turns; one signature each. */
+    /** The number of alternating authors. The pack has one signature per author. */
     @Param({"1", "8"})
     public int authors;
 
     private PackFixture pack;
 
-    /** Writes the blocks. */
+    /** Creates the blocks and packs them. */
     @Setup
     public void write() {
       DocumentName name = LoneReplica.document("packed");
@@ -52,14 +52,17 @@ public class PackBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** Inflate, rebuild the canonical bytes, hash. */
+  /** Inflates the pack, rebuilds the canonical bytes of each block, and hashes them. */
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
   public int unpack(Sent sent) {
     return sent.pack.unpack();
   }
 
-  /** Unpack, structure of each block, and which blocks the signatures cover. */
+  /**
+   * Unpacks the blocks, validates their structure, and determines which blocks the signatures
+   * cover.
+   */
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
   public int verify(Sent sent) {

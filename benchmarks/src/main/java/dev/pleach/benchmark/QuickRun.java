@@ -21,8 +21,9 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Measures a selection in about two minutes: all ways to merge, and a commit. Several short forks,
- * since what the compiler makes of a program differs from one JVM to the next.
+ * Runs a selection of benchmarks in about two minutes: all merge benchmarks and one commit
+ * benchmark. The run uses several short forks, because the JIT compiler's output differs from one
+ * JVM to the next.
  */
 final class QuickRun {
   private static final List<String> SELECTION =
@@ -39,13 +40,16 @@ final class QuickRun {
 
   private QuickRun() {}
 
-  /** Prints a table and writes the results as JMH does, for {@link ResultComparison}. */
+  /**
+   * Runs the selection, prints a table, and writes the results in the JMH format that {@link
+   * ResultComparison} reads.
+   */
   static void run(List<String> arguments, PrintStream out, PrintStream progress)
       throws RunnerException, IOException {
     Path file = file(arguments);
     List<RunResult> results = new ArrayList<>();
     for (String benchmark : SELECTION) {
-      progress.println("measures " + benchmark.replace("Benchmark", "") + " ...");
+      progress.println("measuring " + benchmark.replace("Benchmark", "") + " ...");
       results.addAll(new Runner(options(benchmark)).run());
     }
     String json = json(results);
@@ -67,7 +71,10 @@ final class QuickRun {
         .build();
   }
 
-  /** Where results go: checked before two minutes are spent. Without a name none is overwritten. */
+  /**
+   * Returns the output file. The path is checked before the two-minute run starts. The default name
+   * contains a timestamp, so that no file is overwritten.
+   */
   static Path file(List<String> arguments) {
     if (arguments.isEmpty()) {
       return Path.of(
@@ -76,7 +83,7 @@ final class QuickRun {
     }
     if (arguments.size() != 2 || !arguments.get(0).equals("--out")) {
       throw new BadInputException(
-          "quick takes --out FILE and nothing else, got \"" + String.join(" ", arguments) + "\"");
+          "quick accepts only --out FILE, got \"" + String.join(" ", arguments) + "\"");
     }
     return Benchmarks.writable("--out", arguments.get(1));
   }

@@ -8,22 +8,27 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Compares two runs, benchmark by benchmark: by processor time where both have it, else by score.
+ * Compares two benchmark runs, benchmark by benchmark. The comparison uses the processor time if
+ * both runs have it, and otherwise the score.
  *
- * <p>A difference is more than noise if it shows in {@value #SURE} of all pairs of an old and a new
- * iteration; a single one that was disturbed changes little in that.
+ * <p>A difference is significant if it appears in {@value #SURE} of all pairs of an old and a new
+ * iteration. A single disturbed iteration has little effect on that fraction.
  */
 final class ResultComparison {
   private static final double SURE = 0.95;
 
   /**
-   * With fewer on a side, equal programs would differ in all pairs too often: 1 time in 10 of 3.
+   * The minimum number of iterations per run. With fewer, identical programs would too often differ
+   * in all pairs: with 3 iterations, 1 time in 10.
    */
   private static final int ITERATIONS_MIN = 4;
 
   private ResultComparison() {}
 
-  /** Returns a table of what two files have in common, and what only one has. */
+  /**
+   * Returns a table of the benchmarks that both files contain, followed by the benchmarks that only
+   * one file contains.
+   */
   static String compare(List<String> arguments) throws IOException {
     if (arguments.size() != 2) {
       throw new BadInputException(
@@ -79,12 +84,12 @@ final class ResultComparison {
         now.shownMedian(),
         now.shownSpread(),
         isComparable ? String.format(Locale.ROOT, "%.2f", now.median() / old.median()) : "",
-        isComparable ? verdict(old, now) : "other units: measure both with one -tu");
+        isComparable ? verdict(old, now) : "different units: measure both with the same -tu");
   }
 
   static String verdict(Samples old, Samples now) {
     if (Math.min(old.values().size(), now.values().size()) < ITERATIONS_MIN) {
-      return "fewer than " + ITERATIONS_MIN + " iterations: cannot tell";
+      return "fewer than " + ITERATIONS_MIN + " iterations: inconclusive";
     }
     double greater = old.partBelow(now);
     if (greater < SURE && greater > 1 - SURE) {

@@ -16,35 +16,36 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Results as JMH writes them with {@code -rf json}: an array with an object for each benchmark. Its
- * metrics hold a figure for each iteration in {@code rawData}, fork by fork; in sample mode the
- * score has {@code rawDataHistogram} instead, pairs of a time and how often it was seen.
+ * Reads the results that JMH writes with {@code -rf json}. The file is an array with one object per
+ * benchmark. Each metric has one value per iteration in {@code rawData}, grouped by fork. In sample
+ * mode, the score has {@code rawDataHistogram} instead, which contains pairs of a time and its
+ * frequency.
  */
 final class ResultFile {
   private static final String REMEDY =
-      "; write one by \"quick --out FILE\", or by JMH with \"-rf json -rff FILE\"";
+      "; create one with \"quick --out FILE\", or with the JMH options \"-rf json" + " -rff FILE\"";
 
   private ResultFile() {}
 
-  /** Reads a file; in the order of the file. */
+  /** Reads a result file and returns its measurements in file order. */
   static List<Measurement> read(Path file) throws IOException {
     try {
       return parse(Files.readString(file));
     } catch (NoSuchFileException e) {
       throw new BadInputException("There is no file " + file + REMEDY);
     } catch (CharacterCodingException e) {
-      throw new BadInputException(file + " is not text in UTF-8" + REMEDY);
+      throw new BadInputException(file + " is not UTF-8 text" + REMEDY);
     } catch (InvalidJsonException e) {
-      throw new BadInputException(file + " holds no results of JMH: " + e.getMessage() + REMEDY);
+      throw new BadInputException(file + " contains no JMH results: " + e.getMessage() + REMEDY);
     } catch (IOException e) {
       throw new BadInputException(file + " cannot be read: " + e);
     }
   }
 
   /**
-   * Reads what JMH has written.
+   * Parses the JSON output of JMH.
    *
-   * @throws InvalidJsonException if it is something else
+   * @throws InvalidJsonException if the JSON is not a JMH result
    */
   static List<Measurement> parse(String json) {
     List<Measurement> all = new ArrayList<>();
@@ -83,7 +84,10 @@ final class ResultFile {
             .map(metric -> samples(object(metric))));
   }
 
-  /** {@code dev.pleach.benchmark.MergeBenchmark.replay} is {@code Merge.replay}. */
+  /**
+   * Shortens a name such as {@code dev.pleach.benchmark.MergeBenchmark.replay} to {@code
+   * Merge.replay}.
+   */
   private static String shortName(String benchmark) {
     int method = benchmark.lastIndexOf('.');
     int type = benchmark.lastIndexOf('.', method - 1);
@@ -118,7 +122,10 @@ final class ResultFile {
     return sum / count;
   }
 
-  /** Returns a number; JMH writes those that are none as texts, such as "NaN". */
+  /**
+   * Returns the value as a number, or empty if it is not a number. JMH writes non-finite values as
+   * strings, such as "NaN".
+   */
   private static Optional<Double> number(Value value) {
     return Document.of("is", value).decimal("is").map(Number::doubleValue);
   }
@@ -138,6 +145,7 @@ final class ResultFile {
   private static String text(Document object, String name) {
     return object
         .text(name)
-        .orElseThrow(() -> new InvalidJsonException("an object has no text \"" + name + "\""));
+        .orElseThrow(
+            () -> new InvalidJsonException("an object has no string field \"" + name + "\""));
   }
 }

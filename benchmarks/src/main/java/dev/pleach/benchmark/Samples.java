@@ -5,28 +5,28 @@ import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /**
- * One figure for each iteration of a benchmark, of all its forks.
+ * The values of all iterations of a benchmark, across all its forks.
  *
- * @param unit as JMH writes it, such as {@code us/op}
- * @param values in ascending order; at least one
+ * @param unit the unit as JMH writes it, such as {@code us/op}
+ * @param values at least one value, in ascending order
  */
 public record Samples(String unit, List<Double> values) {
-  /** Sorts them. */
+  /** Sorts the values. */
   public Samples {
     values = values.stream().sorted().toList();
   }
 
-  /** Returns the middle one of some figures. */
+  /** Returns the median of the given values. */
   static double median(double... figures) {
     return new Samples("", DoubleStream.of(figures).boxed().toList()).median();
   }
 
-  /** The middle one. */
+  /** Returns the median. */
   public double median() {
     return quantile(0.5);
   }
 
-  /** Half the width of the middle half of the iterations, as a part of the median. */
+  /** Returns half the interquartile range, as a fraction of the median. */
   public double spread() {
     return (quantile(0.75) - quantile(0.25)) / 2 / median();
   }
@@ -38,7 +38,10 @@ public record Samples(String unit, List<Double> values) {
     return values.get(below) + (place - below) * (values.get(above) - values.get(below));
   }
 
-  /** The part of all pairs, one iteration of each, in which the other's is greater. */
+  /**
+   * Returns the fraction of all pairs of a value from this object and a value from {@code other} in
+   * which the value from {@code other} is greater. A tie counts as half.
+   */
   double partBelow(Samples other) {
     double greater = 0;
     for (double own : values) {

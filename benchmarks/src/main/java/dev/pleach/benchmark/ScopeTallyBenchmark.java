@@ -16,7 +16,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What one changed document costs number, digest and sketch of its scope: the whole upkeep. */
+/**
+ * Measures the full cost of updating a scope summary (document count, digest and sketch) for one
+ * changed document.
+ */
 @State(Scope.Benchmark)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class ScopeTallyBenchmark extends SteadyBenchmark {
@@ -27,7 +30,7 @@ public class ScopeTallyBenchmark extends SteadyBenchmark {
   private final List<Frontier> states = new ArrayList<>();
   private int round;
 
-  /** Fills the scope. */
+  /** Adds the documents to the scope. */
   @Setup
   public void fill() {
     for (int i = 0; i <= DOCUMENTS; i++) {
@@ -38,7 +41,7 @@ public class ScopeTallyBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** One document from one head to another. */
+  /** Changes the head of one document. */
   @Benchmark
   public long change() {
     int at = round++ & DOCUMENTS - 1;

@@ -17,7 +17,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The sketch of a scope: what a change of a document costs it, building it anew, reading it. */
+/**
+ * Measures the sketch of a scope: updating it for a changed document, rebuilding it, and decoding
+ * it.
+ */
 @State(Scope.Benchmark)
 public class SketchBenchmark extends SteadyBenchmark {
   private static final SketchKind KIND = SketchKind.DOCUMENTS;
@@ -30,7 +33,7 @@ public class SketchBenchmark extends SteadyBenchmark {
   private SketchItem last = next();
   private Symbols differing = Symbols.none(KIND, 0, 0);
 
-  /** Makes two sets that differ. */
+  /** Creates two sets that differ. */
   @Setup
   public void build() {
     Sketch other = new Sketch(KIND, KEY, DIFFERENCES * 3 / 2);
@@ -45,14 +48,14 @@ public class SketchBenchmark extends SteadyBenchmark {
     return SketchItem.of(random.nextLong(), random.nextLong());
   }
 
-  /** A document more. */
+  /** Adds one document. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.NANOSECONDS)
   public void insert() {
     sketch.add(next());
   }
 
-  /** A document that changed. */
+  /** Replaces the item of one changed document. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.NANOSECONDS)
   public void change() {
@@ -61,14 +64,14 @@ public class SketchBenchmark extends SteadyBenchmark {
     sketch.add(last);
   }
 
-  /** The hash of an item alone, as the floor. */
+  /** Only hashes an item, which is the lower bound of an update. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.NANOSECONDS)
   public long hashAlone() {
     return KEY.hash(KIND, next());
   }
 
-  /** A million documents into a new sketch. */
+  /** Builds a new sketch of a million documents. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.MILLISECONDS)
   public Symbols buildMillion() {
@@ -79,7 +82,7 @@ public class SketchBenchmark extends SteadyBenchmark {
     return made.symbols();
   }
 
-  /** Reading 1,000 differences. */
+  /** Decodes 1,000 differences. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.MICROSECONDS)
   public int decodeThousand() {

@@ -13,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A node that works for long: somebody writes in a document of which the history gets long, others
- * are inserted, changed and deleted, an index is made and dropped, a folder is kept in sync, and
- * each minute a new peer joins and fetches all. Prints a line for each, which is to stay as it is:
+ * Runs a soak test of one node. A background writer grows the history of one document. Other
+ * documents are inserted, updated and deleted, an index is created and dropped, and a folder is
+ * kept in sync. Every minute, a new peer joins and fetches everything. The program prints one line
+ * per minute, and the values should stay constant.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.SoakFigures [MINUTES]
@@ -38,7 +39,7 @@ public final class SoakFigures {
     this.notes = database.createCollection("notes");
   }
 
-  /** Takes the number of minutes (30). */
+  /** Runs the soak test. The optional argument is the duration in minutes (default 30). */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     int minutes = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 30;
     try (ScratchDirectory scratch = ScratchDirectory.create();
@@ -64,7 +65,7 @@ public final class SoakFigures {
           Thread.sleep(LOOK_AGAIN_MILLIS);
         }
         System.out.printf(
-            "minute %d: a new peer had all after %.1f s; slowest of %s; %d MB live%n",
+            "minute %d: a new peer synced in %.1f s; slowest of %s; %d MB live heap%n",
             round, joined, own.take(), live() >> 20);
       }
     }
@@ -84,7 +85,7 @@ public final class SoakFigures {
     }
   }
 
-  /** Returns after how many seconds a new peer has all. */
+  /** Starts a new peer and returns the seconds until the peer has all documents. */
   private double join() throws InterruptedException {
     long began = System.nanoTime();
     try (Device next = Device.overLibp2p(folder.resolve("peer" + round))) {

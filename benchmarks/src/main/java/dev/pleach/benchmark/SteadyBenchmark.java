@@ -6,7 +6,7 @@ import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** How everything is measured that can be repeated at will: its mean time, once it is warm. */
+/** Defines the JMH settings for repeatable operations: the mean time after warm-up. */
 @BenchmarkMode(Mode.AverageTime)
 @Warmup(iterations = 3, time = 2)
 @Measurement(iterations = 7, time = 2)

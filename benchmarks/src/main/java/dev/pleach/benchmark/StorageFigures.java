@@ -25,9 +25,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What it takes to catch up with commits through a storage: requests that follow each other,
- * requests, bytes; beside the bytes between two peers that meet, and the files that git changes in
- * a repository in a folder for commits like these. The reader has everything before.
+ * Measures the cost of catching up with commits through a remote storage: sequential request steps,
+ * requests and bytes. The reader already has all earlier commits. For comparison, the program
+ * prints the bytes of a direct sync between two peers, and the files that git changes in a bare
+ * repository for similar commits.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.StorageFigures [COMMITS...]
@@ -46,7 +47,10 @@ public final class StorageFigures {
 
   private StorageFigures() {}
 
-  /** Takes numbers of commits: 10, 1,000 and 100,000 if there are none. */
+  /**
+   * Runs the measurement. The optional arguments are the numbers of commits (default 10, 1,000 and
+   * 100,000).
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     List<Integer> all =
         arguments.length == 0
@@ -82,7 +86,7 @@ public final class StorageFigures {
     bob.via(replica -> {}, traffic);
     direct = alice.meet(carol);
     if (!bob.roots().equals(alice.roots()) || !carol.roots().equals(alice.roots())) {
-      throw new IllegalStateException("they are not equal");
+      throw new IllegalStateException("the replicas did not converge");
     }
     return traffic;
   }
@@ -99,7 +103,7 @@ public final class StorageFigures {
     written += commits;
   }
 
-  /** What is done with a replica while it runs. */
+  /** An action on a running replica. */
   private interface Work {
     void with(Replica replica);
   }
@@ -122,7 +126,7 @@ public final class StorageFigures {
       }
     }
 
-    /** Returns the bytes that went over the connection. */
+    /** Syncs directly with another node and returns the bytes sent in both directions. */
     long meet(Node other) {
       try (LoneReplica here = new LoneReplica(store, keys, network.transport(keys.peerKey()));
           LoneReplica there =
@@ -137,9 +141,12 @@ public final class StorageFigures {
     }
   }
 
-  /** The same with git: commits to small files, pushed to a bare repository in a folder. */
+  /**
+   * Measures the same workload with git: commits to small files, pushed to a bare repository in a
+   * folder.
+   */
   private static final class Git {
-    /** What changed in the folder: whoever is to have it needs these files. */
+    /** The files that changed in the folder, which a reader must download. */
     record Change(int files, long bytes) {}
 
     static Change run(int before, int commits, int documents)

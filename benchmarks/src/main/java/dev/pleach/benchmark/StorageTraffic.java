@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts what storages are asked for, until it is over. */
+/** Counts the requests and bytes of wrapped remote storages until counting is stopped. */
 final class StorageTraffic {
   final AtomicLong requests = new AtomicLong();
   final AtomicLong bytes = new AtomicLong();
 
   /**
-   * Requests that had to wait for others: a list, a record, contents that are asked for at once.
+   * The number of sequential request steps. A listing, a record, or a group of contents that are
+   * requested in parallel is one step.
    */
   int steps;
 
@@ -23,9 +24,9 @@ final class StorageTraffic {
   private final boolean isOneLook;
 
   /**
-   * Counts from now on.
+   * Starts counting.
    *
-   * @param isOneLook whether it is over once somebody looks for more
+   * @param isOneLook whether counting stops when the next poll of the storage begins
    */
   StorageTraffic(boolean isOneLook) {
     this.isOneLook = isOneLook;

@@ -33,16 +33,16 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * One collection in RocksDB, one in SQLite and, if an address is given, one in PostgreSQL. Each
- * figure is by the clock on the wall, since much of what a store costs is waiting, and in processor
- * time of this process.
+ * Measures one collection in RocksDB, in SQLite and, if a JDBC URL is given, in PostgreSQL. Each
+ * result has both the elapsed time, because a store spends much of its time waiting, and the
+ * processor time of this process.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.StoreFigures \
  *     [DOCUMENTS] [JDBC-URL [SCHEMA]]
  * </pre>
  *
- * <p>The schema must be empty, and is left behind.
+ * <p>The schema must be empty, and is not dropped afterwards.
  */
 public final class StoreFigures {
   private static final int BATCH = 1_000;
@@ -60,21 +60,23 @@ public final class StoreFigures {
   }
 
   /**
-   * Takes the number of documents (10000), the address of a database, and the schema to use
-   * (benchmark).
+   * Runs the measurement. The optional arguments are the number of documents (default 10000), the
+   * JDBC URL of a database, and the schema (default {@code benchmark}).
    */
   public static void main(String[] arguments) throws Exception {
     Deque<String> rest = new ArrayDeque<>(List.of(arguments));
     boolean hasNumber = !rest.isEmpty() && rest.getFirst().matches("[0-9]+");
     int documents = hasNumber ? Integer.parseInt(rest.pop()) : 10_000;
     if (documents < BATCH || documents % BATCH != 0) {
-      throw new IllegalArgumentException(documents + " documents: name a multiple of " + BATCH);
+      throw new IllegalArgumentException(
+          documents + " documents: the number must be a multiple of " + BATCH);
     }
     Map<String, Function<Path, Store>> stores = new LinkedHashMap<>();
     stores.put("RocksDB", place -> RocksStores.open(RocksStoreOptions.of(place)));
     stores.put("SQLite", place -> SqliteStore.open(place.resolve("pleach.db")));
     for (Function<Path, Store> store : stores.values()) {
-      new StoreFigures(2 * BATCH).measure(store); // or the first would pay for the compiler
+      // Warms up, or the first store would include JIT time.
+      new StoreFigures(2 * BATCH).measure(store);
     }
     if (!rest.isEmpty()) {
       String url = rest.pop();
@@ -156,7 +158,7 @@ public final class StoreFigures {
         i -> require(1, tasks.find(Filter.eq("at", documents - 1)).toList()));
   }
 
-  /** Small rows, and rows as long as the chunks of attachments. */
+  /** Measures the store directly, with small rows and with rows the size of an attachment chunk. */
   private void storeAlone(Store store) throws Exception {
     Random random = new Random(1);
     time(
@@ -231,7 +233,10 @@ public final class StoreFigures {
     }
   }
 
-  /** Notes the time for each of the units that a call does. */
+  /**
+   * Runs a call repeatedly on {@code callers} threads, and records the time per unit. Each call
+   * processes {@code units} units.
+   */
   private void time(String what, int callers, int times, int units, IntConsumer call)
       throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(callers);

@@ -8,13 +8,13 @@ import dev.pleach.port.StoreKey;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** The stores to measure with, by the names they have as parameters. */
+/** The stores that benchmarks can use. The constant names are JMH parameter values. */
 public enum StoreKind {
-  /** Forgets with the object. */
+  /** An in-memory store. */
   memory(directory -> InMemStore.create()),
-  /** RocksDB, every commit forced to disk. */
+  /** RocksDB, with every commit forced to disk. */
   rocksdb(directory -> RocksStores.open(RocksStoreOptions.of(directory))),
-  /** The same, encrypted. */
+  /** Encrypted RocksDB, with every commit forced to disk. */
   encrypted(
       directory ->
           RocksStores.open(RocksStoreOptions.of(directory).withKey(StoreKey.of(new byte[32]))));

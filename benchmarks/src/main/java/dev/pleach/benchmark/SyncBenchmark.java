@@ -31,8 +31,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A replica that has nothing meets one that has a log: whole engines in memory, from the dial until
- * every entry is stored and merged. The processor time beside the score is that of both peers.
+ * Measures the sync of an empty replica with a replica that contains a log. Both are complete
+ * in-memory engines. The time runs from the dial until every entry is stored and merged. The
+ * reported processor time includes both peers.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -40,12 +41,12 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 100)
 @Fork(1)
 public class SyncBenchmark {
-  /** One peer with a log, and a new one for each round. */
+  /** One peer with a log, and a new empty peer for each iteration. */
   @State(Scope.Benchmark)
   public static class Peers {
     private static final DocumentName LOG = LoneReplica.document("log");
 
-    /** Length of the log, one block each. */
+    /** The number of log entries. Each entry is one block. */
     @Param("1000")
     public int entries;
 
@@ -75,7 +76,7 @@ public class SyncBenchmark {
       return new LoneReplica(ofPeer, keys, network.transport(keys.peerKey()));
     }
 
-    /** Makes a new peer that watches. */
+    /** Creates an empty peer and subscribes to its changes. */
     @Setup(Level.Iteration)
     public void open() {
       fresh = peer(InMemStore.create());
@@ -94,14 +95,14 @@ public class SyncBenchmark {
       CpuClock.start();
     }
 
-    /** Closes it. */
+    /** Closes the new peer. */
     @TearDown(Level.Iteration)
     public void close() {
       CpuClock.pause();
       fresh.close();
     }
 
-    /** Closes the rest. */
+    /** Closes the peer with the log and the network. */
     @TearDown(Level.Trial)
     public void end() {
       full.close();
@@ -109,7 +110,7 @@ public class SyncBenchmark {
     }
   }
 
-  /** Dial, greet, compare, fetch, verify, store, merge. */
+  /** Runs a complete sync: dial, handshake, comparison, fetch, verification, storing and merge. */
   @Benchmark
   public void sync(Peers peers) {
     LoneReplica.await(peers.fresh.replica().connect(peers.full.replica().listenAddresses().get(0)));

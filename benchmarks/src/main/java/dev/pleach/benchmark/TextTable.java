@@ -3,11 +3,14 @@ package dev.pleach.benchmark;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines of cells under each other: the first to the left, the others to the right. */
+/**
+ * Formats rows of cells as an aligned table. The first column is left-aligned, and the others are
+ * right-aligned.
+ */
 public final class TextTable {
   private final List<List<String>> lines = new ArrayList<>();
 
-  /** Adds a line; all lines have as many cells. */
+  /** Adds a row. All rows must have the same number of cells. */
   public void add(List<String> cells) {
     lines.add(List.copyOf(cells));
   }
@@ -39,7 +42,7 @@ public final class TextTable {
     return text.toString();
   }
 
-  /** Returns the same in Markdown; the first line is the header. */
+  /** Returns the table in Markdown. The first row is the header. */
   public String toMarkdown() {
     StringBuilder text = new StringBuilder();
     for (List<String> line : lines) {

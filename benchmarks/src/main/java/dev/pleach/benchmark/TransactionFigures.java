@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Transactions beside the same writes without one, in RocksDB. Times are processor time of all Java
- * threads.
+ * Compares transactions with the same writes outside a transaction, in RocksDB. Times are the
+ * processor time of all Java threads.
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.TransactionFigures [COUNT]
@@ -32,7 +32,10 @@ public final class TransactionFigures {
 
   private TransactionFigures() {}
 
-  /** Takes the length of a history, and the documents of a large transaction (10,000). */
+  /**
+   * Runs the measurement. The optional argument is both the length of a document's history and the
+   * number of documents in a large transaction (default 10,000).
+   */
   public static void main(String[] arguments) {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
     ExecutorService wires = Executors.newSingleThreadExecutor();
@@ -61,7 +64,10 @@ public final class TransactionFigures {
     }
   }
 
-  /** Changes a document with a history, and inserts another. */
+  /**
+   * Measures an update of a document with a history of the given length, together with an insert of
+   * another document.
+   */
   private static void small(Database database, String name, int history) {
     Collection accounts = database.createCollection(name);
     accounts.insertOne(Document.of("_id", 0));
@@ -106,7 +112,7 @@ public final class TransactionFigures {
             });
     System.out.printf(
         Locale.ROOT,
-        "%s: %d documents written and shown by a peer in %.1f s%n",
+        "%s: %d documents written and visible on a peer in %.1f s%n",
         name,
         count,
         nanos / 1e9);

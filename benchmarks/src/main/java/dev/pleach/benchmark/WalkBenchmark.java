@@ -13,17 +13,21 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Walks over graphs of 100,000 nodes held as numbers, so that only the walk itself is measured. */
+/**
+ * Measures walks over graphs of 100,000 nodes. The nodes are integers, so that only the walk itself
+ * is measured.
+ */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class WalkBenchmark extends SteadyBenchmark {
   private static final int NODES = 100_000;
 
-  /** A graph by its shape. */
+  /** A graph with a given shape. */
   @State(Scope.Benchmark)
   public static class Graph {
     /**
-     * deep: one chain; wide: as many heads beside each other on one root; woven: 16 chains of which
-     * each node also names its neighbour's.
+     * The shape. {@code deep} is one chain. In {@code wide}, all other nodes are concurrent heads
+     * on one root. {@code woven} is 16 chains in which each node also links to the neighbouring
+     * chain.
      */
     @Param({"deep", "wide", "woven"})
     public String shape;
@@ -32,7 +36,7 @@ public class WalkBenchmark extends SteadyBenchmark {
     private List<Integer> heads;
     private List<Integer> near;
 
-    /** Builds it. */
+    /** Builds the graph. */
     @Setup
     public void build() {
       for (int node = 0; node < NODES; node++) {
@@ -59,14 +63,14 @@ public class WalkBenchmark extends SteadyBenchmark {
     }
   }
 
-  /** The whole graph, per node. */
+  /** Walks the whole graph. The score is per node. */
   @Benchmark
   @OperationsPerInvocation(NODES)
   public List<Integer> everything(Graph graph) {
     return Walk.missing(graph.heads, List.of(), Comparator.naturalOrder(), graph.parents::get);
   }
 
-  /** The 16 newest nodes, which a neighbour lacks; in all. */
+  /** Finds the 16 newest nodes, which a peer lacks. The score is for the whole walk. */
   @Benchmark
   public List<Integer> sixteenNewest(Graph graph) {
     return Walk.missing(graph.heads, graph.near, Comparator.naturalOrder(), graph.parents::get);

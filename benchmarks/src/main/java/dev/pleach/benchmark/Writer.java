@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A copy of a document that authors write in: makes the blocks that their edits would make. */
+/**
+ * Generates the blocks that the edits of one or more authors would produce on one copy of a
+ * document.
+ */
 public final class Writer {
   private final DocumentName name;
   private final EventGraph<Payload> graph = new EventGraph<>();
@@ -32,12 +35,12 @@ public final class Writer {
     base.forEach(this::see);
   }
 
-  /** Returns the author that a number stands for. */
+  /** Returns the author with the given number. */
   public static AuthorId author(int author) {
     return AuthorId.of(key(author).publicKey());
   }
 
-  /** Returns the key of the author that a number stands for. */
+  /** Returns the signing key of the author with the given number. */
   public static SigningKey key(int author) {
     byte[] seed = new byte[32];
     seed[0] = (byte) author;
@@ -64,7 +67,7 @@ public final class Writer {
     return state;
   }
 
-  /** Makes one commit. */
+  /** Applies an edit as one commit and returns its block. */
   Block commit(AuthorId author, Consumer<DocumentEditor> edit) {
     DocumentEditor editor = DocumentEditor.on(state);
     edit.accept(editor);

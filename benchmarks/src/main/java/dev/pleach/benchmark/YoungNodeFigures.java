@@ -19,29 +19,33 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What processes cost that have just been started: processor time, user and system, of a start, of
- * 200 updates that another node sees, and of an empty node that takes in a collection; and the most
- * resident memory that they have had, where Linux tells it. Runs {@code ./pleach}, which {@code
- * PLEACH_OPTS} gives other options of the JVM, and {@link Program} in a plain JVM, which {@code
- * JDK_JAVA_OPTIONS} does:
+ * Measures the processor time and memory of freshly started processes. The program reports the user
+ * and system time of a start, of 200 updates that another node receives, and of an empty node that
+ * fetches a collection. On Linux, it also reports the peak resident memory.
+ *
+ * <p>The program runs {@code ./pleach}, whose JVM options come from {@code PLEACH_OPTS}, and {@link
+ * Program} in a plain JVM, whose options come from {@code JDK_JAVA_OPTIONS}:
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.YoungNodeFigures \
  *   [DOCUMENTS [OPTION...]]
  * </pre>
  *
- * <p>The options are those of {@code pleach start}, such as {@code --encrypt}.
+ * <p>The options are passed to {@code pleach start}, for example {@code --encrypt}.
  */
 public final class YoungNodeFigures {
   private static final int UPDATES = 200;
   private static final int BATCH = 500;
 
-  /** Each look takes processor time itself. */
+  /** The polling interval. It is long because each poll itself uses processor time. */
   private static final int LOOK_AGAIN_MILLIS = 500;
 
   private YoungNodeFigures() {}
 
-  /** Takes the number of documents (10,000) and options for each node. */
+  /**
+   * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
+   * the options for each node.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
     List<String> options =
@@ -65,21 +69,21 @@ public final class YoungNodeFigures {
       }
       bob.await("doc/find", "{\"collection\": \"todos\"}", "\"times\":" + UPDATES);
       System.out.printf(
-          "%d updates seen by a peer, both: %.2f s%n",
+          "%d updates received by a peer, both nodes: %.2f s%n",
           UPDATES, alice.cpuSeconds() + bob.cpuSeconds() - before);
       bob.close();
       for (int i = 1; i < documents; i += BATCH) {
         alice.insert(i, Math.min(documents, i + BATCH));
       }
       fill(scratch.path().resolve("carol"), options, alice, database, documents);
-      System.out.printf("the node that wrote them: %s%n", memory(alice.process));
+      System.out.printf("the node that wrote the documents: %s%n", memory(alice.process));
       alice.close();
       try (Node again = Node.start(scratch.path().resolve("alice"), options)) {
         System.out.printf(
-            "it starts again: %.2f s, %s%n", again.cpuSeconds(), memory(again.process));
+            "restart of that node: %.2f s, %s%n", again.cpuSeconds(), memory(again.process));
       }
-      program("a program writes them", scratch.path().resolve("program"), documents);
-      program("it starts again", scratch.path().resolve("program"), 0);
+      program("a program writes the documents", scratch.path().resolve("program"), documents);
+      program("restart of that program", scratch.path().resolve("program"), 0);
     }
   }
 
@@ -98,7 +102,7 @@ public final class YoungNodeFigures {
             .start();
     try {
       if (process.inputReader().readLine() == null) {
-        throw new IOException("the program has ended; see above");
+        throw new IOException("the program exited; see its error output above");
       }
       System.out.printf("%s: %.2f s, %s%n", what, cpuSeconds(process), memory(process));
     } finally {
@@ -120,11 +124,17 @@ public final class YoungNodeFigures {
     return Long.parseLong(kibibytes) * 1_024 / 1_000_000 + " MB";
   }
 
-  /** Opens a folder by the defaults of the library, writes documents, and says when it has read. */
+  /**
+   * Opens a folder with the library's defaults, writes documents, and prints a line after it has
+   * read one.
+   */
   public static final class Program {
     private Program() {}
 
-    /** Takes the folder and the number of documents to write; ends with its input. */
+    /**
+     * Runs the program until its standard input ends. The arguments are the folder and the number
+     * of documents to write.
+     */
     public static void main(String[] arguments) throws IOException {
       int documents = Integer.parseInt(arguments[1]);
       try (Pleach pleach = Pleach.open(Path.of(arguments[0]))) {
@@ -152,7 +162,8 @@ public final class YoungNodeFigures {
       carol.join(database);
       carol.await("status", "{}", all + ",");
       System.out.printf(
-          "%d documents fill an empty node: %.2f s and %s there, %.2f s at the other%n",
+          "an empty node fetches %d documents: %.2f s and %s on the receiver, %.2f s on"
+              + " the sender%n",
           documents,
           carol.cpuSeconds() - taking,
           memory(carol.process),
@@ -160,7 +171,7 @@ public final class YoungNodeFigures {
     }
   }
 
-  /** A running node, spoken to as any program would. */
+  /** A running node process, which is controlled through its HTTP API. */
   private static final class Node implements AutoCloseable {
     private final Process process;
     private final URI http;
@@ -183,7 +194,7 @@ public final class YoungNodeFigures {
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
       String greeting = process.inputReader().readLine();
       if (greeting == null) {
-        throw new IOException("./pleach start did not run; try it by hand");
+        throw new IOException("./pleach start failed; run it manually to see the error");
       }
       return new Node(process, greeting);
     }
@@ -191,7 +202,7 @@ public final class YoungNodeFigures {
     static String field(String text, String pattern) {
       Matcher found = Pattern.compile(pattern).matcher(text);
       if (!found.find()) {
-        throw new IllegalStateException("no " + pattern + " in " + text);
+        throw new IllegalStateException("no match for " + pattern + " in " + text);
       }
       return found.group();
     }
@@ -214,7 +225,7 @@ public final class YoungNodeFigures {
       return answer.body();
     }
 
-    /** Asks again and again until the answer has a part. */
+    /** Repeats a request until the response contains the given string. */
     void await(String path, String body, String part) throws IOException, InterruptedException {
       while (!call(path, body).contains(part)) {
         Thread.sleep(LOOK_AGAIN_MILLIS);

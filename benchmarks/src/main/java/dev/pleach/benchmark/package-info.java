@@ -1,4 +1,4 @@
-/** Measurements with JMH, and comparisons with peers. */
+/** JMH benchmarks, and programs that measure Pleach or compare it with other libraries. */
 @NullMarked
 package dev.pleach.benchmark;
 

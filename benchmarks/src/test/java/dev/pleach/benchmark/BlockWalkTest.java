@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests the cost estimates of {@link BlockWalk}. */
 class BlockWalkTest {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
@@ -51,7 +52,7 @@ class BlockWalkTest {
         .isEqualTo(new Comparison.Cost(1_000, 68_000, 0.5));
   }
 
-  /** A head that links to the whole of a chain's blocks at once shortens the walk. */
+  /** Tests that a head with a link into the middle of a chain shortens the walk. */
   @Test
   void shortestWayDown_isWhatCounts() {
     List<Block> chain = chain(1, 10);

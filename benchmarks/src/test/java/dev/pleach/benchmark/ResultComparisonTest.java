@@ -11,13 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link ResultComparison} and the output file option of {@link QuickRun}. */
 class ResultComparisonTest {
   private static final String STEADY = "[[100.0, 101.0], [102.0, 103.0]]";
   private static final String SLOWER = "[[130.0, 131.0], [132.0, 133.0]]";
 
   @TempDir Path folder;
 
-  /** A result in the form of JMH 1.37, with what comparing does not read left out. */
+  /** Returns a result in the format of JMH 1.37, without the fields that the comparison ignores. */
   private static String result(String name, String score, String more) {
     return """
     {"benchmark": "org.example.%s", "mode": "avgt", "threads": 1,
@@ -86,7 +87,7 @@ class ResultComparisonTest {
     String many = file("many.json", result("A.b", raw("us/op", STEADY), ""));
     String nanos = file("nanos.json", result("A.b", raw("ns/op", STEADY), ""));
     assertThat(compare(few, many)).contains("fewer than 4 iterations");
-    assertThat(compare(many, nanos)).contains("measure both with one -tu");
+    assertThat(compare(many, nanos)).contains("measure both with the same -tu");
   }
 
   @Test

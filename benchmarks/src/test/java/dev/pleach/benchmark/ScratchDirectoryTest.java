@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+/** Tests the location and the cleanup of {@link ScratchDirectory}. */
 class ScratchDirectoryTest {
   /** Maven starts tests in the module's folder, not in the root folder of the repository. */
   @Test
