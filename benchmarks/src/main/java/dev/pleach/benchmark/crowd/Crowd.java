@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * The devices, each in a seat of one database, and what they do. Its calls wait, and are for many
- * threads.
+ * Simulates the devices that connect to the measured node, write and leave. Each device occupies a
+ * slot that belongs to one database. The methods block. Thread-safe.
  */
 final class Crowd implements AutoCloseable {
-  /** Seats that are looked at for one that is free. */
+  /** The maximum number of slots that are tried to find a free slot. */
   private static final int TRIES_MAX = 100;
 
   private final CrowdOptions options;
@@ -39,7 +39,7 @@ final class Crowd implements AutoCloseable {
     engines.setRemoveOnCancelPolicy(true);
   }
 
-  /** The place of one connected device, which others take after it. */
+  /** A slot for one connected device. When the device leaves, another device takes the slot. */
   private final class Seat {
     private final int database;
     private final AtomicBoolean isBusy = new AtomicBoolean();
@@ -58,12 +58,12 @@ final class Crowd implements AutoCloseable {
     }
   }
 
-  /** Told of a time that was measured, by {@link System#nanoTime}. */
+  /** Receives the start and end of a measured interval, as values of {@link System#nanoTime}. */
   interface Clock {
     void took(long fromNanos, long toNanos);
   }
 
-  /** Brings the first device of a seat in sync. */
+  /** Connects the first device of a slot and waits until the device is in sync. */
   void arrive(int seat, Clock clock) {
     long begun = System.nanoTime();
     seats.get(seat).take(Phone.Disk.empty());
@@ -71,7 +71,8 @@ final class Crowd implements AutoCloseable {
   }
 
   /**
-   * A device leaves, and another comes: a new one, or every other time the one that left before.
+   * Replaces one device. The next device is new, or, half of the time, the device that left the
+   * slot before.
    */
   void replaceOne(Clock clock) {
     inFreeSeat(
@@ -88,9 +89,11 @@ final class Crowd implements AutoCloseable {
   }
 
   /**
-   * A device inserts a document, and another of its database, if there is one, waits for it.
+   * Inserts a document on one device. If another device of the same database is free, measures the
+   * time until that device receives the document.
    *
-   * @param acknowledged told the number of the database once the node has said that it has it
+   * @param acknowledged receives the number of the database once the node has acknowledged the
+   *     write
    */
   void write(String id, Clock clock, IntConsumer acknowledged) {
     inFreeSeat(
@@ -127,7 +130,7 @@ final class Crowd implements AutoCloseable {
     return seats.get(database + options.inUse() * ThreadLocalRandom.current().nextInt(count));
   }
 
-  /** Returns false if no seat was free. */
+  /** Runs a task with exclusive use of a slot. Returns false if no slot was free. */
   private boolean inFreeSeat(Supplier<Seat> draw, Consumer<Seat> task) {
     for (int i = 0; i < TRIES_MAX; i++) {
       Seat seat = draw.get();
@@ -147,12 +150,12 @@ final class Crowd implements AutoCloseable {
     return seats.stream().filter(seat -> seat.phone.filter(Phone::isConnected).isPresent()).count();
   }
 
-  /** Waits until the device of a seat is in sync with the node. */
+  /** Waits until the device in a slot is in sync with the node. */
   void awaitInSync(int seat) {
     seats.get(seat).phone.orElseThrow().awaitInSync();
   }
 
-  /** Stops the engines of all devices at once; they have nothing but memory. */
+  /** Stops the engines of all devices at once. The devices have only in-memory state. */
   @Override
   public void close() {
     engines.shutdownNow();

@@ -17,15 +17,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 
-/** The databases of the node, known by their numbers. */
+/** Creates the databases of the measured node, and identifies them by number. */
 final class CrowdData {
   static final String COLLECTION = "todos";
   static final int DOCUMENTS_AT_FIRST = 3;
 
-  /** Writers that share a disk sync. */
+  /** The number of concurrent writers, which share disk syncs. */
   private static final int WRITERS = 32;
 
-  /** A run that is broken off loses no more databases. */
+  /**
+   * The number of databases between two progress records. An interrupted run loses at most this
+   * many.
+   */
   private static final int NOTED_EVERY = 1_000;
 
   private CrowdData() {}
@@ -36,10 +39,10 @@ final class CrowdData {
   }
 
   /**
-   * Makes those that a data directory lacks, by the library.
+   * Creates the databases that a data directory lacks, using the library.
    *
-   * @param note a file that says how many have been made
-   * @return how many the directory has
+   * @param note a file that records how many databases have been created
+   * @return the number of databases in the directory
    */
   static int make(Path data, Path note, int count) throws IOException {
     int made = Files.exists(note) ? Integer.parseInt(Files.readString(note).strip()) : 0;
@@ -65,7 +68,7 @@ final class CrowdData {
   private static void fill(Pleach pleach, int number) {
     Database database = pleach.joinDatabase(id(number));
     Collection todos = database.createCollection(COLLECTION);
-    if (todos.estimatedDocumentCount() == 0) { // else by a run that was broken off
+    if (todos.estimatedDocumentCount() == 0) { // An interrupted run may have filled the collection.
       todos.insertMany(
           IntStream.range(0, DOCUMENTS_AT_FIRST).mapToObj(i -> document("first" + i)).toList());
     }

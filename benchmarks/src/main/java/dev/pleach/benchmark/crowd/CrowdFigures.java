@@ -15,19 +15,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * What a crowd of devices costs one node, and how soon it answers them. The node is a process of
- * its own with RocksDB; the devices are whole engines in this one, with stores in memory, and reach
- * it over libp2p on loopback. {@code --help} lists the options:
+ * Measures the resource usage and response times of one node with many connected devices. The node
+ * is a separate process with RocksDB. The devices are complete engines with in-memory stores in
+ * this process, and connect over libp2p on loopback. {@code --help} lists the options:
  *
  * <pre>
  * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures --help
  * </pre>
  */
 public final class CrowdFigures {
-  /** Devices that connect at a time, until all are there. */
+  /** The number of devices that connect concurrently during ramp-up. */
   private static final int ARRIVING = 32;
 
-  /** Growth of the live heap over the second half of a run that counts as none. */
+  /**
+   * The relative growth of the live heap over the second half of a run that still counts as stable.
+   */
   private static final double LEVEL_PART_MAX = 0.1;
 
   private static final int FAILURES_SHOWN_MAX = 10;
@@ -54,13 +56,16 @@ public final class CrowdFigures {
     this.node = new MeasuredNode(folder, 0, options.node());
   }
 
-  /** Ends with status 1 if a task has failed or an acknowledged write is lost. */
+  /**
+   * Runs the measurement. Exits with status 1 if a task failed or an acknowledged write was lost.
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (List.of(arguments).contains("--help")) {
       System.out.print(CrowdOptions.HELP);
       return;
     }
-    // The devices of a database check the same signatures; the node checks all by itself.
+    // The devices of a database verify the same signatures, so they share a cache. The node still
+    // verifies every signature itself.
     System.getProperties().putIfAbsent("pleach.signatures.remembered", "50000");
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "error");
     try {
@@ -71,7 +76,7 @@ public final class CrowdFigures {
     }
   }
 
-  /** Returns true if nothing has failed and nothing is lost. */
+  /** Runs the measurement, and returns true if no task failed and no write was lost. */
   static boolean run(CrowdOptions options, PrintStream out)
       throws IOException, InterruptedException {
     if (options.folder().isPresent()) {
@@ -98,10 +103,10 @@ public final class CrowdFigures {
       long lost = load.lost(node);
       say("acknowledged writes: %d, of which the node lacks %d", load.acknowledged(), lost);
       say(
-          "failed tasks: %d; left out while too many were under way: %d",
+          "failed tasks: %d; skipped because too many were in flight: %d",
           failures.get(), load.leftOut());
       say(
-          "lines in the node's log: %d; warnings of devices: %d",
+          "lines in the node's log: %d; device warnings: %d",
           Files.readAllLines(node.log()).size(), deviceFaults.get());
       return lost == 0 && failures.get() == 0;
     } finally {
@@ -130,11 +135,15 @@ public final class CrowdFigures {
           }
         });
     say(
-        "%d devices of %d databases in sync after %.1f s, for %.1f s of the node's processor time",
+        "%d devices of %d databases in sync after %.1f s, using %.1f s of the node's"
+            + " processor time",
         options.devices(), options.inUse(), secondsSince(begun), node.cpuSeconds() - cpu);
   }
 
-  /** The load rests while the live heap is taken, since that stops the node. */
+  /**
+   * Applies the load and prints one line per interval. The load pauses while the live heap is
+   * measured, because that measurement stops the node.
+   */
   private void measure(Crowd crowd, Load load, SharedSockets sockets)
       throws IOException, InterruptedException {
     say("%ntimes in ms, as median/99th percentile/slowest; processor time in %% of one core");
@@ -204,22 +213,25 @@ public final class CrowdFigures {
         "node: %.0f s of processor time, at most %.0f MB resident",
         node.cpuSeconds(), node.resident(true));
     say(
-        "longest pause of its collector: %.0f ms; of the full collections that were asked for: %.0f ms",
+        "longest GC pause of the node: %.0f ms; longest requested full collection: %.0f ms",
         node.longestPause(false), node.longestPause(true));
     say("%s", level(heaps));
   }
 
-  /** Compares the live heap in the middle of a run with that at its end, by three lines each. */
+  /**
+   * Compares the live heap in the middle of a run with the live heap at its end, using the median
+   * of three intervals for each.
+   */
   static String level(List<Double> heaps) {
     int count = heaps.size();
     if (count < 6) {
-      return "whether memory is level takes six lines to tell";
+      return "the memory trend needs at least six intervals";
     }
     double middle = middleOf(heaps.subList(count / 2 - 2, count / 2 + 1));
     double end = middleOf(heaps.subList(count - 3, count));
     return String.format(
         Locale.ROOT,
-        "memory %s: the live heap had %.1f MB in the middle, and %.1f MB at the end",
+        "memory %s: the live heap was %.1f MB in the middle, and %.1f MB at the end",
         end <= middle * (1 + LEVEL_PART_MAX) ? "is level" : "grows",
         middle,
         end);
@@ -235,7 +247,8 @@ public final class CrowdFigures {
     long begun = System.nanoTime();
     Workers.forEach(ARRIVING, 0, options.devices(), crowd::awaitInSync);
     say(
-        "after kill -9: started in %.1f s; %.1f s later %d devices are in sync, for %.1f s of its processor time; at most %.0f MB resident",
+        "after kill -9: started in %.1f s; %.1f s later %d devices are in sync, using"
+            + " %.1f s of the node's processor time; at most %.0f MB resident",
         node.startSeconds(),
         secondsSince(begun),
         crowd.connected(),

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a run is asked for; {@link #HELP} says what each means.
+ * The command-line options of a run. {@link #HELP} describes each option.
  *
- * @param node further options of {@code pleach start}
+ * @param node additional options for {@code pleach start}
  */
 record CrowdOptions(
     int devices,
@@ -31,26 +31,26 @@ record CrowdOptions(
 
   static final String HELP =
       """
-      Starts a node, connects devices to it over loopback, and measures it while they write,
-      come and go.
+      Starts a node, connects devices to it over loopback, and measures the node while the
+      devices write, disconnect and connect.
 
       java -Xmx4g -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.crowd.CrowdFigures \\
         [options] [-- options of pleach start]
 
-        --devices N      connected at a time (100)
-        --databases N    on the node (as many as are in use)
-        --in-use N       databases that the devices are spread over (one for 20 devices)
-        --minutes X      how long to measure once all are connected (1)
-        --interval X     seconds between two lines (60)
-        --churn X        devices that leave each second, and as many come; some are new, the
-                         others have been away (1)
-        --writes X       documents that devices insert each second, all together (5)
-        --calls X        rounds of HTTP calls each second: an insert and a find, and in every
-                         tenth a find in a database that is not in use (2)
-        --folder PATH    keeps the node's data for further runs, and its logs
-        --restart        at the end, kills the node and measures how soon all are back
+        --devices N      number of devices that are connected at a time (100)
+        --databases N    number of databases on the node (same as --in-use)
+        --in-use N       number of databases that the devices use (one per 20 devices)
+        --minutes X      duration of the measurement after all devices have connected (1)
+        --interval X     seconds between two output lines (60)
+        --churn X        devices that disconnect per second; as many new or returning devices
+                         connect (1)
+        --writes X       documents that all devices together insert per second (5)
+        --calls X        rounds of HTTP calls per second: an insert and a find, and in every
+                         tenth round a find in a database that is not in use (2)
+        --folder PATH    folder that retains the node's logs, and its data for later runs
+        --restart        finally kill the node, and measure the time until all devices resync
 
-      PLEACH_OPTS gives options to the JVM of the node, such as -Xmx2g.
+      PLEACH_OPTS sets JVM options for the node, such as -Xmx2g.
       """;
 
   private static final Set<String> WITH_VALUE =
@@ -75,7 +75,7 @@ record CrowdOptions(
       } else if (name.equals("--restart")) {
         given.put(name, "");
       } else if (!WITH_VALUE.contains(name)) {
-        throw new BadInputException("there is no option " + name + "; see --help");
+        throw new BadInputException("unknown option " + name + "; see --help");
       } else if (rest.hasNext()) {
         given.put(name, rest.next());
       } else {
@@ -110,7 +110,7 @@ record CrowdOptions(
   private static int count(Map<String, String> given, String name, int usual) {
     String text = given.getOrDefault(name, "" + usual);
     if (!text.matches("[1-9][0-9]{0,6}")) {
-      throw new BadInputException(name + " is a whole number from 1 on, got \"" + text + "\"");
+      throw new BadInputException(name + " must be a positive integer, got \"" + text + "\"");
     }
     return Integer.parseInt(text);
   }
@@ -118,7 +118,8 @@ record CrowdOptions(
   private static double number(Map<String, String> given, String name, int usual) {
     String text = given.getOrDefault(name, "" + usual);
     if (!text.matches("[0-9]{1,6}(\\.[0-9]+)?")) {
-      throw new BadInputException(name + " is a number such as 0, 0.5 or 20, got \"" + text + "\"");
+      throw new BadInputException(
+          name + " must be a number such as 0, 0.5 or 20, got \"" + text + "\"");
     }
     return Double.parseDouble(text);
   }

@@ -16,12 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Makes calls, writes and changes of devices at steady rates, and notes what comes of them. */
+/**
+ * Generates HTTP calls, device writes and device churn at fixed rates, and records their latencies
+ * and outcomes.
+ */
 final class Load {
-  /** Tasks of one kind that are under way; further ones are left out, and counted. */
+  /** The maximum number of tasks of one kind in flight. Further tasks are skipped and counted. */
   private static final int UNDER_WAY_MAX = 64;
 
-  /** Every so many rounds of calls have one about a database that is not in use. */
+  /** One in this many rounds of calls also queries a database that is not in use. */
   private static final int ROUNDS_FOR_UNUSED = 10;
 
   final Timings arrivals = new Timings("first connect");
@@ -47,9 +50,9 @@ final class Load {
   private volatile boolean isResting;
 
   /**
-   * Does nothing yet.
+   * Creates the generator without starting it.
    *
-   * @param failed told of each task that has failed
+   * @param failed receives the error of each failed task
    */
   Load(CrowdOptions options, Crowd crowd, Consumer<String> failed) {
     this.options = options;
@@ -131,25 +134,25 @@ final class Load {
     acknowledged.computeIfAbsent(database, number -> new ConcurrentLinkedQueue<>()).add(id);
   }
 
-  /** Begins nothing more, and waits for what is under way. */
+  /** Stops starting tasks, and waits for the tasks in flight. */
   void rest() {
     isResting = true;
     kinds.forEach(room -> room.acquireUninterruptibly(UNDER_WAY_MAX));
   }
 
-  /** Goes on after {@link #rest}. */
+  /** Resumes the load after {@link #rest}. */
   void resume() {
     kinds.forEach(room -> room.release(UNDER_WAY_MAX));
     isResting = false;
   }
 
-  /** Ends the threads, after {@link #rest}. */
+  /** Shuts down the threads. Call {@link #rest} first. */
   void end() {
     timer.shutdownNow();
     workers.shutdown();
   }
 
-  /** Tasks that were not begun since too many were under way. */
+  /** Returns the number of tasks that were skipped because too many were in flight. */
   long leftOut() {
     return leftOut.get();
   }
@@ -158,7 +161,7 @@ final class Load {
     return acknowledged.values().stream().mapToLong(Queue::size).sum();
   }
 
-  /** Counts the writes that the node has acknowledged and does not show. */
+  /** Counts the writes that the node has acknowledged but does not return. */
   long lost(MeasuredNode node) {
     long lost = 0;
     for (Map.Entry<Integer, Queue<String>> database : acknowledged.entrySet()) {

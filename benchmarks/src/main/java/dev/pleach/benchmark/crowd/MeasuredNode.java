@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node in a process of its own: that of {@code ./pleach}, or with the same options that of the
- * class path, if it has one. For many threads.
+ * Runs a node in a separate process and reads its resource usage. The process is {@code ./pleach},
+ * or, if the class path contains the node, a JVM with the same options. Thread-safe.
  */
 final class MeasuredNode implements AutoCloseable {
   private static final String MAIN = "dev.pleach.node.Main";
@@ -34,16 +34,16 @@ final class MeasuredNode implements AutoCloseable {
   private final Thread atExit;
 
   /**
-   * Starts one, and waits until it is up.
+   * Starts the node and waits until it is ready.
    *
-   * @param folder has its data directory and its logs
-   * @param port where it listens for peers; 0 for any
+   * @param folder contains the node's data directory and logs
+   * @param port the port on which the node listens for peers, or 0 for any port
    */
   MeasuredNode(Path folder, int port, List<String> options) throws IOException {
     this.folder = folder;
     List<String> jvm =
         new ArrayList<>(List.of("-Xlog:gc:file=" + folder.resolve("gc.log") + "::filecount=0"));
-    jvm.add("-XX:MarkSweepDeadRatio=0"); // or some garbage would stay, and count as live
+    jvm.add("-XX:MarkSweepDeadRatio=0"); // Otherwise some garbage would count as live.
     jvm.addAll(List.of(System.getenv().getOrDefault("PLEACH_OPTS", "").strip().split("\\s+")));
     jvm.remove("");
     List<String> command = new ArrayList<>(launcher(jvm));
@@ -98,7 +98,7 @@ final class MeasuredNode implements AutoCloseable {
   private static String find(String text, String pattern) {
     Matcher found = Pattern.compile(pattern).matcher(text);
     if (!found.find()) {
-      throw new IllegalStateException("no " + pattern + " in " + text);
+      throw new IllegalStateException("no match for " + pattern + " in " + text);
     }
     return found.group(1);
   }
@@ -115,7 +115,10 @@ final class MeasuredNode implements AutoCloseable {
     return Integer.parseInt(find(address().text(), "/tcp/(\\d+)"));
   }
 
-  /** Makes an HTTP call about the collection of a database; the rest is members of its JSON. */
+  /**
+   * Makes an HTTP call for the collection of a database. {@code extraFields} contains the other
+   * members of the JSON body.
+   */
   String call(String path, int database, String rest) {
     return call(
         path,
@@ -144,7 +147,10 @@ final class MeasuredNode implements AutoCloseable {
     return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
   }
 
-  /** Megabytes now, or the most that it had; like the next two 0 where there is no Linux. */
+  /**
+   * Returns the current or peak resident memory in megabytes. Like the thread and file counts, the
+   * result is 0 on systems other than Linux.
+   */
   double resident(boolean isMost) throws IOException {
     return status(isMost ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
   }
@@ -169,7 +175,10 @@ final class MeasuredNode implements AutoCloseable {
         : 0;
   }
 
-  /** Megabytes after a full collection, which stops the node; {@code heap.txt} says of what. */
+  /**
+   * Returns the live heap in megabytes after a full collection, which stops the node. Writes the
+   * class histogram to {@code heap.txt}.
+   */
   double liveHeap() throws IOException {
     Path classes = folder.resolve("heap.txt");
     new ProcessBuilder(tool("jcmd"), "" + process.pid(), "GC.class_histogram")
@@ -181,7 +190,10 @@ final class MeasuredNode implements AutoCloseable {
     return Long.parseLong(find(Files.readString(classes), "Total\\s+\\d+\\s+(\\d+)")) / MEGABYTE;
   }
 
-  /** Milliseconds, among the full collections that {@link #liveHeap} asked for or the others. */
+  /**
+   * Returns the longest GC pause in milliseconds, either among the full collections that {@link
+   * #liveHeap} requested or among the other collections.
+   */
   double longestPause(boolean isAsked) throws IOException {
     return Pattern.compile("Pause .* ([0-9.]+)ms")
         .matcher(Files.readString(folder.resolve("gc.log")))
@@ -192,7 +204,7 @@ final class MeasuredNode implements AutoCloseable {
         .orElse(0);
   }
 
-  /** Ends it without a chance to tidy up. */
+  /** Kills the node without letting it shut down cleanly. */
   void kill() {
     process.destroyForcibly().onExit().join();
     close();

@@ -29,15 +29,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A device while its app is open: a whole {@link Pleach} over libp2p, without threads of its own.
+ * Simulates a phone while its app is open. The phone is a complete {@link Pleach} instance over
+ * libp2p that runs on shared threads.
  */
 final class Phone implements AutoCloseable {
-  /** For anything that is waited for. */
+  /** The timeout of every wait. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final Libp2pOptions LIBP2P = Libp2pOptions.defaults().withoutMdns();
 
-  /** What a device keeps while it is away. */
+  /** The state that a device retains while it is disconnected. */
   record Disk(Store store, KeyStore keys) {
     static Disk empty() {
       return new Disk(InMemStore.create(), InMemKeyStore.create());
@@ -50,7 +51,7 @@ final class Phone implements AutoCloseable {
   private final Pleach pleach;
   private final Database database;
 
-  /** Opens it, and begins to dial the node of an invite. */
+  /** Opens the device and starts to dial the node of the invite. */
   Phone(
       Disk disk,
       Invite invite,
@@ -100,14 +101,17 @@ final class Phone implements AutoCloseable {
     return todos().insertOne(CrowdData.document(id));
   }
 
-  /** Waits until the node has said that it holds a write durably. */
+  /** Waits until the node has acknowledged that a write is stored durably. */
   void awaitNode(WriteResult write) {
     if (!database.awaitPeers(write, 1, PATIENCE)) {
       throw new IllegalStateException("the node has not acknowledged a write within " + PATIENCE);
     }
   }
 
-  /** Returns when a document will have come here, by {@link System#nanoTime}; to be cancelled. */
+  /**
+   * Returns a future of the {@link System#nanoTime} at which a document arrives. The caller must
+   * cancel the future if it does not complete.
+   */
   CompletableFuture<Long> expect(String id) {
     CompletableFuture<Long> come = new CompletableFuture<>();
     DocumentId document = todos().documentId(id);
@@ -130,7 +134,10 @@ final class Phone implements AutoCloseable {
     return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  /** The connection ends first: a phone that leaves says nothing under its topics. */
+  /**
+   * Closes the connection first, because a phone that goes offline sends no further messages on its
+   * topics.
+   */
   @Override
   public void close() {
     host.close();

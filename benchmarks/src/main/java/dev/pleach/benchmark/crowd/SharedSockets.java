@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The sockets of all devices, on the threads of one. A device dials the node alone. It says that it
- * listens where every connection is closed at once, as a phone behind a router cannot be reached.
- * For many threads.
+ * Provides the sockets of all simulated devices on one set of network threads. A device can dial
+ * only the node. Each device announces an address that closes every connection immediately, because
+ * a phone behind a router is unreachable. Thread-safe.
  */
 final class SharedSockets implements AutoCloseable {
   private final NettySockets all =
@@ -41,12 +41,12 @@ final class SharedSockets implements AutoCloseable {
         router.accept().close();
         dialled.incrementAndGet();
       } catch (IOException e) {
-        // Closed, or the caller has gone.
+        // The server socket was closed, or the dialler has disconnected.
       }
     }
   }
 
-  /** How often the node has dialled a device. */
+  /** Returns how often the node has dialled a device. */
   long dialled() {
     return dialled.get();
   }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** How long the calls of one kind took, in an interval and in all. For many threads. */
+/** Records the latencies of one kind of call, per interval and in total. Thread-safe. */
 final class Timings {
   private final String name;
   private final List<Double> millis = new ArrayList<>();
@@ -22,14 +22,16 @@ final class Timings {
     millis.add(nanos / 1e6);
   }
 
-  /** Median, 99th percentile and slowest since this was last asked. */
+  /**
+   * Returns the median, the 99th percentile and the maximum since the previous call of this method.
+   */
   synchronized String interval() {
     List<String> figures = figures(millis.subList(intervalFrom, millis.size()));
     intervalFrom = millis.size();
     return String.join("/", figures);
   }
 
-  /** Name, count and the three figures of all. */
+  /** Returns the name, the count, the median, the 99th percentile and the maximum of all calls. */
   synchronized List<String> row() {
     List<String> row = new ArrayList<>(List.of(name, "" + millis.size()));
     row.addAll(figures(millis));

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** Threads for calls that wait. */
+/** Creates the daemon threads for blocking calls. */
 final class Workers {
   private Workers() {}
 
@@ -19,7 +19,10 @@ final class Workers {
     };
   }
 
-  /** Runs a task for each number of a range, some at a time; throws what the first has thrown. */
+  /**
+   * Runs a task for each number in a range on a fixed number of threads. Rethrows the failure of
+   * the first failed task.
+   */
   static void forEach(int threads, int from, int to, IntConsumer task) {
     ExecutorService pool = Executors.newFixedThreadPool(threads, named("crowd-worker"));
     try {

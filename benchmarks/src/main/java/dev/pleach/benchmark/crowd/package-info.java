@@ -1,4 +1,4 @@
-/** One node in a process of its own, and a crowd of devices that use it. */
+/** A load test of one node, which runs in a separate process, with many simulated devices. */
 @NullMarked
 package dev.pleach.benchmark.crowd;
 

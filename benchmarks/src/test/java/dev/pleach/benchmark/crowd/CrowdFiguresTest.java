@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the load test {@link CrowdFigures} and its options. */
 class CrowdFiguresTest {
   @Test
   @Tag("long")
