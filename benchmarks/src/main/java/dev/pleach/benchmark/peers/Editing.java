@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.IntUnaryOperator;
 
-/** Makes up what people do in an editor besides typing; {@link Shape} says what each history is. */
+/**
+ * Generates editing histories with editor actions other than plain typing, such as pasting and
+ * renaming. {@link Shape} describes each history.
+ */
 final class Editing {
   private static final long SEED = 34;
   private static final int AUTHORS = 40;
   private static final int AT_A_TIME = 5;
   private static final int DEVICES = 6;
 
-  /** Lines of a program; each # stands for a name. */
+  /** Templates for lines of source code. Each # is a placeholder for a name. */
   private static final List<String> LINES =
       List.of(
           "    let # = #.#(#);\n",
@@ -114,7 +117,7 @@ final class Editing {
     return new History(transactions, text.toString());
   }
 
-  // ---- what is written ----
+  // ---- generated content ----
 
   private String prose(int length) {
     StringBuilder prose = new StringBuilder();
@@ -138,7 +141,7 @@ final class Editing {
     return LINES.get(random.nextInt(LINES.size()));
   }
 
-  // ---- what people do ----
+  // ---- editing actions ----
 
   private void writeSomewhere(IntUnaryOperator script) {
     goOn();
@@ -147,7 +150,7 @@ final class Editing {
     type(letters.toString());
   }
 
-  /** Stays mostly, or goes somewhere nearby, or anywhere. */
+  /** Usually leaves the cursor in place, and otherwise moves it to a nearby or random position. */
   private void goOn() {
     int chance = random.nextInt(10);
     if (chance == 0) {
@@ -216,8 +219,9 @@ final class Editing {
   }
 
   /**
-   * Some write at the end of their own lines, and then see each other's words. The last line comes
-   * first, so that each sees the text before its place as it is here.
+   * Lets several authors write concurrently at the end of their own lines, and then merges their
+   * edits. The last line is edited first, so that the text before each position is the same for the
+   * author and for this generator.
    */
   private void writeAtOnce() {
     List<Integer> seen = heads;
@@ -236,7 +240,7 @@ final class Editing {
     heads = List.copyOf(written);
   }
 
-  /** Types letter by letter, and mends a slip now and then. */
+  /** Types one character at a time, and occasionally makes and corrects a typo. */
   private void type(String letters) {
     for (char letter : letters.toCharArray()) {
       if (random.nextInt(30) == 0) {

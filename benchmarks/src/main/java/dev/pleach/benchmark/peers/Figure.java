@@ -4,12 +4,13 @@ import dev.pleach.benchmark.Samples;
 import java.util.List;
 
 /**
- * What one program did with one workload.
+ * The result of one library on one workload.
  *
- * @param millis processor time of the working thread, for each round; none if it failed
- * @param allMillis that of the process, with compilers and collectors
- * @param bytes size of the whole history as the program stores it; 0 if it was not stored
- * @param fault why there is no figure, or what is wrong with it; empty if all is well
+ * @param millis the processor time of the working thread in each round; empty if the run failed
+ * @param allMillis the processor time of the process in each round, including compilers and garbage
+ *     collectors
+ * @param bytes the size of the complete history as the library stores it; 0 if it was not stored
+ * @param fault the reason why the result is missing or invalid; empty on success
  */
 record Figure(
     Workload workload,
@@ -18,19 +19,22 @@ record Figure(
     List<Double> allMillis,
     long bytes,
     String fault) {
-  /** How the fault of a program begins that took too long; the limit follows. */
+  /**
+   * The prefix of the fault of a library that exceeded the time limit. The limit follows the
+   * prefix.
+   */
   static final String OVER = "> ";
 
   static Figure none(Workload workload, Peer peer, String fault) {
     return new Figure(workload, peer, List.of(), List.of(), 0, fault);
   }
 
-  /** True if there is a time, and the text came out right. */
+  /** Returns true if the run produced a time and the correct text. */
   boolean isGood() {
     return fault.isEmpty();
   }
 
-  /** True if there is no time since the program took too long. */
+  /** Returns true if there is no time because the library exceeded the limit. */
   boolean isOverLimit() {
     return fault.startsWith(OVER);
   }

@@ -16,25 +16,26 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 
 /**
- * What people typed into one text, in the form of josephg/editing-traces: one JSON object, gzipped
- * or not. All programs that are measured read it from such a file.
+ * The edit history of one text, in the format of josephg/editing-traces: one JSON object,
+ * optionally gzipped. Every measured library reads the history from such a file.
  *
- * @param transactions in causal order; the last one has all others in its past
- * @param text what all copies end with, if no two writers wrote at one place at the same time
+ * @param transactions the transactions in causal order; the last one depends on all others
+ * @param text the final text of all copies, provided that no two writers wrote concurrently at the
+ *     same position
  */
 record History(List<Transaction> transactions, String text) {
   /**
-   * Patches made in one go.
+   * A group of patches that were applied together.
    *
-   * @param writer who made them, from 0; all of a writer's stand on each other
-   * @param parents indexes of the transactions that they were made on
+   * @param writer the number of the writer, from 0; the transactions of one writer form a chain
+   * @param parents the indexes of the transactions that this transaction depends on
    */
   record Transaction(int writer, List<Integer> parents, List<Patch> patches) {}
 
-  /** At a position take out so many characters, then put in the text. */
+  /** An edit that deletes a number of characters at a position and then inserts a string there. */
   record Patch(int position, int deleted, String inserted) {}
 
-  /** True if somebody wrote while somebody else did. */
+  /** Returns true if the history contains concurrent edits. */
   boolean isConcurrent() {
     for (int i = 1; i < transactions.size(); i++) {
       if (!transactions.get(i).parents().equals(List.of(i - 1))) {
@@ -48,7 +49,7 @@ record History(List<Transaction> transactions, String text) {
     return transactions.stream().mapToInt(transaction -> transaction.patches().size()).sum();
   }
 
-  /** The same typed again and again, each time in front of what there is. */
+  /** Returns a history that repeats this history, each time in front of the existing text. */
   History repeated(int times) {
     List<Transaction> all = new ArrayList<>(times * transactions.size());
     for (int i = 0; i < times; i++) {
@@ -99,12 +100,12 @@ record History(List<Transaction> transactions, String text) {
   }
 
   /**
-   * Reads a trace, or makes the {@link Shape} of that name if there is no such file. A character
-   * beyond the first 65,536 becomes an underscore, since some of the programs count it as two. Text
-   * that the trace starts with is pasted by its first transaction, and each transaction fits into a
-   * block.
+   * Reads a trace file, or generates the {@link Shape} of that name if the file does not exist. A
+   * character beyond the first 65,536 code points becomes an underscore, because some libraries
+   * count it as two characters. The first transaction inserts the initial text of the trace.
+   * Transactions are split so that each fits into a block.
    *
-   * @throws BadInputException if the file is not there or is no trace
+   * @throws BadInputException if the file does not exist or is not a trace
    */
   static History read(Path file) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
@@ -115,11 +116,14 @@ record History(List<Transaction> transactions, String text) {
           .orElseThrow(
               () ->
                   new BadInputException(
-                      "There is no trace " + file + "; those made up are " + Shape.ids()))
+                      "There is no trace file "
+                          + file
+                          + "; the generated traces are "
+                          + Shape.ids()))
           .history();
     } catch (IOException | IllegalStateException | IndexOutOfBoundsException e) {
       throw new BadInputException(
-          file + " is no trace in the form of josephg/editing-traces: " + e.getMessage());
+          file + " is not a trace in the format of josephg/editing-traces: " + e.getMessage());
     }
   }
 
@@ -130,7 +134,7 @@ record History(List<Transaction> transactions, String text) {
     return isZipped ? new GZIPInputStream(in, 1 << 16) : in;
   }
 
-  /** Reads the JSON as a stream: traces have millions of numbers. */
+  /** Parses the JSON as a stream, because traces contain millions of numbers. */
   private static final class Reader {
     private final JsonParser json;
     private final List<Transaction> transactions = new ArrayList<>();
@@ -158,7 +162,7 @@ record History(List<Transaction> transactions, String text) {
         }
       }
       if (transactions.isEmpty()) {
-        throw new IllegalStateException("it has no \"txns\"");
+        throw new IllegalStateException("the field \"txns\" is missing or empty");
       }
       if (!start.isEmpty()) {
         transactions.get(0).patches().add(0, new Patch(0, 0, start));
@@ -202,7 +206,7 @@ record History(List<Transaction> transactions, String text) {
       expect(JsonToken.VALUE_STRING);
       String inserted = plain(json.getText());
       while (json.nextToken() != JsonToken.END_ARRAY) {
-        json.skipChildren(); // some recordings tell the time here
+        json.skipChildren(); // Some recordings have a timestamp here.
       }
       return new Patch(position, deleted, inserted);
     }
@@ -215,7 +219,7 @@ record History(List<Transaction> transactions, String text) {
 
     private void expect(JsonToken token) throws IOException {
       if (json.nextToken() != token) {
-        throw new IllegalStateException("it has other lists or objects");
+        throw new IllegalStateException("the JSON has an unexpected structure");
       }
     }
   }

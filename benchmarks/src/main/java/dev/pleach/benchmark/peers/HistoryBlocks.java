@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the blocks of a history: hash-linked, one for each transaction, unsigned. */
+/** Converts a history into unsigned, hash-linked blocks, one per transaction. */
 final class HistoryBlocks {
   private static final DocumentId DOCUMENT =
       new DocumentName(
@@ -40,7 +40,7 @@ final class HistoryBlocks {
     return made.blocks;
   }
 
-  /** Makes the block of the next transaction. */
+  /** Creates the block of the next transaction. */
   Block add(Transaction transaction) {
     int writer = transaction.writer();
     Payload payload = Payload.of(ops(transaction.patches()));
@@ -74,7 +74,10 @@ final class HistoryBlocks {
     return ops;
   }
 
-  /** Bytes of all blocks as columns, with the signatures that prove every one of them. */
+  /**
+   * Returns the size of all blocks in the columnar format, including enough signatures to
+   * authenticate every block.
+   */
   static long storedBytes(List<Block> blocks) {
     Map<AuthorId, SigningKey> keys = new HashMap<>();
     Map<AuthorId, Block> newest = new HashMap<>();

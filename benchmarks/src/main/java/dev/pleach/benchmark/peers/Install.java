@@ -12,9 +12,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the peers into a folder of the build: with npm, and with cargo where that is there. */
+/** Installs the compared libraries into a build folder, using npm and, if available, cargo. */
 final class Install {
-  /** The version of diamond-types that {@code Cargo.toml} names. */
+  /** The version of diamond-types in {@code Cargo.toml}. */
   static final String NATIVE = "1.0.0";
 
   static final String SCRIPT = "peer.mjs";
@@ -33,7 +33,7 @@ final class Install {
 
   private Install() {}
 
-  /** The folder {@code peers} beside the jar, which {@code mvn clean} deletes. */
+  /** Returns the folder {@code peers} next to the jar. {@code mvn clean} deletes that folder. */
   static Path folder() {
     try {
       Path own = Path.of(Install.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -43,12 +43,12 @@ final class Install {
     }
   }
 
-  /** Writes the programs that speak for the peers, as this build has them. */
+  /** Writes the driver programs of the libraries from this build's resources into the folder. */
   static void writeScripts(Path folder) {
     for (String file : FILES) {
       try (InputStream source = Install.class.getResourceAsStream(file)) {
         if (source == null) {
-          throw new IllegalStateException("the jar has no " + file);
+          throw new IllegalStateException("the jar does not contain " + file);
         }
         Path target = folder.resolve(file);
         Files.createDirectories(target.toAbsolutePath().getParent());
@@ -59,7 +59,10 @@ final class Install {
     }
   }
 
-  /** Installs what these need, from where npm and cargo are set up to take packages. */
+  /**
+   * Installs the packages of the given libraries from the registries that npm and cargo are
+   * configured to use.
+   */
   static void run(Path folder, List<Peer> peers) throws IOException {
     List<Path> homes =
         peers.stream()
@@ -74,7 +77,7 @@ final class Install {
     }
     if (peers.contains(Peer.DIAMOND_TYPES_NATIVE)
         && !succeeds(folder.resolve("native"), "cargo", "build", "--release")) {
-      System.err.println("diamond-types-native is left out, since cargo did not build it");
+      System.err.println("diamond-types-native is skipped because cargo could not build it");
     }
   }
 
@@ -98,7 +101,7 @@ final class Install {
     }
   }
 
-  /** Returns the version of Node; empty if there is none. */
+  /** Returns the version of Node, or empty if Node is not installed. */
   static Optional<String> nodeVersion() {
     if (!isThere("node")) {
       return Optional.empty();
@@ -111,7 +114,7 @@ final class Install {
     }
   }
 
-  /** Returns the first number of Node's version; 0 if there is none. */
+  /** Returns the major version of Node, or 0 if Node is not installed. */
   static int nodeRelease() {
     return nodeVersion()
         .filter(version -> version.matches("v[0-9]{1,4}\\..*"))
@@ -119,7 +122,7 @@ final class Install {
         .orElse(0);
   }
 
-  /** True if a program can be started by its name. */
+  /** Returns true if the program is on the PATH. */
   private static boolean isThere(String program) {
     String path = System.getenv("PATH");
     return path != null

@@ -13,13 +13,16 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Reads the ops of blocks and merges them, one by one or all at once. */
+/** Decodes the ops of blocks and merges the blocks, either one by one or all at once. */
 final class MergedBlocks implements PleachPeer.Work {
   private static final DocumentCrdt TEXT = new DocumentCrdt(ContainerType.TEXT);
 
   private final int count;
 
-  /** For each run what gives the blocks by their numbers, in order. */
+  /**
+   * Supplies, for each run, a function that returns the blocks by index. The function is called in
+   * index order.
+   */
   private final Supplier<IntFunction<Block>> blocks;
 
   private final boolean isOneByOne;
@@ -34,12 +37,15 @@ final class MergedBlocks implements PleachPeer.Work {
     this(all.size(), () -> all::get, isOneByOne);
   }
 
-  /** Merges blocks that are here. */
+  /** Creates a task that merges blocks that were built in advance. */
   MergedBlocks(History history, boolean isOneByOne) {
     this(HistoryBlocks.of(history), isOneByOne);
   }
 
-  /** Makes a hash-linked block for each transaction, and merges it before the next. */
+  /**
+   * Returns a task that creates a hash-linked block for each transaction and merges the block
+   * before creating the next one.
+   */
   static MergedBlocks made(History history) {
     List<Transaction> transactions = history.transactions();
     return new MergedBlocks(

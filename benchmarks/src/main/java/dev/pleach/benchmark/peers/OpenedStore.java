@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A durable store with the whole history, in signed blocks of 64 edits; a replica that has just
- * begun there reads the text.
+ * Reads a text with a freshly started replica from a durable store. The store contains the complete
+ * history in signed blocks of 64 edits.
  */
 final class OpenedStore implements PleachPeer.Work {
   private static final int EDITS_PER_BLOCK = 64;

@@ -13,21 +13,21 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is measured. */
+/** A library that the {@code peers} command measures, including Pleach itself. */
 enum Peer {
   PLEACH(
       "",
-      "hash-linked blocks; signed and forced to disk where they are stored",
+      "hash-linked blocks; signed and forced to disk when they are stored",
       Set.of(Task.values())),
-  YJS("yjs", "no hashes or signatures; forgets what was deleted", mergeTasks()),
+  YJS("yjs", "no hashes or signatures; discards deleted content", mergeTasks()),
   LORO("loro-crdt", "no hashes or signatures", mergeTasks()),
   AUTOMERGE("@automerge/automerge", "hash-linked, no signatures", mergeTasks()),
-  JSON_JOY("json-joy", "no hashes or signatures; forgets deletions", mergeTasks()),
-  DIAMOND_TYPES("diamond-types-node", "text alone, no hashes or signatures", textTasks()),
-  DIAMOND_TYPES_NATIVE("", "the same without JavaScript", Set.of(Task.EDIT, Task.OPEN)),
+  JSON_JOY("json-joy", "no hashes or signatures; discards deleted content", mergeTasks()),
+  DIAMOND_TYPES("diamond-types-node", "text only, no hashes or signatures", textTasks()),
+  DIAMOND_TYPES_NATIVE("", "diamond-types without JavaScript", Set.of(Task.EDIT, Task.OPEN)),
   ORBITDB(
       "@orbitdb/core",
-      "hash-linked and signed; keeps entries in LevelDB, without forcing them to disk",
+      "hash-linked and signed; stores entries in LevelDB, without forcing them to disk",
       Set.of(Task.FILL, Task.FOLLOW));
 
   private static final String NATIVE = "native/target/release/peer";
@@ -50,12 +50,14 @@ enum Peer {
     return Set.of(Task.EDIT, Task.UPDATE, Task.STREAM, Task.MERGE, Task.OPEN);
   }
 
-  /** As it is written in arguments. */
+  /** Returns the name that is used on the command line. */
   String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What it does for the time that it takes, where that differs. */
+  /**
+   * Returns a description of how the library's work differs from the work of the other libraries.
+   */
   String does() {
     return does;
   }
@@ -64,17 +66,22 @@ enum Peer {
     return tasks.contains(task);
   }
 
-  /** The oldest release of Node that it runs in; 0 if it needs none. */
+  /** Returns the oldest supported major version of Node, or 0 if the library does not need Node. */
   int nodeMin() {
     return npmPackage.isEmpty() ? 0 : this == ORBITDB ? 22 : 20;
   }
 
-  /** Returns where its packages and its script lie, in the folder of all. */
+  /**
+   * Returns the folder that contains the library's packages and script, given the common
+   * installation folder.
+   */
   Path home(Path folder) {
     return this == ORBITDB ? folder.resolve(id()) : folder;
   }
 
-  /** Returns the version that is installed in the folder; empty if there is none. */
+  /**
+   * Returns the version that is installed in the folder, or empty if the library is not installed.
+   */
   Optional<String> version(Path folder) {
     if (this == PLEACH) {
       return Optional.of("this build");
@@ -93,7 +100,10 @@ enum Peer {
     }
   }
 
-  /** The command that does a task with a history, as {@link PleachPeer} says. */
+  /**
+   * Returns the command that runs a task on a history. {@link PleachPeer} describes the protocol of
+   * the process.
+   */
   List<String> command(Path folder, Task task, Path history) {
     List<String> command = new ArrayList<>();
     if (this == PLEACH) {

@@ -15,11 +15,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A running program that does one task again and again, when it is told to. */
+/** Controls a child process that runs one task each time it receives a line. */
 final class PeerProcess implements AutoCloseable {
   private static final int LOOK_AGAIN_MILLIS = 500;
 
-  /** So many times the limit may pass on the wall: a node that waits in vain computes nothing. */
+  /**
+   * The elapsed-time limit as a multiple of the processor-time limit. A node that hangs uses no
+   * processor time.
+   */
   private static final int WAITING_FACTOR = 10;
 
   private final Process process;
@@ -39,7 +42,7 @@ final class PeerProcess implements AutoCloseable {
     this.in = process.outputWriter();
   }
 
-  /** Starts one; what it says on standard error goes into the log. */
+  /** Starts the process and redirects its standard error to the log file. */
   static PeerProcess start(List<String> command, Path folder, File log) throws IOException {
     return new PeerProcess(
         new ProcessBuilder(command).directory(folder.toFile()).redirectError(log).start());
@@ -51,11 +54,11 @@ final class PeerProcess implements AutoCloseable {
   }
 
   /**
-   * Waits for a line.
+   * Waits for the next response line.
    *
-   * @param limit of the processor time that the program may take for it
-   * @throws TimeoutException if it takes more, or seems to wait for ever
-   * @throws IOException if the program has ended
+   * @param limit the processor time that the process may use for the response
+   * @throws TimeoutException if the process exceeds the limit or appears to hang
+   * @throws IOException if the process has exited
    */
   Document answer(Duration limit) throws IOException, TimeoutException {
     Future<String> line = reader.submit(out::readLine);
@@ -67,11 +70,11 @@ final class PeerProcess implements AutoCloseable {
         try {
           String answer = line.get(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
           if (answer == null) {
-            throw new IOException("the program has ended");
+            throw new IOException("the process has exited");
           }
           return Document.parse(answer);
         } catch (TimeoutException e) {
-          // It goes on while its processor time lasts.
+          // Keep waiting until the process has used up its processor time.
         }
       }
       throw new TimeoutException();
@@ -87,12 +90,12 @@ final class PeerProcess implements AutoCloseable {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  /** Ends the program by force. */
+  /** Kills the process. */
   void kill() {
     process.destroyForcibly();
   }
 
-  /** Ends the program by the end of its input, or by force if it is busy. */
+  /** Stops the process by closing its input, and kills the process if it is still busy. */
   @Override
   public void close() {
     try {

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What {@code peers} is told on the command line. */
+/** The command-line options of the {@code peers} command. */
 record PeersOptions(
     List<Workload> workloads,
     List<Peer> peers,
@@ -27,26 +27,27 @@ record PeersOptions(
     boolean installs) {
   static final String HELP =
       """
-      Merges and syncs beside other libraries, all measured in one run.
+      Compares the merge and sync speed of Pleach and other libraries in one run.
 
       java -jar benchmarks/target/benchmarks.jar peers [options]
 
-        --install          first install the peers, by npm and cargo, below benchmarks/target;
-                           they need Node 20, orbitdb 22
-        --rows A,B         only these rows:
+        --install          first install the libraries below benchmarks/target with npm and cargo;
+                           they need Node 20, and orbitdb needs Node 22
+        --rows A,B         measure only these rows:
                            %s
-        --peers A,B        only these:
+        --peers A,B        measure only these libraries:
                            %s
-        --trace FILE       a recorded history of josephg/editing-traces instead of one made up:
-                           a sequential one for the first three rows, a concurrent one for the next
-                           three; may be given twice. Or the name of another made-up one, of which
-                           the last alone is concurrent:
+        --trace FILE       use a recorded history from josephg/editing-traces instead of a generated
+                           one: a sequential history for the first three rows, a concurrent history
+                           for the next three. May be given twice. FILE may also name one of these
+                           generated histories, of which only the last is concurrent:
                            %s
-        --rounds N         timed runs of each (5)
-        --limit SECONDS    leave out who takes more processor time for one run, or twice that to
-                           prepare (30); more where stores are filled or nodes started
-        --out FILE         write the figures as JSON, for the command "compare" too
-        --plot FILE        draw them, as SVG
+        --rounds N         number of timed runs per library and row (5)
+        --limit SECONDS    skip a library that needs more processor time for one run, or twice as
+                           much to prepare (30); the limit is higher for rows that fill stores or
+                           start nodes
+        --out FILE         write the results as JSON, which the "compare" command can also read
+        --plot FILE        draw the results as SVG
       """
           .formatted(
               ids(Workload.values(), Workload::id), ids(Peer.values(), Peer::id), Shape.ids());
@@ -90,7 +91,7 @@ record PeersOptions(
   private static int number(String name, Map<String, List<String>> given, int usual) {
     String text = last(name, given).orElse("" + usual);
     if (!text.matches("[1-9][0-9]{0,5}")) {
-      throw new BadInputException(name + " is a number from 1 on, got \"" + text + "\"");
+      throw new BadInputException(name + " must be a positive integer, got \"" + text + "\"");
     }
     return Integer.parseInt(text);
   }
@@ -101,7 +102,8 @@ record PeersOptions(
         List.of(last(name, given).orElse(ids(all, id)).strip().split("\\s*,\\s*"));
     for (String one : wanted) {
       if (Arrays.stream(all).map(id).noneMatch(one::equals)) {
-        throw new BadInputException(name + " has no \"" + one + "\"; there are " + ids(all, id));
+        throw new BadInputException(
+            name + " does not accept \"" + one + "\"; the choices are " + ids(all, id));
       }
     }
     return Arrays.stream(all).filter(one -> wanted.contains(id.apply(one))).toList();

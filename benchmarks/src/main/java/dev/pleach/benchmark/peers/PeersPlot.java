@@ -5,8 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Draws a band for each workload, and in it each peer's time on a logarithmic scale. The picture
- * brings its white ground along, for dark pages; peers differ by shape as well as by colour.
+ * Draws the library comparison as an SVG image, with one band per workload and each library's time
+ * on a logarithmic scale. The image has its own white background for dark pages. The libraries
+ * differ in shape as well as in colour.
  */
 final class PeersPlot {
   private static final String BAR = "m-2.5 -15h5v30h-5z";
@@ -17,9 +18,10 @@ final class PeersPlot {
   private static final String CROSS = "m-2 -6h4v4h4v4h-4v4h-4v-4h-4v-4h4z";
 
   /**
-   * How a peer is drawn.
+   * The marker of a library.
    *
-   * @param lower how far below the middle of a band, so that equal times do not hide each other
+   * @param lower the offset below the middle of a band, which keeps markers with equal times from
+   *     hiding each other
    */
   private record Mark(String shape, String colour, int lower) {}
 
@@ -44,7 +46,10 @@ final class PeersPlot {
   private final Report report;
   private final StringBuilder svg = new StringBuilder();
 
-  /** The power of ten, in milliseconds, at which the scale ends; it begins at 1 ms. */
+  /**
+   * The exponent of the power of ten, in milliseconds, at which the scale ends. The scale starts at
+   * 1 ms.
+   */
   private final int greatest;
 
   PeersPlot(Report report) {

@@ -14,7 +14,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Merges beside the peers that are installed, in one run, and prints how they compare. */
+/**
+ * Runs the {@code peers} command, which measures Pleach and the installed libraries in one run and
+ * prints a comparison.
+ */
 public final class PeersRun {
   private final PeersOptions options;
   private final PrintStream out;
@@ -27,9 +30,9 @@ public final class PeersRun {
   }
 
   /**
-   * Does what the arguments say.
+   * Runs the command with the given arguments.
    *
-   * @throws BadInputException naming an argument that cannot be used
+   * @throws BadInputException if an argument is invalid; the message names the argument
    */
   public static void run(List<String> arguments, PrintStream out, PrintStream progress)
       throws IOException {
@@ -77,7 +80,7 @@ public final class PeersRun {
       History trace = traces.get(i);
       if (options.workloads().stream().noneMatch(row -> row.takes(trace))) {
         progress.println(
-            "left out, since no row takes it: the trace "
+            "skipped because no selected row uses it: the trace "
                 + options.traces().get(i)
                 + "; choose "
                 + (trace.isConcurrent() ? "live, whole or repeated" : "typed, told or opened"));
@@ -85,7 +88,7 @@ public final class PeersRun {
     }
   }
 
-  /** The peers that were asked for and are there, with their versions. */
+  /** Returns the requested libraries that are installed, with their versions. */
   private Map<Peer, String> installed(Path folder) {
     Map<Peer, String> versions = new LinkedHashMap<>();
     List<String> missing = new ArrayList<>();
@@ -95,23 +98,23 @@ public final class PeersRun {
     }
     if (!missing.isEmpty()) {
       progress.println(
-          "left out, since not installed: "
+          "skipped because not installed: "
               + String.join(", ", missing)
-              + "; --install installs them by npm and cargo");
+              + "; --install installs them with npm and cargo");
     }
     int node = Install.nodeRelease();
     for (Peer peer : List.copyOf(versions.keySet())) {
       if (peer.nodeMin() > node) {
         versions.remove(peer);
         progress.printf(
-            "left out, since it needs Node %d or newer on the PATH: %s%n",
+            "skipped because it needs Node %d or newer on the PATH: %s%n",
             peer.nodeMin(), peer.id());
       }
     }
     return versions;
   }
 
-  /** How the figures were made. */
+  /** Describes how the results were measured: the library versions, the clock and the machine. */
   private Map<String, String> made(Map<Peer, String> versions, double loadBefore) {
     Map<String, String> made = new LinkedHashMap<>();
     versions.forEach((peer, version) -> made.put(peer.id(), version + "; " + peer.does()));
@@ -119,8 +122,9 @@ public final class PeersRun {
         "clock",
         "processor time of the working thread, "
             + options.rounds()
-            + " rounds in turns after warming up; collectors and compilers on other threads do not"
-            + " count. Where two nodes work, both count: all Java threads of Pleach, the main thread of OrbitDB");
+            + " interleaved rounds after warm-up; garbage collectors and compilers on other"
+            + " threads are excluded. Workloads with two nodes include both nodes: all Java"
+            + " threads of Pleach, the main thread of OrbitDB");
     made.put(
         "machine",
         String.format(

@@ -12,41 +12,44 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Pleach as one of the programs that are measured. Each of them is a process that takes the name of
- * a {@link Task} and the file of a {@link History}, says that it is ready, and does its task once
- * for each line it gets:
+ * Runs Pleach as one of the measured libraries. Each library runs in a process whose arguments are
+ * the name of a {@link Task} and the file of a {@link History}. The process prints an empty object
+ * when it is ready. It then runs the task once per input line and prints the result:
  *
  * <pre>
  * {}
  * {"ms": 41.5, "all": 63.2, "bytes": 129062, "text": "..."}
  * </pre>
  *
- * <p>{@code ms} is the processor time of the working threads, {@code all} that of the process,
- * {@code bytes} the size of the whole history as the program stores it; it may be 0 unless the line
- * is {@link #SIZE}.
+ * <p>{@code ms} is the processor time of the working threads, and {@code all} is the processor time
+ * of the process. {@code bytes} is the size of the complete history as the library stores it, and
+ * may be 0 unless the input line is {@link #SIZE}.
  */
 public final class PleachPeer {
-  /** The line that asks for a run which is not timed, and for the size. */
+  /** The input line that requests an untimed run and the stored size. */
   static final String SIZE = "size";
 
   private PleachPeer() {}
 
-  /** One task, prepared. */
+  /** A task that is ready to run. */
   interface Work extends AutoCloseable {
-    /** Does what is not timed; the next call of {@link #run} begins there. */
+    /** Performs the untimed setup for the next call of {@link #run}. */
     default void prepare() {}
 
-    /** Does the task, and returns what the document shows. */
+    /** Runs the task and returns the resulting content of the document. */
     String run();
 
-    /** Bytes of the whole history as it is stored, signatures included; asked after a run. */
+    /**
+     * Returns the stored size of the complete history in bytes, including signatures. Called after
+     * a run.
+     */
     long storedBytes();
 
     @Override
     default void close() {}
   }
 
-  /** Takes the task and the file. */
+  /** Runs the process. The arguments are the task and the history file. */
   public static void main(String[] arguments) throws IOException {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     Task task = Task.valueOf(arguments[0].toUpperCase(Locale.ROOT));

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The figures of a run, as tables in Markdown and as JSON. */
+/** Formats the results of a run as Markdown tables and as JSON. */
 final class Report {
   private final List<Figure> figures;
   private final List<Peer> peers;
@@ -35,11 +35,11 @@ final class Report {
     return workloads;
   }
 
-  /** Times, then sizes. */
+  /** Returns the table of times, followed by the table of sizes. */
   String tables() {
-    return "Milliseconds, median ± half the width of the middle half of the rounds:\n\n"
+    return "Milliseconds, median ± half the interquartile range of the rounds:\n\n"
         + times()
-        + "\nBytes of the whole history as each stores it:\n\n"
+        + "\nBytes of the complete history as each library stores it:\n\n"
         + sizes();
   }
 
@@ -98,7 +98,7 @@ final class Report {
     return figures.stream().filter(figure -> figure.workload() == workload).toList();
   }
 
-  /** The greatest median; 1 if there is none. */
+  /** Returns the greatest median, or 1 if there are no valid results. */
   double longestMillis() {
     return figures.stream()
         .filter(Figure::isGood)
@@ -111,7 +111,10 @@ final class Report {
     return figures(workload).stream().filter(figure -> figure.peer() == peer).findFirst();
   }
 
-  /** Pleach's time in those of the best other peer; empty if either is missing. */
+  /**
+   * Returns Pleach's time divided by the time of the fastest other library, or empty if either time
+   * is missing.
+   */
   Optional<Double> ratio(Workload workload) {
     Function<Predicate<Peer>, Optional<Double>> best =
         who ->
@@ -125,7 +128,7 @@ final class Report {
         .flatMap(other -> own.map(median -> median / other));
   }
 
-  /** The form of JMH, so that {@code compare} reads it. */
+  /** Returns the results in the JSON format of JMH, so that {@code compare} can read them. */
   String json(Map<String, String> made) {
     List<Value> results = new ArrayList<>();
     for (Figure figure : figures) {

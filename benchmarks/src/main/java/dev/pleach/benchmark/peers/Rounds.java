@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Measures all peers with one workload: each in a process of its own, warmed up, then in turns, so
- * that what else the machine does meets all alike.
+ * Measures all libraries on one workload. Each library runs in its own process and is warmed up.
+ * The rounds are then interleaved, so that other load on the machine affects all libraries equally.
  */
 final class Rounds {
   private static final int WARMUPS_MAX = 20;
   private static final double WARM_MILLIS = 3_000;
 
-  /** Whole nodes have much more code to compile. */
+  /** The warm-up time for complete nodes, which have much more code to compile. */
   private static final double WARM_NODES_MILLIS = 8_000;
 
   private static final String ENDED = "failed";
@@ -31,12 +31,13 @@ final class Rounds {
   private final PrintStream progress;
 
   /**
-   * States how to measure.
+   * Creates a runner.
    *
-   * @param folder where the peers are installed
-   * @param count of timed runs
-   * @param limit of processor time; a peer that takes more for one run, or twice that to prepare
-   *     (four times to type and store what it opens), is left out
+   * @param folder the folder in which the libraries are installed
+   * @param count the number of timed runs
+   * @param limit the processor time allowed for one run. A library is skipped if it exceeds the
+   *     limit, or needs twice the limit to prepare (four times the limit to create the store that
+   *     it opens).
    */
   Rounds(Path folder, int count, Duration limit, PrintStream progress) {
     this.folder = folder;
@@ -45,7 +46,7 @@ final class Rounds {
     this.progress = progress;
   }
 
-  /** Returns a figure for each peer, in their order. */
+  /** Returns one result per library, in the given order. */
   List<Figure> measure(Workload workload, History history, List<Peer> peers, Path scratch)
       throws IOException {
     Path file = scratch.resolve(workload.id() + ".json");
@@ -71,7 +72,7 @@ final class Rounds {
     }
   }
 
-  /** One peer and how it does. */
+  /** The process and the results of one library. */
   private final class Entrant {
     private final Workload workload;
     private final History history;
@@ -95,7 +96,7 @@ final class Rounds {
         fault = "-";
         return;
       }
-      progress.println(workload.id() + ": " + peer.id() + " prepares");
+      progress.println(workload.id() + ": " + peer.id() + " is preparing");
       process =
           Optional.of(
               PeerProcess.start(
@@ -103,7 +104,10 @@ final class Rounds {
       answer(allowed().multipliedBy(workload.task() == Task.OPEN ? 4 : 2));
     }
 
-    /** Starting and ending nodes is not timed, but takes longer than what is. */
+    /**
+     * Returns the time limit for a response. Starting and stopping nodes is not timed, but takes
+     * longer than the timed work.
+     */
     private Duration allowed() {
       return workload.task().isOfNodes() ? limit.multipliedBy(5) : limit;
     }
@@ -118,7 +122,10 @@ final class Rounds {
       allMillis.clear();
     }
 
-    /** Who has taken as long as one run may take has been seen often enough. */
+    /**
+     * Runs one timed round, unless the earlier rounds together have already reached the limit of
+     * one run.
+     */
     void round() {
       double spent = millis.stream().mapToDouble(Double::doubleValue).sum();
       if (fault.isEmpty() && spent < limit.toMillis()) {
@@ -126,7 +133,10 @@ final class Rounds {
       }
     }
 
-    /** Storing may take longer than a run, and is not what the limit is for. */
+    /**
+     * Requests the stored size with a higher limit. Storing may take longer than a run, and the
+     * limit is not meant for storing.
+     */
     void askSize() {
       if (fault.isEmpty() && bytes == 0) {
         try {
@@ -157,7 +167,10 @@ final class Rounds {
       return time;
     }
 
-    /** Where people write at one place, each merge has an order of its own. */
+    /**
+     * Returns true if the text is correct. Libraries order concurrent inserts at one position
+     * differently, so a concurrent history only needs the same characters.
+     */
     private boolean isRight(String text) {
       return text.equals(history.text())
           || history.isConcurrent() && letters(text).equals(letters(history.text()));
@@ -182,14 +195,17 @@ final class Rounds {
       return Document.EMPTY;
     }
 
-    /** Ends the program at once: one that went on working would slow the others down. */
+    /**
+     * Records a failure and kills the process, because a process that kept running would slow down
+     * the others.
+     */
     private void fail(String why) {
       fault = why;
       process.ifPresent(PeerProcess::kill);
       progress.println(workload.id() + ": " + peer.id() + ": " + why + said());
     }
 
-    /** The beginning of what the program wrote on standard error. */
+    /** Returns the beginning of the process's standard error output. */
     private String said() {
       try {
         String said = Files.readString(log).strip();

@@ -24,8 +24,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Sets fields of one document that has them all: makes a hash-linked block for each change, and
- * merges it before the next. What the document shows is looked at in the end.
+ * Sets the fields of one document that already contains all of them. Each change becomes a
+ * hash-linked block, which is merged before the next change. The content of the document is read
+ * once at the end.
  */
 final class SetFields implements PleachPeer.Work {
   private static final AuthorId AUTHOR = Writer.author(0);

@@ -6,26 +6,31 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Made-up histories of a text, each always the same, and each unlike the others. */
+/**
+ * The kinds of generated text histories. Each history is deterministic and has a different editing
+ * pattern.
+ */
 enum Shape {
-  /** One person writes a paper, letter by letter. */
+  /** One person writes a paper, character by character. */
   PROSE(Typing::alone),
-  /** A source file: completed names, copied lines, a name changed at all of its places. */
+  /**
+   * A source file with auto-completed names, copied lines, and names that are replaced everywhere.
+   */
   CODE(Editing::code),
-  /** A file is pasted, of 25 letters for each edit that follows. */
+  /** A pasted file with 25 characters for each later edit. */
   PASTED(Editing::pasted),
-  /** Parts of a long text are cut, and pasted elsewhere. */
+  /** Parts of a long text are cut and pasted elsewhere. */
   MOVED(Editing::moved),
-  /** A source file is replaced as a whole again and again, by one that differs a little. */
+  /** A source file is repeatedly replaced with a slightly different version. */
   REPLACED(Editing::replaced),
-  /** Prose in Cyrillic and Chinese letters. */
+  /** Prose in Cyrillic and Chinese characters. */
   SCRIPTS(Editing::scripts),
-  /** A diary: short entries at the end, written on one device after the other. */
+  /** A diary with short entries at the end, written on one device after another. */
   YEARS(Editing::years),
   /** Forty people write in one text, five at a time. */
   AUTHORS(Editing::authors);
 
-  /** About as many edits as a recording of some weeks has. */
+  /** The default number of edits, which is about that of a recording of a few weeks. */
   private static final int EDITS = 40_000;
 
   private final IntFunction<History> made;
@@ -34,7 +39,7 @@ enum Shape {
     this.made = made;
   }
 
-  /** As it is written in arguments. */
+  /** Returns the name that is used on the command line. */
   String id() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -51,7 +56,7 @@ enum Shape {
     return history(EDITS);
   }
 
-  /** Returns a history of about so many edits. */
+  /** Returns a history with about the given number of edits. */
   History history(int edits) {
     return ShortTransactions.of(made.apply(edits));
   }

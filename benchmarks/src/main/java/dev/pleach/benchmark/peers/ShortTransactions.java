@@ -7,21 +7,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts the transactions of a history so that each fits into a block, as a replica does with a long
- * edit. All programs are given the same parts.
+ * Splits the transactions of a history so that each fits into a block, as a replica does with a
+ * long edit. All libraries receive the same split transactions.
  */
 final class ShortTransactions {
-  /** Letters that a patch takes out, or puts in, at most. */
+  /** The maximum number of characters that one patch deletes or inserts. */
   private static final int PART_MAX = 32_000;
 
-  /** What kinds, positions and lengths of a patch take, counted as letters of four bytes. */
+  /** The size of the kinds, positions and lengths of a patch, in characters of four bytes. */
   private static final int PATCH_WEIGHT = 6;
 
   private static final int WEIGHT_MAX = 2 * PART_MAX + PATCH_WEIGHT;
 
   private final List<Transaction> cut = new ArrayList<>();
 
-  /** By transaction of the history: the one that stands for its end. */
+  /** For each original transaction, the index of its last part. */
   private final List<Integer> lastOf = new ArrayList<>();
 
   private ShortTransactions() {}
@@ -59,7 +59,7 @@ final class ShortTransactions {
     lastOf.add(cut.size() - 1);
   }
 
-  /** Ends a part and returns the parents of one that follows. */
+  /** Finishes a part and returns the parents of the next part. */
   private List<Integer> end(int writer, List<Integer> parents, List<Patch> part) {
     cut.add(new Transaction(writer, List.copyOf(parents), List.copyOf(part)));
     return new ArrayList<>(List.of(cut.size() - 1));

@@ -1,25 +1,33 @@
 package dev.pleach.benchmark.peers;
 
-/** What a program does with a history, from nothing to the text, while its time is taken. */
+/**
+ * The timed work that a library performs on a history, starting from an empty state and ending with
+ * the text.
+ */
 enum Task {
-  /** Applies the transactions one by one; nobody else is told. */
+  /** Applies the transactions one by one, without encoding updates for other peers. */
   EDIT,
-  /** Applies them one by one, and makes of each the bytes that others need. */
+  /** Applies the transactions one by one, and encodes each as an update for other peers. */
   UPDATE,
-  /** Merges those bytes one by one. */
+  /** Merges the encoded updates one by one. */
   STREAM,
-  /** Merges the whole history, which comes in one piece. */
+  /** Merges the complete history in one step. */
   MERGE,
-  /** Sets as many fields of one document as the history has transactions, one after the other. */
+  /** Sets one field of a document per transaction of the history. */
   FIELDS,
-  /** Opens what was stored. */
+  /** Opens the stored history. */
   OPEN,
-  /** An empty node joins one that has a document for each transaction, until it shows them all. */
+  /**
+   * Syncs an empty node with a node that has one document per transaction, until all documents are
+   * visible.
+   */
   FILL,
-  /** A node updates a document for each transaction, and waits until another node is told. */
+  /**
+   * Updates a document once per transaction, and waits each time until another node is notified.
+   */
   FOLLOW;
 
-  /** True if whole nodes are started and ended around each run. */
+  /** Returns true if complete nodes are started and stopped around each run. */
   boolean isOfNodes() {
     return this == FILL || this == FOLLOW;
   }

@@ -37,8 +37,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Two whole nodes in this process, with the adapters of {@code Pleach.open(folder)}: SQLite, forced
- * to disk, and libp2p, here on loopback and without mDNS. {@code orbitdb/peer.mjs} does the same.
+ * Syncs notes between two complete nodes in this process. The nodes use the adapters of {@code
+ * Pleach.open(folder)}: SQLite with writes forced to disk, and libp2p, here on loopback and without
+ * mDNS. {@code orbitdb/peer.mjs} does the same work with OrbitDB.
  */
 final class TwoNodes implements PleachPeer.Work {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -49,13 +50,13 @@ final class TwoNodes implements PleachPeer.Work {
   private final Task task;
   private final List<String> texts;
 
-  /** The giver first, the taker last. */
+  /** The running nodes: the sender first, and the receiver last. */
   private final Deque<Node> nodes = new ArrayDeque<>();
 
   private final BlockingQueue<Document> told = new LinkedBlockingQueue<>();
   private Watch watch = () -> {};
 
-  /** Prepares {@link Task#FILL} or {@link Task#FOLLOW} with a history of {@link #notes}. */
+  /** Prepares {@link Task#FILL} or {@link Task#FOLLOW} with a history from {@link #notes}. */
   TwoNodes(Task task, History history) {
     this.task = task;
     this.texts =
@@ -65,7 +66,7 @@ final class TwoNodes implements PleachPeer.Work {
     }
   }
 
-  /** Returns a history with the text of a note in each transaction. */
+  /** Returns a history in which each transaction contains the text of one note. */
   static History notes(int count) {
     Words words = new Words(new Random(count));
     List<Transaction> all = new ArrayList<>();
@@ -109,7 +110,10 @@ final class TwoNodes implements PleachPeer.Work {
     }
   }
 
-  /** The taker is told of each document that it has or gets, once that is durable there. */
+  /**
+   * Joins the receiver to the database, and watches every existing or new document. A document is
+   * reported once it is durable on the receiver.
+   */
   private void join() {
     watch =
         nodes
@@ -124,7 +128,8 @@ final class TwoNodes implements PleachPeer.Work {
     try {
       Document next = told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       if (next == null) {
-        throw new IllegalStateException("the other node was told nothing within " + PATIENCE);
+        throw new IllegalStateException(
+            "the receiving node reported no document within " + PATIENCE);
       }
       return next;
     } catch (InterruptedException e) {
@@ -160,7 +165,7 @@ final class TwoNodes implements PleachPeer.Work {
     return String.join("\n", shown);
   }
 
-  /** The taker's file, which ends for it. */
+  /** Stops the receiver and returns the size of its database file. */
   @Override
   public long storedBytes() {
     watch.close();
@@ -183,7 +188,7 @@ final class TwoNodes implements PleachPeer.Work {
     closeAllBut(0);
   }
 
-  /** A node in a folder that goes with it. */
+  /** A node in a temporary folder, which is deleted when the node is closed. */
   private static final class Node implements AutoCloseable {
     private final ScratchDirectory folder = ScratchDirectory.create();
     private final Store store =

@@ -8,13 +8,14 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Makes up histories that resemble recorded ones, always the same. A letter is a transaction.
- * People type runs of letters, most short and a few long, take some back, stay where they are or go
- * on nearby, seldom far away; lengths and distances are those of automerge-paper, delays between
- * two people those of friendsforever.
+ * Generates deterministic typing histories that resemble recorded ones. Each character is one
+ * transaction. People type runs of characters, mostly short and sometimes long, and delete some
+ * characters again. They keep the cursor in place or move it nearby, and rarely far away. The
+ * lengths and distances match automerge-paper, and the delays between two people match
+ * friendsforever.
  *
- * <p>Whoever writes at the same time as others does so in paragraphs of their own. So every correct
- * merge ends with one text, which is known beforehand, whatever its rule for one place.
+ * <p>Concurrent writers edit separate paragraphs. Every correct merge therefore produces the same
+ * known text, regardless of how a library orders concurrent inserts at one position.
  */
 final class Typing {
   private static final long SEED = 15;
@@ -35,14 +36,17 @@ final class Typing {
     }
   }
 
-  /** One person types so many letters, or takes them back. */
+  /** Returns a history in which one person types or deletes the given number of characters. */
   static History alone(int edits) {
     Typing typing = new Typing(1, 1);
     typing.writers.get(0).type(edits);
     return typing.history();
   }
 
-  /** Two people type at the same time, and see what the other does a moment later. */
+  /**
+   * Returns a history in which two people type concurrently and receive each other's edits with a
+   * short delay.
+   */
   static History together(int edits) {
     Typing typing = new Typing(2, PARAGRAPHS);
     typing.begin();
@@ -55,7 +59,7 @@ final class Typing {
     return typing.met();
   }
 
-  /** Two people type for weeks without a connection, and meet in the end. */
+  /** Returns a history in which two people type offline for weeks and sync at the end. */
   static History apart(int edits) {
     Typing typing = new Typing(2, PARAGRAPHS);
     typing.begin();
@@ -63,7 +67,7 @@ final class Typing {
     return typing.met();
   }
 
-  /** Many people write a word at one place, each without having seen the others'. */
+  /** Returns a history in which many people concurrently insert a word at the same position. */
   static History crowd(int people) {
     List<Transaction> all = new ArrayList<>();
     StringBuilder text = new StringBuilder();
@@ -77,8 +81,8 @@ final class Typing {
   }
 
   /**
-   * Each field of a document set once, in no order: a patch has the number of the field and what is
-   * put there. The text has a line for each field.
+   * Returns a history that sets each field of a document once, in scattered order. Each patch
+   * contains the number of the field and its value. The final text has one line per field.
    */
   static History fields(int count) {
     List<Transaction> all = new ArrayList<>();
@@ -92,14 +96,14 @@ final class Typing {
     return new History(all, String.join("\n", values) + "\n");
   }
 
-  /** The first writer makes the paragraphs, and the other sees them. */
+  /** Lets the first writer create the paragraphs, and sends them to the second writer. */
   private void begin() {
     writers.get(0).add(List.of(new Patch(0, 0, "\n".repeat(paragraphs.size() - 1))));
     writers.get(0).send();
     writers.get(1).receive(0);
   }
 
-  /** The first writer sees everything, and goes on. */
+  /** Lets the first writer receive all edits and make one more edit, and returns the history. */
   private History met() {
     writers.get(0).receive(0);
     writers.get(0).type(1);
@@ -110,17 +114,17 @@ final class Typing {
     return new History(transactions, String.join("\n", paragraphs));
   }
 
-  /** Draws from a log-normal distribution. */
+  /** Draws a value from a log-normal distribution. */
   private double around(double median, double sigma) {
     return median * Math.exp(sigma * random.nextGaussian());
   }
 
   /**
-   * What a writer has told the others.
+   * The state that a writer has sent to the other writer.
    *
-   * @param transaction the last one at that time
-   * @param lengths of all paragraphs
-   * @param seen by other writer the transactions that this one had received
+   * @param transaction the sender's last transaction at that time
+   * @param lengths the lengths of all paragraphs
+   * @param seen for each other writer, the last transaction that the sender had received
    */
   private record Message(int transaction, int[] lengths, int[] seen) {}
 
@@ -151,7 +155,9 @@ final class Typing {
       sent.add(new Message(last, lengths.clone(), seen.clone()));
     }
 
-    /** Takes in what the other one has sent, but for the latest messages. */
+    /**
+     * Receives the other writer's messages, except for the given number of most recent messages.
+     */
     void receive(int late) {
       Writer other = writers.get(1 - number);
       int count = other.sent.size() - late;
@@ -173,7 +179,7 @@ final class Typing {
       seen[other.number] = message.transaction();
     }
 
-    /** Types so many letters, or takes them back. */
+    /** Types or deletes the given number of characters. */
     void type(int edits) {
       int left = edits;
       while (left > 0) {
@@ -226,7 +232,7 @@ final class Typing {
       add(List.of(new Patch(begin() + cursor, 1, "")));
     }
 
-    /** Where the paragraph begins in the text as this writer sees it. */
+    /** Returns the start position of the current paragraph in this writer's copy of the text. */
     private int begin() {
       int position = paragraph;
       for (int i = 0; i < paragraph; i++) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Letters of made-up words: few are used often and many seldom, so that the text is compressed
- * about as well as English.
+ * Generates artificial words character by character. A few words are frequent and many are rare, so
+ * that the text compresses about as well as English.
  */
 final class Words {
   private static final int COUNT = 1_000;
@@ -21,7 +21,7 @@ final class Words {
   Words(Random random) {
     this.random = random;
     for (int i = 0; i < COUNT; i++) {
-      // The words that are used most are short.
+      // The most frequent words are short.
       int syllables = 1 + random.nextInt(i < 100 ? 2 : 5);
       StringBuilder made = new StringBuilder();
       for (int j = 0; j < syllables; j++) {
@@ -38,12 +38,15 @@ final class Words {
     return letters.charAt(random.nextInt(letters.length()));
   }
 
-  /** By Zipf's law the logarithm of a word's rank is evenly spread. */
+  /**
+   * Draws a word by Zipf's law, under which the logarithm of a word's rank is uniformly
+   * distributed.
+   */
   private String nextWord() {
     return words.get((int) Math.pow(COUNT, random.nextDouble()) - 1);
   }
 
-  /** Returns a word without what follows it. */
+  /** Returns a word without its trailing punctuation and space. */
   String nextName() {
     return nextWord().replace(".", "").strip();
   }

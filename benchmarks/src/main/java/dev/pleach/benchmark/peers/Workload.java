@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The rows of the table: who wrote what, and what is timed. */
+/** A row of the comparison table: an edit history and the task that is timed on it. */
 enum Workload {
   TYPED(Task.EDIT, "one person types, edit by edit", Workload::alone),
   TOLD(Task.UPDATE, "typed, each edit in a form for others", Workload::alone),
@@ -45,22 +45,22 @@ enum Workload {
     return title;
   }
 
-  /** As it is written in arguments. */
+  /** Returns the name that is used on the command line. */
   String id() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /**
-   * Returns what is typed.
+   * Returns the history of this workload.
    *
-   * @param traces recorded histories, which take the place of those made up where they fit
+   * @param traces recorded histories; a matching one replaces the generated history
    */
   History history(List<History> traces) {
     Optional<History> recorded = traces.stream().filter(this::takes).findFirst();
     return recorded.map(trace -> this == REPEATED ? trace.repeated(25) : trace).orElseGet(made);
   }
 
-  /** True if a recorded history fits this row. */
+  /** Returns true if this workload can use the recorded history. */
   boolean takes(History trace) {
     return trace.isConcurrent()
         ? this == LIVE || this == WHOLE || this == REPEATED

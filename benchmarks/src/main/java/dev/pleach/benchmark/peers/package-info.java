@@ -1,4 +1,7 @@
-/** Merging beside other libraries: the command {@code peers}. */
+/**
+ * The {@code peers} command, which compares the merge and sync performance of Pleach with other
+ * libraries.
+ */
 @NullMarked
 package dev.pleach.benchmark.peers;
 

@@ -1,19 +1,20 @@
-// One of the programs that are measured: node --expose-gc peer.mjs NAME TASK HISTORY.
-// PleachPeer.java says what goes over standard input and output, Task.java what the tasks are.
+// Runs one of the measured JavaScript libraries: node --expose-gc peer.mjs NAME TASK HISTORY.
+// PleachPeer.java describes the protocol on standard input and output, and Task.java the tasks.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import readline from 'node:readline';
 
 const require = createRequire(process.cwd() + '/');
 
-// Standard output is for answers; some peers write there what they think of their use.
+// Standard output is reserved for responses, but some libraries print usage warnings there.
 console.log = console.error;
-const say = answer => process.stdout.write(JSON.stringify(answer) + '\n');
+const printLine = response => process.stdout.write(JSON.stringify(response) + '\n');
 
-// Whoever only reads.
+// The writer id of a copy that only reads.
 const READER = 1_000_000;
 
-// Each peer in the same form. An edit is one transaction; its bytes go to doc.told, if that is set.
+// Adapts each library to one interface. An edit is one transaction. Its encoded update is passed to
+// the listener that onUpdate has registered, if any.
 const peers = {
   yjs() {
     const Y = require('yjs');
@@ -24,7 +25,7 @@ const peers = {
     };
     return {
       open,
-      tell: (d, told) => d.doc.on('update', told),
+      onUpdate: (d, listener) => d.doc.on('update', listener),
       edit: (d, patches) =>
         d.doc.transact(() => {
           for (const [position, deleted, inserted] of patches) {
@@ -64,7 +65,7 @@ const peers = {
         doc.setPeerId(String(writer));
         return wrap(doc);
       },
-      tell: (d, told) => d.doc.subscribeLocalUpdates(told), // which calls back a moment later
+      onUpdate: (d, listener) => d.doc.subscribeLocalUpdates(listener), // calls back asynchronously
       edit: (d, patches) => {
         for (const [position, deleted, inserted] of patches) {
           if (deleted) d.text.delete(position, deleted);
@@ -93,16 +94,16 @@ const peers = {
 
   automerge() {
     const A = require('@automerge/automerge');
-    const begun = A.save(A.from({ text: '', fields: {} }, { actor: 'ff'.repeat(16) }));
-    const change = (d, how) => {
-      d.doc = A.change(d.doc, how);
-      if (d.told) d.told(A.getLastLocalChange(d.doc));
+    const initialBytes = A.save(A.from({ text: '', fields: {} }, { actor: 'ff'.repeat(16) }));
+    const change = (d, mutate) => {
+      d.doc = A.change(d.doc, mutate);
+      if (d.listener) d.listener(A.getLastLocalChange(d.doc));
     };
     return {
       open: writer => ({
-        doc: A.load(begun, { actor: writer.toString(16).padStart(32, '0') }),
+        doc: A.load(initialBytes, { actor: writer.toString(16).padStart(32, '0') }),
       }),
-      tell: (d, told) => (d.told = told),
+      onUpdate: (d, listener) => (d.listener = listener),
       edit: (d, patches) =>
         change(d, doc => {
           for (const [position, deleted, inserted] of patches) {
@@ -128,15 +129,15 @@ const peers = {
     const first = Model.create();
     first.api.root({ text: '', fields: {} });
     first.api.flush();
-    const begun = first.toBinary();
+    const initialBytes = first.toBinary();
     const wrap = doc => ({ doc, text: doc.api.str(['text']), fields: doc.api.obj(['fields']) });
     const flush = d => {
       const patch = d.doc.api.flush();
-      if (d.told) d.told(patch.toBinary());
+      if (d.listener) d.listener(patch.toBinary());
     };
     return {
-      open: writer => wrap(Model.fromBinary(begun).fork(65536 + writer)),
-      tell: (d, told) => (d.told = told),
+      open: writer => wrap(Model.fromBinary(initialBytes).fork(65536 + writer)),
+      onUpdate: (d, listener) => (d.listener = listener),
       edit: (d, patches) => {
         for (const [position, deleted, inserted] of patches) {
           if (deleted) d.text.del(position, deleted);
@@ -167,14 +168,14 @@ const peers = {
     const { Doc } = require('diamond-types-node');
     return {
       open: writer => ({ doc: new Doc('writer' + writer) }),
-      tell: (d, told) => (d.told = told),
+      onUpdate: (d, listener) => (d.listener = listener),
       edit: (d, patches) => {
-        const before = d.told && d.doc.getLocalVersion();
+        const before = d.listener && d.doc.getLocalVersion();
         for (const [position, deleted, inserted] of patches) {
           if (deleted) d.doc.del(position, deleted);
           if (inserted) d.doc.ins(position, inserted);
         }
-        if (d.told) d.told(d.doc.getPatchSince(before));
+        if (d.listener) d.listener(d.doc.getPatchSince(before));
       },
       merge: (d, updates) => {
         for (const update of updates) d.doc.merge(d.doc.mergeBytes(update));
@@ -187,28 +188,28 @@ const peers = {
   },
 };
 
-// Joins what one writer typed without a break to one transaction: fewer updates to prepare, and to
-// the advantage of those that keep something of each.
+// Joins consecutive edits of one writer into one transaction. This leaves fewer updates to prepare,
+// and favours the libraries that store metadata per transaction.
 function runs(transactions) {
   const children = new Uint32Array(transactions.length);
   for (const { parents } of transactions) for (const parent of parents) children[parent]++;
   const joined = [];
-  const places = [];
+  const joinedIndexes = [];
   transactions.forEach(({ agent, parents, patches }, i) => {
-    const goesOn =
+    const continuesRun =
       parents.length === 1 &&
       parents[0] === i - 1 &&
       children[i - 1] === 1 &&
       transactions[i - 1].agent === agent;
-    if (goesOn) joined.at(-1).patches.push(...patches);
-    else joined.push({ agent, parents: parents.map(p => places[p]), patches: [...patches] });
-    places.push(joined.length - 1);
+    if (continuesRun) joined.at(-1).patches.push(...patches);
+    else joined.push({ agent, parents: parents.map(p => joinedIndexes[p]), patches: [...patches] });
+    joinedIndexes.push(joined.length - 1);
   });
   return joined;
 }
 
-// Types the history, each writer in a copy of its own, and returns the bytes of each transaction
-// and the copy that has them all.
+// Replays the history with a separate copy for each writer. Returns the encoded update of each
+// transaction, and the copy that contains all transactions.
 async function type(peer, transactions) {
   const copies = new Map();
   const updates = [];
@@ -216,23 +217,23 @@ async function type(peer, transactions) {
   for (const [index, { agent, parents, patches }] of transactions.entries()) {
     if (!copies.has(agent)) {
       const copy = { doc: peer.open(agent + 1), has: new Uint8Array(transactions.length) };
-      peer.tell(copy.doc, update => (copy.update = update));
+      peer.onUpdate(copy.doc, update => (copy.update = update));
       copies.set(agent, copy);
     }
     last = copies.get(agent);
     const missing = [];
-    const ahead = parents.filter(parent => !last.has[parent]);
-    while (ahead.length > 0) {
-      const next = ahead.pop();
+    const toVisit = parents.filter(parent => !last.has[parent]);
+    while (toVisit.length > 0) {
+      const next = toVisit.pop();
       if (!last.has[next]) {
         last.has[next] = 1;
         missing.push(next);
-        ahead.push(...transactions[next].parents);
+        toVisit.push(...transactions[next].parents);
       }
     }
     if (missing.length > 0) {
-      const news = missing.sort((a, b) => a - b).flatMap(i => updates[i]);
-      if (news.length > 0) peer.merge(last.doc, news);
+      const missingUpdates = missing.sort((a, b) => a - b).flatMap(i => updates[i]);
+      if (missingUpdates.length > 0) peer.merge(last.doc, missingUpdates);
     }
     last.has[index] = 1;
     last.update = undefined;
@@ -240,10 +241,10 @@ async function type(peer, transactions) {
     if (patches.length > 0 && !last.update) await null;
     updates.push(last.update ? [last.update] : []);
   }
-  return { updates: updates.flat(), whole: last.doc };
+  return { updates: updates.flat(), completeDoc: last.doc };
 }
 
-// By task: what is prepared, then what each run does and returns.
+// Each task does its untimed setup and returns the timed work, which yields the document and its text.
 const tasks = {
   async edit(peer, transactions) {
     return () => {
@@ -256,7 +257,7 @@ const tasks = {
     return async () => {
       const doc = peer.open(1);
       let bytes = 0;
-      peer.tell(doc, update => (bytes += update.length));
+      peer.onUpdate(doc, update => (bytes += update.length));
       for (const { patches } of transactions) peer.edit(doc, patches);
       await null;
       if (bytes === 0) throw new Error('no updates came');
@@ -272,8 +273,8 @@ const tasks = {
     };
   },
   async merge(peer, transactions) {
-    const { whole } = await type(peer, runs(transactions));
-    const bytes = (peer.pack ?? peer.save)(whole);
+    const { completeDoc } = await type(peer, runs(transactions));
+    const bytes = (peer.pack ?? peer.save)(completeDoc);
     return () => {
       const doc = peer.load(bytes);
       return [doc, peer.text(doc)];
@@ -294,7 +295,7 @@ const tasks = {
       prepare() {
         this.doc = peer.open(1);
         peer.setAll(this.doc, names);
-        peer.tell(this.doc, () => {});
+        peer.onUpdate(this.doc, () => {});
       },
       async run() {
         for (const { patches } of transactions) {
@@ -307,8 +308,8 @@ const tasks = {
   },
 };
 
-// Processor time of this thread, in milliseconds. Linux alone tells it to every release of Node;
-// asking for the time of the process first brings the file up to date.
+// Returns the processor time of this thread, in milliseconds. Only Linux provides it to every Node
+// release. Querying the time of the process first updates the schedstat file.
 function threadMillis() {
   const all = process.cpuUsage();
   if (process.threadCpuUsage) {
@@ -330,9 +331,9 @@ const allMillis = () => {
 const [name, task, file] = process.argv.slice(2);
 const history = JSON.parse(fs.readFileSync(file, 'utf8'));
 const peer = peers[name]();
-const made = await tasks[task](peer, history.txns);
-const work = typeof made === 'function' ? { run: made } : made;
-say({});
+const prepared = await tasks[task](peer, history.txns);
+const work = typeof prepared === 'function' ? { run: prepared } : prepared;
+printLine({});
 for await (const line of readline.createInterface({ input: process.stdin })) {
   work.prepare?.();
   globalThis.gc?.();
@@ -342,5 +343,5 @@ for await (const line of readline.createInterface({ input: process.stdin })) {
   const time = { ms: threadMillis() - thread, all: allMillis() - all };
   const bytes = line === 'size' ? peer.save(doc).length : 0;
   peer.free(doc);
-  say({ ...time, bytes, text });
+  printLine({ ...time, bytes, text });
 }

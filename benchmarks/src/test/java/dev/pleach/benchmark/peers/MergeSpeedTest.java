@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fails when merging gets half as slow again. It counts processor time in that of {@link
- * PlainWork}, which is done in turns with it, so neither the machine nor what else it does matters
- * much. What C2 makes of the two differs more: the usual ratios are those of C1, which tests have.
+ * Tests that merging does not become 50 % slower. The processor time is measured relative to {@link
+ * PlainWork}, which runs in alternation with the merge, so the machine and its load have little
+ * effect. The ratio varies more under the C2 compiler, so the expected ratios are those of C1,
+ * which the tests use.
  */
 @Tag("long")
 class MergeSpeedTest {
@@ -23,7 +24,10 @@ class MergeSpeedTest {
   private static final int WARMUPS = 5;
   private static final int ROUNDS = 11;
 
-  /** Half as slow again is 1.5; what a busy machine does to a median is less than 1.2. */
+  /**
+   * The allowed slowdown. A 50 % regression is a factor of 1.5, and a busy machine changes a median
+   * by less than 1.2.
+   */
   private static final double SLOWER_MAX = 1.35;
 
   @Test
@@ -46,7 +50,7 @@ class MergeSpeedTest {
   private static void judge(MergedBlocks merge, PlainWork plain, double usual) {
     assumeTrue(
         ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
-        "skipped: the usual ratios are those of a JVM with " + C1);
+        "skipped: the expected ratios require a JVM with " + C1);
     List<Double> ratios = new ArrayList<>();
     for (int i = -WARMUPS; i < ROUNDS; i++) {
       long begun = nanos();
@@ -61,9 +65,10 @@ class MergeSpeedTest {
     }
     Collections.sort(ratios);
     double ratio = ratios.get(ROUNDS / 2);
-    System.out.printf(Locale.ROOT, "merging: %.2f of plain work, usual %.2f%n", ratio, usual);
+    System.out.printf(
+        Locale.ROOT, "merging: %.2f times the baseline, expected %.2f%n", ratio, usual);
     assertThat(ratio)
-        .as("merging takes %.2f times as long as plain work, usual is %.2f", ratio, usual)
+        .as("merging takes %.2f times as long as the baseline, expected %.2f", ratio, usual)
         .isLessThan(SLOWER_MAX * usual);
   }
 

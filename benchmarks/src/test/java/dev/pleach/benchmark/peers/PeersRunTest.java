@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the options, tables and plot of the {@code peers} command. */
 class PeersRunTest {
   private static final List<Figure> FIGURES =
       List.of(
@@ -48,7 +49,9 @@ class PeersRunTest {
         .contains(Workload.TYPED.title(), Workload.LIVE.title(), ">0.50<", "loro");
   }
 
-  /** A program of its own does the task; nothing else needs to be installed for that. */
+  /**
+   * Tests a run with Pleach only. The task runs in a child process and needs no installed library.
+   */
   @Test
   @Tag("long")
   void pleachAloneIsMeasuredAndSaysWhatIsMissing() throws IOException {
@@ -79,8 +82,8 @@ class PeersRunTest {
     Map.of(
             List.of("--rows", "typed,none"), "typed,told",
             List.of("--peers", "jjs"), "yjs",
-            List.of("--rounds", "0"), "from 1 on",
-            List.of("--out", "no/such/folder/x.json"), "a folder that is there",
+            List.of("--rounds", "0"), "a positive integer",
+            List.of("--out", "no/such/folder/x.json"), "an existing folder",
             List.of("--plot"), "needs a value",
             List.of("--fast"), "--help")
         .forEach(

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What a merge is measured against: the same edits by plain means of the JDK, which nothing of
- * Pleach makes slower. It reads small arrays, looks names up, keeps a log of runs and moves
- * characters, as a merge does, so that a busy machine slows both alike.
+ * Applies the edits of a history with JDK classes only, as a speed baseline that no change to
+ * Pleach can affect. Like a merge, the baseline reads small arrays, looks up ids, maintains a log
+ * of runs and moves characters, so a busy machine slows both equally.
  */
 final class PlainWork {
   private final List<byte[]> encoded = new ArrayList<>();
@@ -28,14 +28,14 @@ final class PlainWork {
     }
   }
 
-  /** Neighbouring edits of one kind. */
+  /** A run of adjacent edits of one kind. */
   private record Run(int from, int length, boolean isInsertion) {
     boolean goesOnWith(int position, boolean inserts) {
       return isInsertion == inserts && from + length == position;
     }
   }
 
-  /** Makes all edits and returns how much came out. */
+  /** Applies all edits and returns the size of the result. */
   int run() {
     Map<UUID, Integer> numbers = new HashMap<>();
     List<Run> log = new ArrayList<>();
@@ -46,7 +46,7 @@ final class PlainWork {
       int position = Math.min(text.length(), Integer.parseInt(parts[0]));
       int end = Math.min(text.length(), position + Integer.parseInt(parts[1]));
       if (i > 0 && numbers.get(names.get(i - 1)) != i - 1) {
-        throw new IllegalStateException("a name is lost");
+        throw new IllegalStateException("an id is missing");
       }
       numbers.put(names.get(i), i);
       text.replace(position, end, parts[2]);

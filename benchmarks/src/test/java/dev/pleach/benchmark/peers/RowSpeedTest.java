@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the rows of {@code peers} that {@link MergeSpeedTest} does not: the same work in a smaller
- * size must give the right text, and fails when it gets several times as slow. It counts processor
- * time in that of {@link PlainWork}, the least of some rounds in turns, since a busy machine only
- * ever adds to a time. The usual ratios are those of C1, which tests have.
+ * Tests the speed and the results of the {@code peers} workloads that {@link MergeSpeedTest} does
+ * not cover. A smaller version of each workload must produce the correct text, and must not become
+ * several times slower. The processor time is measured relative to {@link PlainWork}. The test uses
+ * the minimum of several alternating rounds, because a busy machine can only add time. The expected
+ * ratios are those of the C1 compiler, which the tests use.
  */
 @Tag("long")
 class RowSpeedTest {
@@ -23,7 +24,10 @@ class RowSpeedTest {
   private static final int PLAIN_RUNS = 3;
   private static final double SLOWER_MAX = 3;
 
-  /** Disks and sockets cost more on one machine than on another, whatever plain work takes. */
+  /**
+   * The allowed slowdown with disks and sockets, whose cost varies between machines independently
+   * of the baseline.
+   */
   private static final double SLOWER_MAX_WITH_DISK = 5;
 
   @Test
@@ -59,7 +63,7 @@ class RowSpeedTest {
   private static void judge(Workload row, History history, double usual, double slowerMax) {
     assumeTrue(
         ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
-        "skipped: the usual ratios are those of a JVM with " + C1);
+        "skipped: the expected ratios require a JVM with " + C1);
     PlainWork plain = new PlainWork(Typing.alone(EDITS));
     long plainNanos = Long.MAX_VALUE;
     long ownNanos = Long.MAX_VALUE;
@@ -83,9 +87,10 @@ class RowSpeedTest {
       }
     }
     double ratio = (double) ownNanos / plainNanos;
-    System.out.printf(Locale.ROOT, "%s: %.2f of plain work, usual %.2f%n", row.id(), ratio, usual);
+    System.out.printf(
+        Locale.ROOT, "%s: %.2f times the baseline, expected %.2f%n", row.id(), ratio, usual);
     assertThat(ratio)
-        .as("%s takes %.2f times as long as plain work, usual is %.2f", row.id(), ratio, usual)
+        .as("%s takes %.2f times as long as the baseline, expected %.2f", row.id(), ratio, usual)
         .isLessThan(slowerMax * usual);
   }
 }

@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The room that a document takes at rest, in percent of what was put in as UTF-8 or JSON: its
- * signed history, and all of it with what it shows. Each bound is a tenth above the usual figure.
+ * Tests the stored size of an idle document, as a percentage of its input in UTF-8 or JSON. One
+ * bound covers the signed history, and the other also includes the materialized state. Each bound
+ * is a tenth above the usual value.
  */
 @Tag("long")
 class StoredSizeTest {
@@ -80,7 +81,10 @@ class StoredSizeTest {
     assertStoredWithin(historyPercent, allPercent);
   }
 
-  /** Each letter is a block here, and each of the forty has a key and a signature. */
+  /**
+   * Tests a history in which each character is a block, and each of the forty authors has a key and
+   * a signature.
+   */
   @Test
   void manyAuthors() {
     History history = Shape.AUTHORS.history(EDITS);
@@ -88,7 +92,7 @@ class StoredSizeTest {
     assertThat(100 * HistoryBlocks.storedBytes(HistoryBlocks.of(history)) / typed).isLessThan(135);
   }
 
-  /** Strokes of a pen are added, shifted and rubbed out, each in a commit of its own. */
+  /** Tests a drawing whose pen strokes are added, moved and erased, each in its own commit. */
   @Test
   void drawing() {
     Path strokes = Path.of("strokes");
@@ -122,7 +126,7 @@ class StoredSizeTest {
         .toValue();
   }
 
-  /** Rows are added, and single cells set, each in a commit of its own. */
+  /** Tests a table whose rows are added and whose cells are set, each in its own commit. */
   @Test
   void table() {
     Words words = new Words(random);
@@ -194,8 +198,10 @@ class StoredSizeTest {
     store.blocks().forEach(block -> records[0] += block.bytes().length + Signature.BYTES);
     long history = records[0] + bytes("pack") + bytes("seq");
     long all = history + bytes("tip") + bytes("doc") + bytes("shown");
-    assertThat(100 * history / typed).as("history of %d bytes", typed).isLessThan(historyPercent);
-    assertThat(100 * all / typed).as("all of %d bytes", typed).isLessThan(allPercent);
+    assertThat(100 * history / typed)
+        .as("history size for %d input bytes", typed)
+        .isLessThan(historyPercent);
+    assertThat(100 * all / typed).as("total size for %d input bytes", typed).isLessThan(allPercent);
   }
 
   private long bytes(String table) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the generated edit histories, and the reading and writing of trace files. */
 class TypingTest {
   @TempDir private Path folder;
 
@@ -79,7 +80,10 @@ class TypingTest {
     }
   }
 
-  /** The recorded ones have 70 % insertions in runs of 24 edits, and 9 % merges. */
+  /**
+   * Tests against the statistics of recorded histories, which have 70 % insertions in runs of 24
+   * edits, and 9 % merges.
+   */
   @Test
   void historiesResembleRecordedOnes() {
     History alone = Typing.alone(100_000);

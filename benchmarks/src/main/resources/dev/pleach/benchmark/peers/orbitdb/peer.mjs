@@ -1,5 +1,6 @@
-// OrbitDB as one of the programs that are measured: node --expose-gc peer.mjs orbitdb TASK HISTORY.
-// PleachPeer.java says what goes over standard input and output; TwoNodes.java does the same work.
+// Runs OrbitDB as one of the measured libraries: node --expose-gc peer.mjs orbitdb TASK HISTORY.
+// PleachPeer.java describes the protocol on standard input and output.
+// TwoNodes.java does the same work with Pleach.
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -18,13 +19,14 @@ import { createHelia } from 'helia';
 import { createLibp2p } from 'libp2p';
 
 console.log = console.error;
-const say = answer => process.stdout.write(JSON.stringify(answer) + '\n');
+const printLine = response => process.stdout.write(JSON.stringify(response) + '\n');
 
 const [, task, file] = process.argv.slice(2);
 const texts = JSON.parse(fs.readFileSync(file, 'utf8')).txns.map(({ patches }) => patches[0][2]);
 
-// Every part is named, so that none of Helia's own is used: no bootstrap, DHT, mDNS, gateways or
-// delegated routing. Blocks, heads and index lie in LevelDB, which OrbitDB does not force to disk.
+// Starts a node. Every component is listed, so that none of Helia's defaults is used: no bootstrap,
+// DHT, mDNS, gateways or delegated routing. Blocks, heads and the index are stored in LevelDB, which
+// OrbitDB does not force to disk.
 async function startNode() {
   const folder = fs.mkdtempSync(path.join(path.dirname(file), 'orbitdb-'));
   const libp2p = await createLibp2p({
@@ -54,74 +56,75 @@ async function startNode() {
   return { libp2p, orbitdb, stop };
 }
 
-// A log of keys and values: the kind of database that does least for an entry.
-async function startGiver(first) {
+// Starts the sender with a key-value log, the database type that does the least work per entry.
+async function startSender(first) {
   const node = await startNode();
   const db = await node.orbitdb.open('notes', { type: 'keyvalue' });
   for (const [i, text] of first.entries()) await db.put('note' + i, { text });
   return { ...node, db };
 }
 
-// Returns when the taker has all that the giver has.
-async function join(taker, giver) {
-  await taker.libp2p.dial(giver.libp2p.getMultiaddrs());
-  const db = await taker.orbitdb.open(giver.db.address, { sync: false });
+// Opens the sender's database on the receiver, and returns once the receiver has all entries.
+async function join(receiver, sender) {
+  await receiver.libp2p.dial(sender.libp2p.getMultiaddrs());
+  const db = await receiver.orbitdb.open(sender.db.address, { sync: false });
   const joined = once(db.events, 'join');
   await db.sync.start();
   await joined;
   return db;
 }
 
-// By task: what is prepared once. It returns what prepares a run, which returns the run and its end.
+// Each task does its one-time setup and returns a function that prepares one run. That function
+// returns the timed work (run) and its cleanup (end).
 const tasks = {
   async fill() {
-    const giver = await startGiver(texts);
+    const sender = await startSender(texts);
     return async () => {
-      const taker = await startNode();
+      const receiver = await startNode();
       const run = async () => {
-        const all = await (await join(taker, giver)).all();
-        const shown = new Map(all.map(({ key, value }) => [key, value.text]));
-        return texts.map((_, i) => shown.get('note' + i));
+        const all = await (await join(receiver, sender)).all();
+        const results = new Map(all.map(({ key, value }) => [key, value.text]));
+        return texts.map((_, i) => results.get('note' + i));
       };
-      return { run, end: taker.stop };
+      return { run, end: receiver.stop };
     };
   },
   async follow() {
     return async () => {
-      const giver = await startGiver(['']);
-      const taker = await startNode();
-      const db = await join(taker, giver);
-      // What is published before the giver knows of the taker reaches nobody.
-      const { pubsub } = giver.libp2p.services;
+      const sender = await startSender(['']);
+      const receiver = await startNode();
+      const db = await join(receiver, sender);
+      // Updates that are published before the sender sees the receiver's subscription are lost.
+      const { pubsub } = sender.libp2p.services;
       while (pubsub.getSubscribers(db.address).length === 0) await setTimeout(10);
       const run = async () => {
-        const told = [];
+        const received = [];
         for (const text of texts) {
           const update = once(db.events, 'update');
-          await giver.db.put('note0', { text });
-          told.push((await update)[0].payload.value.text);
+          await sender.db.put('note0', { text });
+          received.push((await update)[0].payload.value.text);
         }
-        return told;
+        return received;
       };
-      return { run, end: () => giver.stop().then(taker.stop) };
+      return { run, end: () => sender.stop().then(receiver.stop) };
     };
   },
 };
 
-// Processor time of this thread, where Node tells it, and of the process, in milliseconds.
+// Returns the processor time of this thread (if Node reports it) and of the process, in milliseconds.
 const clocks = () =>
   [process.threadCpuUsage?.() ?? process.cpuUsage(), process.cpuUsage()].map(
     ({ user, system }) => (user + system) / 1000,
   );
 
 const prepare = await tasks[task]();
-say({});
+printLine({});
 for await (const _ of readline.createInterface({ input: process.stdin })) {
   const { run, end } = await prepare();
   globalThis.gc?.();
   const [thread, all] = clocks();
-  const shown = await run();
+  const results = await run();
   const [threadAfter, allAfter] = clocks();
-  say({ ms: threadAfter - thread, all: allAfter - all, bytes: await end(), text: shown.join('\n') });
+  printLine({ ms: threadAfter - thread, all: allAfter - all, bytes: await end(), text: results.join('\n') });
 }
 process.exit(0);

@@ -1,17 +1,17 @@
-//! diamond-types as one of the programs that are measured: peer TASK HISTORY.
-//! PleachPeer.java says what goes over standard input and output, Task.java what the tasks are.
+//! Runs diamond-types as one of the measured libraries: peer TASK HISTORY.
+//! PleachPeer.java describes the protocol on standard input and output, and Task.java the tasks.
 use diamond_types::list::{encoding::ENCODE_FULL, ListCRDT, OpLog};
 use serde_json::{json, Value};
 use std::io::BufRead;
 
-/// Position, how much is taken out, what is put in.
+/// A position, the number of deleted characters, and the inserted string.
 type Patch = (usize, usize, String);
 
 fn number(value: &Value) -> usize {
     value.as_u64().unwrap() as usize
 }
 
-/// The edits of one person.
+/// Reads the edits of a history with a single writer.
 fn read(file: &str) -> Vec<Patch> {
     let history: Value = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
     let transactions = history["txns"].as_array().unwrap();
@@ -49,7 +49,7 @@ fn main() {
     let run: Box<dyn Fn() -> String> = match arguments[1].as_str() {
         "edit" => Box::new(|| edit(&all).branch.content().to_string()),
         "open" => Box::new(from_bytes),
-        other => panic!("no task {other}"),
+        other => panic!("unknown task {other}"),
     };
     println!("{{}}");
     for _ in std::io::stdin().lock().lines() {
