@@ -10,13 +10,15 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 
 /**
- * How long two peers take until they hold the same collection, of which a hundredth was changed,
- * over networks that are slow and lose frames. In virtual time, so it says the same on every
- * machine: the medians and the longest of some seeds, as a table in Markdown and as a plot.
+ * Measures how long two peers take to converge on a collection in which 1 % of the documents have
+ * changed, over slow networks that lose frames. The time is virtual, so the results are the same on
+ * every machine. The program reports the median and the maximum over several seeds, as a Markdown
+ * table and as a plot.
  *
- * <p>Run: {@code java -cp benchmarks/target/benchmarks.jar dev.pleach.simulator.ConvergenceFigures
- * [PLOT.svg]}; properties {@code pleach.convergence.runs}, {@code .documents} (two numbers,
- * separated by a comma).
+ * <p>Run it with {@code java -cp benchmarks/target/benchmarks.jar
+ * dev.pleach.simulator.ConvergenceFigures [PLOT.svg]}. The system properties are {@code
+ * pleach.convergence.runs} and {@code pleach.convergence.documents} (two numbers, separated by a
+ * comma).
  */
 public final class ConvergenceFigures {
   private static final List<Long> ROUND_TRIPS_MILLIS = List.of(1L, 100L, 300L);
@@ -25,16 +27,16 @@ public final class ConvergenceFigures {
 
   private final int runs;
 
-  /** Runs each case with the seeds from 1 to this number. */
+  /** Creates a measurement that runs each case with the seeds from 1 to {@code runs}. */
   ConvergenceFigures(int runs) {
     this.runs = runs;
   }
 
   /**
-   * What one case took.
+   * The convergence time of one case.
    *
-   * @param medianMillis of all seeds
-   * @param maxMillis of the slowest
+   * @param medianMillis the median over all seeds
+   * @param maxMillis the time of the slowest seed
    */
   record Cell(long medianMillis, long maxMillis) {
     static Cell of(long[] millis) {
@@ -48,7 +50,7 @@ public final class ConvergenceFigures {
     }
   }
 
-  /** The cells of one collection over one wire, by loss. */
+  /** The results for one collection size and one round-trip time, with one cell per loss rate. */
   record Row(int documents, long roundTripMillis, List<Cell> cells) {
     Row {
       cells = List.copyOf(cells);
@@ -63,7 +65,7 @@ public final class ConvergenceFigures {
     }
   }
 
-  /** Measures one collection over one wire. */
+  /** Measures one collection size at one round-trip time. */
   Row row(int documents, long roundTripMillis) {
     List<Cell> cells = new ArrayList<>();
     for (double loss : LOSSES) {
@@ -78,12 +80,12 @@ public final class ConvergenceFigures {
   private static long run(CollectionRuns cases, long seed) {
     CaseResult result = cases.run(seed).result();
     if (!result.converged()) {
-      throw new IllegalStateException("the peers did not come to agree, seed " + seed);
+      throw new IllegalStateException("the peers did not converge, seed " + seed);
     }
     return result.simulatedMillis();
   }
 
-  /** Prints a row after the other, and draws them all if a file is named. */
+  /** Prints each row as soon as it is measured. Also writes a plot if the argument names a file. */
   public static void main(String[] args) throws IOException {
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
     ConvergenceFigures figures =

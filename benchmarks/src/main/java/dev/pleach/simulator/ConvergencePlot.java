@@ -3,7 +3,7 @@ package dev.pleach.simulator;
 import java.util.List;
 import java.util.Locale;
 
-/** Draws the rows of {@link ConvergenceFigures} as bars on a logarithmic scale of time. */
+/** Draws the rows of {@link ConvergenceFigures} as bars on a logarithmic time scale. */
 final class ConvergencePlot {
   private static final List<String> COLOURS = List.of("#4c78a8", "#f58518", "#e45756");
   private static final List<String> DECADES =
@@ -17,7 +17,9 @@ final class ConvergencePlot {
   private static final int ROW_STEP = 106;
   private static final int GROUP_GAP = 20;
 
-  /** What has no height on a logarithmic scale is drawn a little above the base. */
+  /**
+   * The smallest time that is drawn. Shorter times would have no height on the logarithmic scale.
+   */
   private static final double LEAST_MILLIS = 1.2;
 
   private final List<ConvergenceFigures.Row> rows;

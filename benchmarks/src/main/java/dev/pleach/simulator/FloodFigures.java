@@ -9,19 +9,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Prints what is left of an engine to an honest peer beside others that flood it ({@link
- * FloodCase}): by work that is counted, which gives the same in every run, and by the time that the
- * processor takes for the receiving engine, which is the same on a busy machine and a quiet one but
- * for noise.
+ * Measures the throughput that remains for an honest peer while hostile peers flood the engine
+ * ({@link FloodCase}). One result is based on counted work, and is the same in every run. The other
+ * result is based on the processor time of the receiving engine, which is independent of the
+ * machine's load except for noise.
  *
- * <p>Run: {@code java -cp benchmarks/target/benchmarks.jar dev.pleach.simulator.FloodFigures
- * [SCRIPT...]}; properties {@code pleach.flood.documents}, {@code .blocks}, {@code .rounds}, {@code
- * .peers}.
+ * <p>Run it with {@code java -cp benchmarks/target/benchmarks.jar dev.pleach.simulator.FloodFigures
+ * [SCRIPT...]}. The system properties are {@code pleach.flood.documents}, {@code .blocks}, {@code
+ * .rounds} and {@code .peers}.
  */
 public final class FloodFigures {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  /** Most that may wait for missing parents, of one peer and in all, bytes. */
+  /** The maximum bytes that may wait for missing parents: per peer here, and in total below. */
   static final long PENDING_PEER_MAX = 16 << 20;
 
   static final long PENDING_MAX = 64 << 20;
@@ -30,14 +30,20 @@ public final class FloodFigures {
   private final int flooders;
   private final FloodCase flood;
 
-  /** Makes the collection of the honest peer: documents of so many blocks each. */
+  /**
+   * Creates the honest peer's collection, with the given number of documents and blocks per
+   * document.
+   */
   FloodFigures(int documents, int blocksEach, int flooders) {
     this.blocks = documents * blocksEach;
     this.flooders = flooders;
     this.flood = new FloodCase(documents, blocksEach, flooders);
   }
 
-  /** Lets them meet beside so many flooders, or none. */
+  /**
+   * Syncs with the honest peer while the flooders follow the script, or without flooders if the
+   * script is empty.
+   */
   FloodCase.Round meet(long seed, Optional<HostileScript> script) {
     return flood.meet(seed, script, THREADS::getCurrentThreadCpuTime);
   }
@@ -48,8 +54,9 @@ public final class FloodFigures {
   }
 
   /**
-   * Runs without and with, in turns, since the JVM gets faster all the time. As many rounds before
-   * do not count: in them the JVM compiles anew for what the script makes the engine do.
+   * Measures and prints one script. Runs with and without flooders alternate, because the JVM keeps
+   * getting faster. An equal number of warm-up rounds runs first, in which the JVM recompiles the
+   * code that the script exercises.
    */
   private void print(int rounds, Optional<HostileScript> script) {
     List<FloodCase.Round> alone = new ArrayList<>();
@@ -64,12 +71,13 @@ public final class FloodFigures {
     }
     long pending = beside.stream().mapToLong(FloodCase.Round::pendingBytes).max().orElse(0);
     if (pending > Math.min(PENDING_MAX, flooders * PENDING_PEER_MAX)) {
-      throw new IllegalStateException(pending + " bytes are pending beside " + script);
+      throw new IllegalStateException(pending + " bytes are pending with the script " + script);
     }
     System.out.printf(
         Locale.ROOT,
-        "%-12s %5.1f %% of the throughput is left by counted work, %5.1f %% by processor time;"
-            + " alone %.2f us a block; %d turns, %d KiB pending%n",
+        "%-12s %5.1f %% of the throughput is left by counted work, %5.1f %% by"
+            + " processor time; without flooders %.2f us per block; %d time slices, %d KiB"
+            + " pending%n",
         script.map(HostileScript::name).orElse("nobody"),
         100 * counted(script),
         100.0 * median(alone) / median(beside),
@@ -82,7 +90,7 @@ public final class FloodFigures {
     return rounds.stream().mapToLong(FloodCase.Round::nanos).sorted().toArray()[rounds.size() / 2];
   }
 
-  /** Prints a line for each script named, or for all. */
+  /** Prints a line for each named script, or for all scripts if none is named. */
   public static void main(String[] args) {
     System.setProperty("org.slf4j.simpleLogger.log.dev.pleach.replica", "error");
     List<HostileScript> scripts =

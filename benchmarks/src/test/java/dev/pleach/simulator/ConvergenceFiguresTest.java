@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.xml.sax.InputSource;
 
+/** Tests the table rows of {@link ConvergenceFigures} and their plot. */
 class ConvergenceFiguresTest {
   @Test
   @Tag("long")

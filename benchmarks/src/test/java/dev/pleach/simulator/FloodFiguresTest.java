@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Tests that a round of {@link FloodFigures} completes within its memory bound. */
 @Tag("long")
 class FloodFiguresTest {
   @Test
