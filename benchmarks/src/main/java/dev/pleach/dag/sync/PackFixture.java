@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A pack as it goes over the wire, and all that is done to it before anything is stored. */
+/**
+ * Builds a pack in its wire format, and runs the steps that a receiver performs before storing any
+ * block.
+ */
 public final class PackFixture {
   private final DocumentId document;
   private final PackBody body;
@@ -27,10 +30,10 @@ public final class PackFixture {
   }
 
   /**
-   * Packs blocks, the last of each author with its signature.
+   * Packs blocks, and includes the signature of each author's last block.
    *
-   * @param blocks of one document, in topological order
-   * @param outside what they stand on, if anything
+   * @param blocks blocks of one document, in topological order
+   * @param outside the blocks outside the pack that the packed blocks depend on, if any
    */
   public static PackFixture of(List<SignedBlock> blocks, List<Block> outside) {
     PackContent records = new PackContent();
@@ -49,17 +52,20 @@ public final class PackFixture {
         blocks.get(0).block().document(), records.toBody(isSigned).deflated(), outside);
   }
 
-  /** Returns the bytes on the wire. */
+  /** Returns the size of the pack on the wire, in bytes. */
   public int length() {
     return body.body().length + body.signatures().length;
   }
 
-  /** Inflates, rebuilds and hashes. */
+  /** Inflates the pack, rebuilds and hashes its blocks, and returns their number. */
   public int unpack() {
     return body.read(document).orThrow().size();
   }
 
-  /** Unpacks, checks the structure of every block, and finds what the signatures cover. */
+  /**
+   * Unpacks the blocks, validates the structure of each block, and returns the number of blocks
+   * that the signatures authenticate.
+   */
   public int verify() {
     List<PackRecord> records = body.read(document).orThrow();
     Map<Cid, Block> here = new HashMap<>(2 * records.size());
@@ -69,7 +75,7 @@ public final class PackFixture {
       Block block = record.block().orThrow();
       if (!here.keySet().containsAll(block.links())
           || BlockStructure.check(block, here::get).isPresent()) {
-        throw new IllegalStateException("wrong structure of " + block);
+        throw new IllegalStateException("invalid structure of " + block);
       }
       here.put(block.cid(), block);
       blocks.add(new SignedBlock(block, record.signature()));

@@ -4,21 +4,21 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Frontier;
 
-/** What a replica keeps of a scope in memory, without the store beside it. */
+/** Gives benchmarks access to the in-memory summary of a scope, without a store. */
 public final class TallyFixture {
   private final ScopeTally tally;
 
-  /** Begins without documents. */
+  /** Creates an empty summary. */
   public TallyFixture(ScopeSecret secret) {
     tally = new ScopeTally(secret);
   }
 
-  /** The heads of a document moved. */
+  /** Records that the heads of a document have changed. */
   public void moved(DocumentId document, Frontier before, Frontier after) {
     tally.moved(document, before, after);
   }
 
-  /** Returns something that depends on all that happened. */
+  /** Returns a value that depends on all recorded changes. */
   public long result() {
     return tally.digest().low();
   }
