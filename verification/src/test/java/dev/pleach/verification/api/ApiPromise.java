@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What earlier versions published, in the words of {@link PublishedApi}. As text each type has a
- * line, and below it, set in by two blanks, what it offers.
+ * The public API of earlier versions, in the notation of {@link PublishedApi}. In the text form,
+ * each type has one line, followed by its members, which are indented by two spaces.
  */
 record ApiPromise(SortedMap<String, SortedSet<String>> types) {
   private static final String INDENT = "  ";
   private static final String GIVE_BACK =
-      ": programs use it; give it back, @Deprecated if it means nothing any more";
+      ": programs use it; restore it, and mark it @Deprecated if it is obsolete";
 
   static ApiPromise parse(String text) {
     SortedMap<String, SortedSet<String>> types = new TreeMap<>();
@@ -39,7 +39,10 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
     return text.toString();
   }
 
-  /** What {@code today} breaks, a line each with its remedy. What it adds breaks nothing. */
+  /**
+   * Returns one line, with a remedy, for each incompatibility of the current API. Additions are
+   * compatible.
+   */
   List<String> brokenBy(SortedMap<String, SortedSet<String>> today) {
     List<String> breaks = new ArrayList<>();
     types.forEach(
@@ -47,7 +50,7 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
           if (today.containsKey(type)) {
             compare(type, offers, today.get(type), breaks);
           } else {
-            breaks.add(type + " is gone" + GIVE_BACK);
+            breaks.add(type + " was removed" + GIVE_BACK);
           }
         });
     return breaks;
@@ -65,20 +68,22 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
         String method = line.substring(PublishedApi.LEFT_TO_WRITE.length());
         breaks.add(
             type
-                + " demands \""
+                + " requires \""
                 + method
-                + "\": programs that implement it have no such method; give it a body");
+                + "\": existing implementations do not have this method; give it a default"
+                + " implementation");
       }
     }
   }
 
-  /** This promise and what {@code today} adds to it. */
+  /** Returns this baseline merged with the additions of the current API. */
   ApiPromise and(SortedMap<String, SortedSet<String>> today) {
     SortedMap<String, SortedSet<String>> all = new TreeMap<>(types);
     today.forEach(
         (type, lines) -> {
           SortedSet<String> offers = new TreeSet<>(lines);
-          // Of what was left to write only today's counts: newer programs need not write the rest.
+          // Only the current abstract methods are retained, because newer programs need not
+          // implement the others.
           types.getOrDefault(type, new TreeSet<>()).stream()
               .filter(line -> !isLeftToWrite(line))
               .forEach(offers::add);

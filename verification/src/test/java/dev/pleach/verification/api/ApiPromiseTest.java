@@ -8,7 +8,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import org.junit.jupiter.api.Test;
 
-/** What an earlier version promised is held against {@link Port} as it is today. */
+/**
+ * Tests the API compatibility check by comparing baselines of an earlier version with the current
+ * {@link Port}.
+ */
 class ApiPromiseTest {
   private static final String PORT = Port.class.getName();
   private static final SortedMap<String, SortedSet<String>> TODAY =
@@ -43,7 +46,7 @@ class ApiPromiseTest {
         .singleElement()
         .asString()
         .startsWith(PORT + " lacks \"int lost(long)\"")
-        .contains("give it back");
+        .contains("restore it");
   }
 
   @Test
@@ -53,7 +56,7 @@ class ApiPromiseTest {
     assertThat(promise.brokenBy(TODAY))
         .singleElement()
         .asString()
-        .startsWith("dev.pleach.Lost is gone");
+        .startsWith("dev.pleach.Lost was removed");
   }
 
   @Test
@@ -61,8 +64,8 @@ class ApiPromiseTest {
     assertThat(ApiPromise.parse(KEPT).brokenBy(TODAY))
         .singleElement()
         .asString()
-        .startsWith(PORT + " demands \"void demanded(java.lang.String)\"")
-        .contains("give it a body");
+        .startsWith(PORT + " requires \"void demanded(java.lang.String)\"")
+        .contains("give it a default implementation");
   }
 
   @Test

@@ -30,21 +30,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What programs can be written against, as text: each published type with one line for each thing
- * that it offers, and one for each method that it leaves to those who implement it. A type is
- * published if it and all that enclose it are public or protected, in a package that its module
- * exports; where there is no module descriptor, in one that is not internal.
+ * Extracts the public API of compiled classes as text. Each published type has one line per
+ * accessible member, and one line per method that implementations must provide. A type is published
+ * if the type and all its enclosing types are public or protected, and its module exports its
+ * package. Without a module descriptor, every package that is not internal is published.
  */
 final class PublishedApi {
-  /** Begins the line of a method that whoever implements the type must write. */
+  /** The prefix of the line for an abstract method, which implementations must provide. */
   static final String LEFT_TO_WRITE = "left to write: ";
 
-  /** The line of a type that users may implement or extend. */
+  /** The line that marks a type that users may implement or extend. */
   static final String OPEN = "open";
 
   private PublishedApi() {}
 
-  /** The published types below a folder of compiled classes, as {@code loader} finds them. */
+  /** Returns the published types below a folder of compiled classes, loaded with {@code loader}. */
   static SortedMap<String, SortedSet<String>> below(Path classes, ClassLoader loader)
       throws IOException {
     Predicate<String> published = publishedPackages(classes.resolve("module-info.class"));
@@ -61,7 +61,7 @@ final class PublishedApi {
     return of(types);
   }
 
-  /** Those of {@code types} that are visible, by name. */
+  /** Returns the API of the visible types among {@code types}, by type name. */
   static SortedMap<String, SortedSet<String>> of(Collection<Class<?>> types) {
     SortedMap<String, SortedSet<String>> api = new TreeMap<>();
     types.stream()
@@ -112,7 +112,7 @@ final class PublishedApi {
         lines.add(protection(constructor.getModifiers()) + made + call(constructor));
       }
     }
-    // A member that moved to a supertype is still there for whoever uses it.
+    // A member that has moved to a supertype is still available to callers.
     for (Class<?> declaring : family(type)) {
       addSupertypes(declaring, lines);
       for (Field field : declaring.getDeclaredFields()) {
@@ -136,7 +136,7 @@ final class PublishedApi {
     return lines;
   }
 
-  /** The type and its supertypes, without the JDK's. */
+  /** Returns the type and its supertypes, except for JDK types. */
   private static Set<Class<?>> family(Class<?> type) {
     Set<Class<?>> family = new LinkedHashSet<>();
     addFamily(type, family);
@@ -207,7 +207,7 @@ final class PublishedApi {
         + call(method);
   }
 
-  /** The arguments, and the exceptions that a caller has to catch. */
+  /** Formats the parameter types and the checked exceptions. */
   private static String call(Executable called) {
     List<String> arguments = new ArrayList<>();
     Stream.of(called.getGenericParameterTypes()).forEach(type -> arguments.add(type.getTypeName()));

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs written against an earlier version compile against this one and run. What each module
- * has published stands in {@code src/test/resources/api}; {@code target/api} gets the same with
- * what has come since, to be copied there.
+ * Tests that programs written against an earlier version still compile and run. The published API
+ * of each module is recorded in {@code src/test/resources/api}. The test writes the same files with
+ * all later additions to {@code target/api}, from where they can be copied back.
  */
 class PublishedApiTest {
   private static final Path VERIFICATION = Repository.root().resolve("verification");
