@@ -17,9 +17,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The build checks signatures by whole classes, and must leave out two that are checked here. */
+/**
+ * Tests that the Android modules call no {@code Stream} or {@code ByteBuffer} method that Android
+ * lacks. The build's signature check can only exclude entire classes, and has to exclude these two.
+ */
 class AndroidTest {
-  /** What Java 17 has of them, and Android 13 lacks in spite of desugaring. */
+  /** The methods of these classes that Java 17 has and Android 13 lacks, even with desugaring. */
   private static final Pattern LACKING =
       Pattern.compile(
           "java.util.stream.Stream.(mapMulti|takeWhile|dropWhile).*"

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The product keeps its own rules. */
+/** Tests that the production classes satisfy the architecture rules. */
 class ArchitectureTest {
-  /** The build's own tools, and the relocated classes of RE2/J. */
+  /** Matches the build tools and the relocated classes of RE2/J. */
   private static final Pattern NOT_OUR_PRODUCT = Pattern.compile(".*/dev/pleach/(build|re2j)/.*");
 
   private static JavaClasses product;

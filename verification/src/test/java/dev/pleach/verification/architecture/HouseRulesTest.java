@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each rule bites: a fixture breaks it, and the message names the culprit. */
+/**
+ * Tests that each architecture rule fails for a fixture that violates it, and that the message
+ * names the violating class.
+ */
 class HouseRulesTest {
   private static final String BROKEN = "dev.pleach.verification.architecture.broken.";
 

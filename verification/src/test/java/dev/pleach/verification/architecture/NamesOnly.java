@@ -16,15 +16,15 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Every type in the signature of a class is of the allowed ones: supertypes, type parameters and
- * their bounds, and of public and protected members the parameters, results, fields, thrown types
- * and type arguments.
+ * Checks that the signatures of a class use only allowed types. The check covers supertypes, type
+ * parameters and their bounds. For public and protected members, it covers parameter, return, field
+ * and exception types, and type arguments.
  */
 final class NamesOnly extends ArchCondition<JavaClass> {
   private final DescribedPredicate<JavaClass> allowed;
 
   NamesOnly(DescribedPredicate<JavaClass> allowed) {
-    super("name only types that " + allowed.getDescription());
+    super("use only signature types that " + allowed.getDescription());
     this.allowed = allowed;
   }
 
@@ -72,7 +72,7 @@ final class NamesOnly extends ArchCondition<JavaClass> {
         JavaClass element = raw.getBaseComponentType();
         if (!element.isPrimitive() && !allowed.test(element)) {
           events.add(
-              SimpleConditionEvent.violated(owner, place + " names " + element.getFullName()));
+              SimpleConditionEvent.violated(owner, place + " uses " + element.getFullName()));
         }
       }
     }

@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import java.util.Set;
 
-/** The part of the JDK whose results depend on arguments alone. */
+/** Defines the part of the JDK whose results depend only on the arguments. */
 final class PureJdk {
   private static final Set<String> PACKAGES =
       Set.of(
@@ -80,7 +80,7 @@ final class PureJdk {
   }
 
   static DescribedPredicate<JavaMethodCall> impureCall() {
-    return describe("asks a clock, chance or the environment", PureJdk::isImpure);
+    return describe("reads a clock, randomness or the environment", PureJdk::isImpure);
   }
 
   private static boolean isAllowed(JavaClass type) {

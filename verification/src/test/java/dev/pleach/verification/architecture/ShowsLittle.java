@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Of one adapter's package at most three top-level types are public: a record {@code …Options}, a
- * {@code …Provider} with a public constructor without arguments, and one factory.
+ * Checks that an adapter package has at most three public top-level types: an {@code …Options}
+ * record, a {@code …Provider} with a public no-argument constructor, and one factory.
  */
 final class ShowsLittle extends ArchCondition<JavaClass> {
   private final Map<String, List<JavaClass>> shown = new TreeMap<>();
 
   ShowsLittle() {
-    super("show one factory, one options record and one provider");
+    super("expose only one factory, one options record and one provider");
   }
 
   @Override
@@ -49,7 +49,7 @@ final class ShowsLittle extends ArchCondition<JavaClass> {
       }
     }
     if (factories.size() > 1) {
-      factories.forEach(type -> violated(type, "is one public type too many", events));
+      factories.forEach(type -> violated(type, "is one of several public factory types", events));
     }
   }
 

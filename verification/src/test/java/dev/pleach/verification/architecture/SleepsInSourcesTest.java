@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Searches the test sources of all modules for sleeps. {@link ArchitectureTest} is more precise,
- * but sees only the modules whose tests Maven has compiled before this module runs.
+ * Tests that no test source in any module sleeps. {@link ArchitectureTest} is more precise, but
+ * sees only the modules whose tests Maven has compiled before this module runs.
  */
 class SleepsInSourcesTest {
   private static final String TEST_SOURCES = "/src/test/java/";

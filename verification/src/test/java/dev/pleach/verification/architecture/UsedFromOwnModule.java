@@ -7,9 +7,10 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 
 /**
- * No class of another module depends on this one; a module is what stands below one name. One
- * package is exported to one other module: how payloads lie in bytes is known in one place, and
- * what their ops mean in another.
+ * Checks that no class of another module depends on a class. A module is everything below one
+ * direct subpackage of the root. As an exception, one package is exported to one other module,
+ * because {@code dag} defines the byte layout of payloads and {@code crdt} defines the meaning of
+ * their ops.
  */
 final class UsedFromOwnModule extends ArchCondition<JavaClass> {
   private static final String SHARED = "dag.history.internal.bytes";

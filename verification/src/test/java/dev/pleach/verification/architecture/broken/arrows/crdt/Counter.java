@@ -1,4 +1,4 @@
 package dev.pleach.verification.architecture.broken.arrows.crdt;
 
-/** What the value must not know. */
+/** A data type that the {@code dag} package must not depend on. */
 public final class Counter {}

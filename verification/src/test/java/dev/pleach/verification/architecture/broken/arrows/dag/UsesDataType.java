@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.arrows.dag;
 
 import dev.pleach.verification.architecture.broken.arrows.crdt.Counter;
 
-/** A value that knows a data type: the arrow points the wrong way. */
+/** A {@code dag} class that violates the layering by depending on a data type. */
 public final class UsesDataType {
   public Counter counter() {
     return new Counter();

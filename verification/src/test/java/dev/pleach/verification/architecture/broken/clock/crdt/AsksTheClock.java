@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.clock.crdt;
 
-/** A data type whose result depends on when it runs. */
+/** A data type that violates the rules by reading the clock. */
 public final class AsksTheClock {
   public long now() {
     return System.nanoTime();

@@ -2,9 +2,9 @@ package dev.pleach.verification.architecture.broken.doorcycle.replica;
 
 import dev.pleach.verification.architecture.broken.doorcycle.replica.internal.Inside;
 
-/** Uses the inside, which knows it. */
+/** A public class that forms a cycle with an internal class. */
 public final class Door {
-  /** What lies behind it. */
+  /** Returns the internal class. */
   public Object inside() {
     return new Inside();
   }

@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.internal.docdb;
 
 import dev.pleach.verification.architecture.broken.internal.replica.internal.Secret;
 
-/** Uses what another module keeps to itself. */
+/** A class that violates the rules by using an internal class of another module. */
 public final class Peeks {
   public Secret secret() {
     return new Secret();

@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.knot.docdb;
 
-/** The other one of the knot. */
+/** A class in an allowed cycle with {@link Shelf}, within one package. */
 public final class Book {
   public int pages() {
     return 1;

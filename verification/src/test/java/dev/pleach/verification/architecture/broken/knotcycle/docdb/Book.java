@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.knotcycle.docdb;
 
-/** The other one of the knot. */
+/** A class in a cycle with {@link Shelf}, which an internal class also depends on. */
 public final class Book {
   public int pages() {
     return 1;

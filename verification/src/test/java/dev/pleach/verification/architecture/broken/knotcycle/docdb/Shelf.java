@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.knotcycle.docdb;
 
 import dev.pleach.verification.architecture.broken.knotcycle.docdb.internal.Inside;
 
-/** Uses the inside and is one of a knot. */
+/** A class in a cycle with {@link Book}, which also uses an internal class. */
 public final class Shelf {
   public int books(Book book) {
     return Inside.count(book.pages());

@@ -1,4 +1,4 @@
 package dev.pleach.verification.architecture.broken.open.dag;
 
-/** Neither final nor made for extension. */
+/** A public class that violates the rules by being neither final nor abstract. */
 public class Extendable {}

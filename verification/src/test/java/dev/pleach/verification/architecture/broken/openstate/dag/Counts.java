@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.openstate.dag;
 
-/** A variable for everybody. */
+/** A class that violates the rules with a non-final static field. */
 public final class Counts {
   static int count;
 

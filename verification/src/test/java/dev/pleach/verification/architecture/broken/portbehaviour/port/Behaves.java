@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.portbehaviour.port;
 
-/** A port with behaviour. */
+/** A class that violates the rules by implementing behaviour in the port package. */
 public final class Behaves {
   public int answer() {
     return 42;

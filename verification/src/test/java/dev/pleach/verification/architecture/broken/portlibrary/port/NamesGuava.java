@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.portlibrary.port;
 
 import com.google.common.collect.ImmutableList;
 
-/** A port in the words of a library. */
+/** A port that violates the rules by using a library type in its signature. */
 public interface NamesGuava {
   ImmutableList<String> names();
 }

@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.pure.dag;
 
 import java.io.File;
 
-/** The core touches the disk. */
+/** A core class that violates the rules by accessing the file system. */
 public final class ReadsFile {
   public boolean there(String name) {
     return new File(name).exists();

@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.signatures.replica;
 
 import com.google.common.collect.ImmutableList;
 
-/** Allowed: nobody outside can name this class. */
+/** A package-private class, which may use a library type in its signatures. */
 final class HidesGuava {
   public ImmutableList<String> names() {
     return ImmutableList.of();

@@ -2,11 +2,13 @@ package dev.pleach.verification.architecture.broken.signatures.replica;
 
 import com.google.common.collect.ImmutableList;
 
-/** A library in a field of a nested class. */
+/**
+ * A public class that violates the rules by exposing a library type in a field of a nested class.
+ */
 public final class ShowsGuavaInside {
   private ShowsGuavaInside() {}
 
-  /** A public class inside a public class is public too. */
+  /** A public nested class of a public class, which is therefore part of the API. */
   public static final class Inner {
     public ImmutableList<String> names = ImmutableList.of();
   }

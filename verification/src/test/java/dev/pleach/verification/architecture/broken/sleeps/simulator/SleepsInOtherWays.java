@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
+/** A class that violates the rules by sleeping through methods other than {@code Thread.sleep}. */
 final class SleepsInOtherWays {
   void callsTimeUnit() throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(1);

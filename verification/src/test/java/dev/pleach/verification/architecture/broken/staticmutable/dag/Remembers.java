@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.staticmutable.dag;
 
 import java.util.HashMap;
 
-/** A map for everybody. */
+/** A class that violates the rules with a mutable map in a static field. */
 public final class Remembers {
   private static final HashMap<String, String> SEEN = new HashMap<>();
 

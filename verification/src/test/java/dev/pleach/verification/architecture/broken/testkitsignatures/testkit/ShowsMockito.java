@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.testkitsignatures.testkit;
 
 import org.mockito.stubbing.Answer;
 
-/** A test kit that asks for more than JUnit and jqwik. */
+/** A testkit class that violates the rules by exposing a library other than JUnit and jqwik. */
 public final class ShowsMockito {
   public Answer<String> answer() {
     return invocation -> "";

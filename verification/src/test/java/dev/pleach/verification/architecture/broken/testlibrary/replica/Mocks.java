@@ -2,7 +2,7 @@ package dev.pleach.verification.architecture.broken.testlibrary.replica;
 
 import org.mockito.Mockito;
 
-/** A test library in the product. */
+/** A production class that violates the rules by using a test library. */
 public final class Mocks {
   public Runnable runnable() {
     return Mockito.mock(Runnable.class);

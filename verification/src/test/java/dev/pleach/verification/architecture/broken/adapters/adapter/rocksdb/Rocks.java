@@ -1,4 +1,4 @@
 package dev.pleach.verification.architecture.broken.adapters.adapter.rocksdb;
 
-/** The other adapter. */
+/** The adapter that the file adapter must not depend on. */
 public final class Rocks {}

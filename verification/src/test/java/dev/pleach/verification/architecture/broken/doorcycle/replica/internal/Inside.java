@@ -2,9 +2,9 @@ package dev.pleach.verification.architecture.broken.doorcycle.replica.internal;
 
 import dev.pleach.verification.architecture.broken.doorcycle.replica.Door;
 
-/** Knows who uses it. */
+/** An internal class that forms a cycle by depending on the public class that uses it. */
 public final class Inside {
-  /** The way back. */
+  /** Returns the public class, which closes the cycle. */
   public Object door() {
     return new Door();
   }

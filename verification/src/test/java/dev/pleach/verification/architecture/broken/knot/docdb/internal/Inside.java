@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.knot.docdb.internal;
 
-/** Is used by a knot and does not lead back. */
+/** An internal class that is used by a cycle of public classes and does not depend on them. */
 public final class Inside {
   private Inside() {}
 

@@ -2,7 +2,10 @@ package dev.pleach.verification.architecture.broken.knotcycle.docdb.internal;
 
 import dev.pleach.verification.architecture.broken.knotcycle.docdb.Book;
 
-/** Leads back into the knot that uses it. */
+/**
+ * An internal class that violates the rules by depending on the cycle of public classes that uses
+ * it.
+ */
 public final class Inside {
   private Inside() {}
 

@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.portsupport.port.support;
 
-/** Support for adapters. */
+/** A support class that only adapters may use. */
 public final class Threads {
   public int count() {
     return 2;

@@ -1,4 +1,4 @@
 package dev.pleach.verification.architecture.broken.showslittle.adapter.file;
 
-/** And one too many. */
+/** The second public factory in one adapter, which violates the rules. */
 public final class Second {}

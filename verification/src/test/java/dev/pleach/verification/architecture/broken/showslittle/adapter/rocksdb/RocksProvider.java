@@ -1,6 +1,6 @@
 package dev.pleach.verification.architecture.broken.showslittle.adapter.rocksdb;
 
-/** A provider that nobody can load. */
+/** A provider that violates the rules because it has no public constructor. */
 public final class RocksProvider {
   RocksProvider() {}
 }
