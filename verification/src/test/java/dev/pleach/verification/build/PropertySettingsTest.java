@@ -10,6 +10,7 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.AfterProperty;
 
+/** Tests the scaling of the number of tries in property tests. */
 @PropertyDefaults(tries = 300)
 class PropertySettingsTest {
   private static final int PERCENT = Integer.getInteger("pleach.test.triesPercent", 100);

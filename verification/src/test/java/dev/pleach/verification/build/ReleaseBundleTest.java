@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the check of the files in a release bundle. */
 class ReleaseBundleTest {
   private static final String BOM =
       "<artifactId>pleach-bom</artifactId><artifactId>pleach</artifactId>";

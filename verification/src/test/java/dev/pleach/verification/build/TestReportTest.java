@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the summary of test reports and the detection of unexpected skips. */
 class TestReportTest {
   private static final String CASES =
       """
