@@ -4,7 +4,10 @@ import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
 
-/** A right end of a connection, in both directions; a wrong one overrides what it does wrong. */
+/**
+ * Forwards all calls of a connection and its listener unchanged. Faulty connections override the
+ * methods that they get wrong.
+ */
 class ForwardingConnection implements Connection, ConnectionListener {
   final Connection inner;
   ConnectionListener hearer = this;

@@ -9,7 +9,10 @@ import dev.pleach.port.TransportListener;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A right transport; a wrong one overrides the method that it does wrong. */
+/**
+ * Forwards all calls to a correct transport. Faulty transports override the method that they get
+ * wrong.
+ */
 class ForwardingTransport implements Transport {
   private final Transport inner;
   private TransportListener listener = connection -> null;

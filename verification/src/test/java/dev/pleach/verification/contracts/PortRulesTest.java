@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The rules of the ports, as docs/spec/ports.md has them, are those that the suites test. */
+/**
+ * Tests that the port rules in docs/spec/ports.md match the rules that the contract suites test.
+ */
 class PortRulesTest {
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| ([A-Z]\\d+) \\| \\w+ \\| ([^|]*) \\|([^|]*)\\|$");
@@ -76,7 +78,7 @@ class PortRulesTest {
   void everyRule_hasATestOrSaysThatItHasNone() throws IOException {
     TreeSet<String> tested = new TreeSet<>();
     tests().forEach(test -> tested.add(test.getName().split("_")[1].toUpperCase(Locale.ROOT)));
-    // Watched in every test of its suite.
+    // Every test of the discovery suite checks this rule.
     tested.add("D2");
     List<String> untested =
         rows()

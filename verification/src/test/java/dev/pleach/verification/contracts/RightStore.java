@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** A right store; a wrong one overrides the method that it does wrong. */
+/** Forwards all calls to a correct store. Faulty stores override the method that they get wrong. */
 class RightStore implements ForwardingStore {
   final Store inner;
 

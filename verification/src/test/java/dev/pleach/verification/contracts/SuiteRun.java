@@ -14,7 +14,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs the tests of one rule of a suite and tells which failed, and how. */
+/** Runs the tests of one rule in a contract suite and collects their failure messages. */
 final class SuiteRun implements TestExecutionListener {
   private final List<String> failures = new ArrayList<>();
   private int tests;
@@ -24,8 +24,8 @@ final class SuiteRun implements TestExecutionListener {
   /**
    * Runs the tests of a rule.
    *
-   * @param suite a subclass of a suite with a constructor without arguments
-   * @param rule such as {@code s3_1}, or {@code s3} for all of rule S3
+   * @param suite a subclass of a contract suite with a no-argument constructor
+   * @param rule a test prefix such as {@code s3_1}, or {@code s3} for all tests of rule S3
    */
   static SuiteRun of(Class<?> suite, String rule) {
     LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request();

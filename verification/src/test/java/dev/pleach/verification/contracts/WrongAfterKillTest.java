@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Stores whose fault shows when their process is killed; each is made anew in that process. */
+/**
+ * Tests that the store suite detects faults that appear when the process is killed. Each store is
+ * created again in the child process.
+ */
 @Tag("integration")
 class WrongAfterKillTest {
   static final class Forgets extends StoreTck {
@@ -47,7 +50,10 @@ class WrongAfterKillTest {
         .endsWith("half of update 7 is there");
   }
 
-  /** Dies at its seventh commit, between the blocks and the rest. */
+  /**
+   * A store that halts its process in the seventh commit, after writing the blocks and before
+   * writing the rest.
+   */
   private static final class TwoSteps extends RightStore {
     private int commits;
 

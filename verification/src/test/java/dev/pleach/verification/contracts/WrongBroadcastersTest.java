@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suite of broadcasters against some that are wrong on purpose. */
+/** Tests that the contract suite for broadcasters detects deliberately faulty broadcasters. */
 class WrongBroadcastersTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
   private static BiFunction<Broadcaster, PeerId, Broadcaster> making = (inner, self) -> inner;
@@ -49,7 +49,10 @@ class WrongBroadcastersTest {
     THREADS.shutdownNow();
   }
 
-  /** A right one; a wrong one overrides what it does wrong. */
+  /**
+   * Forwards all calls to a correct broadcaster. Faulty broadcasters override the methods that they
+   * get wrong.
+   */
   private static class Forwarding implements Broadcaster {
     final Broadcaster inner;
 
@@ -186,7 +189,7 @@ class WrongBroadcastersTest {
     assertThat(SuiteRun.of(Suite.class, rule).failures()).singleElement(STRING).contains(what);
   }
 
-  /** Eight seconds of silence. */
+  /** Waits for the suite's timeout of eight seconds. */
   @Test
   @Tag("long")
   void broadcasterThatReachesNobody_isMissed() {

@@ -13,7 +13,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Connections that are wrong on purpose, each with the rule that it breaks and what it is told. */
+/**
+ * Provides deliberately faulty connections, each with the rule that it violates and the expected
+ * failure message.
+ */
 final class WrongConnections {
   private WrongConnections() {}
 
@@ -283,7 +286,7 @@ final class WrongConnections {
       Thread thread = new Thread(() -> super.frame(frame));
       thread.start();
       while (!DONE_OR_WAITING.contains(thread.getState())) {
-        Thread.onSpinWait(); // so that frames are at least begun in order
+        Thread.onSpinWait(); // Makes the calls at least start in order.
       }
     }
   }
@@ -332,7 +335,7 @@ final class WrongConnections {
     }
   }
 
-  /** One blocked receiver blocks whoever sends to any. */
+  /** A connection on which one blocked receiver blocks the senders of all connections. */
   private static final class BlocksForAll extends ForwardingConnection {
     private static volatile Optional<BlocksForAll> blocked = Optional.empty();
 

@@ -24,12 +24,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suite of discovery against some that are wrong on purpose. */
+/** Tests that the contract suite for peer discovery detects deliberately faulty implementations. */
 class WrongDiscoveriesTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
   private static Wrong making = (inner, self, topic, listener) -> inner.join(topic, listener);
 
-  /** Joins in the place of a right one. */
+  /** Replaces the {@code join} method of a correct discovery. */
   private interface Wrong {
     PeerDiscovery.Gathering join(
         PeerDiscovery inner, PeerId self, Topic topic, PeerDiscovery.Listener listener);
@@ -56,7 +56,7 @@ class WrongDiscoveriesTest {
     THREADS.shutdownNow();
   }
 
-  /** Changes what is said of those who are found. */
+  /** Forwards all events to a listener. Subclasses change the events that are reported. */
   private static class Saying implements PeerDiscovery.Listener {
     final PeerDiscovery.Listener heard;
 
@@ -97,7 +97,10 @@ class WrongDiscoveriesTest {
     return Arguments.of(rule, what, wrong);
   }
 
-  /** Whoever closes first hears on, each time before the others do. */
+  /**
+   * Returns a discovery in which the first listener to close still receives events, each time
+   * before the other listeners.
+   */
   private static Wrong goesOnAfterClose() {
     AtomicReference<PeerDiscovery.@Nullable Listener> closed = new AtomicReference<>();
     return (inner, self, topic, heard) -> {
@@ -175,7 +178,7 @@ class WrongDiscoveriesTest {
     assertThat(SuiteRun.of(Suite.class, rule).failures()).singleElement(STRING).contains(what);
   }
 
-  /** Eight seconds of silence. */
+  /** Waits for the suite's timeout of eight seconds. */
   @Test
   @Tag("long")
   void discoveryThatLosesNobody_isMissed() {

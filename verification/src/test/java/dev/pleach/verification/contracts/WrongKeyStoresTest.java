@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suite of key stores against key stores that are wrong on purpose. */
+/** Tests that the contract suite for key stores detects deliberately faulty key stores. */
 class WrongKeyStoresTest {
   private static final Map<Path, KeyStore> KEPT = new ConcurrentHashMap<>();
   private static Function<Path, KeyStore> making = WrongKeyStoresTest::kept;
@@ -73,7 +73,7 @@ class WrongKeyStoresTest {
     assertThat(SuiteRun.of(Suite.class, rule).failures()).isEmpty();
   }
 
-  /** Takes its peer key from elsewhere. */
+  /** A key store that gets its peer key from a separate supplier. */
   private record Keys(Supplier<SigningKey> peer, KeyStore inner) implements KeyStore {
     @Override
     public SigningKey peerKey() {

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Stores that give back the wrong things, on purpose: rules S7 to S10. */
+/** Provides stores that deliberately return wrong results, violating the rules S7 to S10. */
 final class WrongReads {
   private WrongReads() {}
 
@@ -216,6 +216,7 @@ final class WrongReads {
     }
   }
 
+  /** A store that finds the end of a prefix range by incrementing the last byte of the prefix. */
   private static final class CountsUpThePrefix extends RightStore {
     @Override
     void scan(
@@ -229,6 +230,7 @@ final class WrongReads {
     }
   }
 
+  /** A store that writes the length of a value in two bytes. */
   private static final class CutsValues extends RightStore {
     @Override
     public CommitResult commit(Batch batch) {

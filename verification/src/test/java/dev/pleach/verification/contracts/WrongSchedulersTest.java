@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suite of schedulers against some that are wrong on purpose. */
+/** Tests that the contract suite for schedulers detects deliberately faulty schedulers. */
 class WrongSchedulersTest {
   private static final ScheduledExecutorService THREADS = Executors.newScheduledThreadPool(4);
   private static Supplier<Scheduler> making = Right::new;
@@ -56,7 +56,7 @@ class WrongSchedulersTest {
     }
   }
 
-  /** Keeps the hundredth task to the end. */
+  /** A scheduler that postpones the hundredth task until the end. */
   private static final class SwapsTasks extends Right {
     private static final int HANDED_IN_BY_THE_TEST = 8_000;
     private final List<Runnable> kept = new ArrayList<>();

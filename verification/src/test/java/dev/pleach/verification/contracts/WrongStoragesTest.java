@@ -23,11 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suites of storages against storages that are wrong on purpose. */
+/** Tests that the contract suites for remote storages detect deliberately faulty storages. */
 class WrongStoragesTest {
   private static final Map<Path, InMemStorage> KEPT = new ConcurrentHashMap<>();
 
-  /** What a method gives that is wrong, from the right one and its arguments. */
+  /**
+   * A faulty implementation of a method, which receives the correct implementation and the
+   * arguments.
+   */
   private interface Wrong {
     Object call(Right right, Object[] arguments) throws Throwable;
   }

@@ -39,13 +39,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The suite of stores against stores that are wrong on purpose: each must fail the test of the rule
- * it breaks, and be told what it did.
+ * Tests that the contract suite for stores detects deliberately faulty stores. Each store must fail
+ * the test of the rule that it violates, with a message that describes the fault.
  */
 class WrongStoresTest {
   private static Supplier<Store> making = RightStore::new;
 
-  /** Durable by its own word, as an implementor's would be. */
+  /** The suite under test. It treats the store as durable, as an implementer's suite would. */
   static final class Suite extends StoreTck {
     @Override
     protected Store open(Path place) {
@@ -92,7 +92,7 @@ class WrongStoresTest {
         .contains(what);
   }
 
-  /** Eight seconds for a call that never returns. */
+  /** Waits eight seconds for a call that never returns. */
   @Test
   @Tag("long")
   void storeThatLocksItselfOut_isToldWhere() {
@@ -108,7 +108,7 @@ class WrongStoresTest {
     making = RightStore::new;
     Stream.concat(wrongStores(), WrongReads.all())
         .map(store -> (String) store.get()[0])
-        .filter(rule -> !rule.equals("s2_1")) // which asks for what memory cannot give
+        .filter(rule -> !rule.equals("s2_1")) // An in-memory store is not durable.
         .distinct()
         .forEach(rule -> assertThat(SuiteRun.of(Suite.class, rule).failures()).isEmpty());
   }
@@ -159,7 +159,9 @@ class WrongStoresTest {
     }
   }
 
-  /** Stops once between two rows of its second batch, until somebody has read them. */
+  /**
+   * A store that pauses once between two rows of its second batch, until a scan has read the rows.
+   */
   private static final class WritesRowByRow extends RightStore {
     private final CountDownLatch read = new CountDownLatch(1);
     private volatile boolean isHalfWritten;
@@ -284,7 +286,7 @@ class WrongStoresTest {
     }
   }
 
-  /** Compares heads, lets others commit, and then writes. */
+  /** A store that compares the heads, lets other threads commit, and only then writes. */
   private static final class ComparesTooEarly extends RightStore {
     private final AtomicInteger begun = new AtomicInteger();
     private final CountDownLatch others = new CountDownLatch(1);
@@ -299,7 +301,7 @@ class WrongStoresTest {
       await(others);
       HeadMove move = batch.headMoves().get(0);
       CommitResult result;
-      do { // whatever the heads are by now
+      do { // Overwrites the heads even if they have changed.
         Frontier now = inner.heads().heads(move.document());
         HeadMove anyway = new HeadMove(move.document(), now, move.next());
         result = inner.commit(withHeads(batch, List.of(anyway)));
@@ -342,9 +344,6 @@ class WrongStoresTest {
     }
   }
 
-  /** Looks for the end of a prefix one above its last byte. */
-
-  /** Writes lengths in two bytes. */
   private static final class BreaksAtClose extends RightStore {
     @Override
     public CommitResult commit(Batch batch) {
@@ -369,7 +368,7 @@ class WrongStoresTest {
     }
   }
 
-  /** Forgets what is committed while another commit is going on. */
+  /** A store that loses a batch that is committed concurrently with another batch. */
   private static final class TakesOneAtATime extends RightStore {
     private final AtomicInteger begun = new AtomicInteger();
     private final CountDownLatch others = new CountDownLatch(1);

@@ -32,9 +32,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The suite of transports against transports that are wrong on purpose. Each must fail the test of
- * the rule it breaks, and be told what it did: at once, but for those that leave out what has
- * nothing after it.
+ * Tests that the contract suite for transports detects deliberately faulty transports. Each
+ * transport must fail the test of the rule that it violates, with a message that describes the
+ * fault. The failure is immediate, unless the transport omits a final event, which only a timeout
+ * can detect.
  */
 class WrongTransportsTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
@@ -91,7 +92,8 @@ class WrongTransportsTest {
   void wrongTransport_isToldWhichRuleItBreaks(
       String rule, String what, UnaryOperator<Transport> wrong) {
     making = wrong;
-    // What is known to be wrong is not waited for, so that nobody notices how long that would be.
+    // The suite must detect a visible fault without waiting, so only the cases that need a timeout
+    // get a short one.
     patience = what.startsWith(SILENCE) ? Duration.ofSeconds(1) : Duration.ofHours(1);
     assertThat(SuiteRun.of(Suite.class, rule).failures())
         .singleElement(STRING)
@@ -99,7 +101,7 @@ class WrongTransportsTest {
         .contains(what);
   }
 
-  /** Eight seconds for a call that never returns. */
+  /** Waits eight seconds for a call that never returns. */
   @Test
   @Tag("long")
   void transportThatBlocksItsCaller_isToldWhere() {
