@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Java code on these pages is part of a source that the build compiles, named above it. */
+/**
+ * Tests that each Java code block in the documentation is part of a compiled source file. A comment
+ * above the block names that file.
+ */
 class CodeOnPagesTest {
   private static final Pattern CODE =
       Pattern.compile("(?:<!-- (\\S+) -->\n)?```java\n(.*?)```", Pattern.DOTALL);
@@ -56,7 +59,7 @@ class CodeOnPagesTest {
         .contains(squeezed(first.group(2)));
   }
 
-  /** Formatters break lines elsewhere. */
+  /** Removes all whitespace, because formatters break lines differently. */
   private static String squeezed(String code) {
     return code.replaceAll("\\s+", "");
   }

@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each row of docs/GUARANTEES.md names tests that there are. */
+/** Tests that each row of docs/GUARANTEES.md refers to existing tests. */
 class GuaranteesTest {
   private static final Pattern HOLDER = Pattern.compile("`([a-z0-9-]+)/(\\w+)\\.(\\w+)`");
 

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The README says how many jars a module brings and how large they are, within a twentieth. */
+/**
+ * Tests the published jars: their metadata, the BOM, and the README's table of the number and size
+ * of the jars that each module needs. A size may deviate by 5 %.
+ */
 class JarsTest {
   private static final Pattern ROW =
       Pattern.compile("(?m)^(\\| `(pleach[a-z0-9-]*)` \\|.*\\| )(\\d+), ([0-9.]+) MB \\|$");
@@ -85,7 +88,10 @@ class JarsTest {
     return said.isNear(measured) ? row.group() : row.group(1) + measured + " |";
   }
 
-  /** A module that is published and not in the BOM is one that users need a version for. */
+  /**
+   * Tests the BOM. Users would have to specify a version for a published module that is missing
+   * from the BOM.
+   */
   @Test
   void theBomNamesWhatIsPublished() throws IOException {
     String bom = Files.readString(Repository.root().resolve("bom/pom.xml"));
@@ -117,20 +123,23 @@ class JarsTest {
     }
   }
 
-  /** A module's own jar and those it needs, as the phase package leaves them. */
+  /**
+   * Returns the jar of a module and the jars of its dependencies, as built by the {@code package}
+   * phase.
+   */
   private static List<Path> files(Path target) throws IOException {
     Path list = target.resolve("runtime-classpath");
-    assumeThat(list).as("written by the phase package").isRegularFile();
+    assumeThat(list).as("written by the package phase").isRegularFile();
     List<Path> files = new ArrayList<>();
     files.add(packed(target));
     for (String name : Files.readString(list).strip().split(File.pathSeparator, -1)) {
       files.add(Path.of(name));
     }
-    files.forEach(file -> assumeThat(file).as("packed by the phase package").isRegularFile());
+    files.forEach(file -> assumeThat(file).as("built by the package phase").isRegularFile());
     return files;
   }
 
-  /** The module's own jar, the newest where several versions were built. */
+  /** Returns the jar of the module, or the newest jar if several versions were built. */
   private static Path packed(Path target) throws IOException {
     try (Stream<Path> files = Files.list(target)) {
       return files

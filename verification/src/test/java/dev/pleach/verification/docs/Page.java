@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A page for people, parts of which the build makes. Where such a part is out of date a test fails
- * and shows it as it should be; with {@code -Dpleach.docs.write} it is written instead.
+ * A documentation page with generated sections. If such a section is out of date, a test fails and
+ * prints the expected text. With {@code -Dpleach.docs.write}, the test updates the page instead.
  */
 record Page(String name) {
   private static final String COMMAND =
@@ -24,7 +24,7 @@ record Page(String name) {
     }
   }
 
-  /** Requires that the page reads so. */
+  /** Asserts that the page has the expected text, or updates the page if writing is enabled. */
   void mustRead(String expected) {
     String found = text();
     if (found.equals(expected)) {
@@ -32,7 +32,7 @@ record Page(String name) {
     }
     if (System.getProperty("pleach.docs.write") == null) {
       throw new AssertionError(
-          name + " is out of date. " + COMMAND + " writes it anew:\n\n" + changed(found, expected));
+          name + " is out of date. " + COMMAND + " regenerates it:\n\n" + changed(found, expected));
     }
     try {
       Files.writeString(path(), expected);
@@ -41,7 +41,10 @@ record Page(String name) {
     }
   }
 
-  /** The lines of the new text between its common beginning and end with the old one. */
+  /**
+   * Returns the lines of the new text, without the prefix and suffix that it shares with the old
+   * text.
+   */
   private static String changed(String found, String expected) {
     String[] old = found.split("\n", -1);
     String[] fresh = expected.split("\n", -1);

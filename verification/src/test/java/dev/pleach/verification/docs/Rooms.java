@@ -14,10 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The packages of one module and who uses whom.
+ * Computes the dependency graph of the packages in one module.
  *
- * <p>Of a public package with internal ones below it, the classes that those use are its values,
- * apart from the others; one that uses an internal package itself stands alone, by its name.
+ * <p>A public package with internal subpackages is split into several nodes. The classes that the
+ * internal packages use form a separate "values" node. If such a class itself uses an internal
+ * package, it gets its own node, named after the class.
  */
 final class Rooms {
   private final String root;
@@ -33,7 +34,7 @@ final class Rooms {
     this.usesInside = usesInside(classes);
   }
 
-  /** Reads the packages at and below a root, such as {@code dev.pleach.replica}. */
+  /** Builds the graph of the packages at and below a root, such as {@code dev.pleach.replica}. */
   static Rooms below(String root, Collection<JavaClass> all) {
     Set<JavaClass> own =
         all.stream()
@@ -51,7 +52,7 @@ final class Rooms {
     return rooms;
   }
 
-  /** Draws them for Mermaid; an arrow that others imply is left out. */
+  /** Returns the graph as a Mermaid diagram. Edges that are implied transitively are omitted. */
   String picture() {
     StringBuilder text = new StringBuilder("```mermaid\nflowchart TD\n");
     uses.keySet().stream()
@@ -71,7 +72,7 @@ final class Rooms {
     return text.append("```\n").toString();
   }
 
-  /** The rooms from which a way leads back to themselves. */
+  /** Returns the nodes that are part of a cycle. */
   Set<String> circles() {
     return uses.keySet().stream()
         .filter(room -> reaches(room, room))
@@ -142,7 +143,7 @@ final class Rooms {
             .filter(type -> !using.contains(type))
             .filter(type -> targets(type).anyMatch(using::contains))
             .toList())) {
-      // until nobody is found any more
+      // Repeats until no more classes are added.
     }
     return using;
   }

@@ -11,12 +11,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The pictures in docs/ARCHITECTURE.md are those of the compiled classes. */
+/** Tests that the package diagrams in docs/ARCHITECTURE.md match the compiled classes. */
 class RoomsTest {
   private static final String BEGIN = "<!-- made by RoomsTest -->\n";
   private static final String END = "<!-- end -->\n";
 
-  /** Modules that have rooms; the others are one package, or a few that the table names. */
+  /**
+   * The modules that have a diagram. The other modules consist of one package, or of a few packages
+   * that the module table lists.
+   */
   private static final Map<String, String> MODULES = new LinkedHashMap<>();
 
   static {
@@ -36,7 +39,7 @@ class RoomsTest {
         (module, root) -> {
           Path classes = Repository.root().resolve(module).resolve("target/classes");
           Rooms rooms = Rooms.below(root, read(classes));
-          assertThat(rooms.circles()).as("circles in " + module).isEmpty();
+          assertThat(rooms.circles()).as("cycles in " + module).isEmpty();
           pictures.append("\n**").append(module).append("**\n\n").append(rooms.picture());
         });
     Page page = new Page("docs/ARCHITECTURE.md");
@@ -59,7 +62,7 @@ class RoomsTest {
     assertThat(rooms.circles()).containsExactly("dag", "walk");
   }
 
-  /** Reads these classes alone; what they are made of elsewhere takes most of the time. */
+  /** Imports only the given classes. Resolving their dependencies would take most of the time. */
   private static JavaClasses read(Path classes) {
     return ArchConfiguration.withThreadLocalScope(
         (ArchConfiguration configuration) -> {
