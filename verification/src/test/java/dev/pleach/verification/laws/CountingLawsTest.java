@@ -15,6 +15,7 @@ import java.math.BigInteger;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
+/** Tests the counter laws, which require the total to equal the sum of all increments. */
 class CountingLawsTest extends CounterLaws<DocumentState, Payload> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Deletes of a document, as the specification puts it: a delete counts at a version if it counts
- * for each write among the version's heads. Here every write adds one to a counter.
+ * Tests document deletion against the specification on all small histories. A delete takes effect
+ * at a version if it takes effect for each write among the version's heads. In this test, every
+ * write increments a counter.
  */
 class DeleteTableTest extends TableLaws<DocumentState, Payload, Optional<BigInteger>> {
   private static final Payload ADD =
@@ -67,7 +68,10 @@ class DeleteTableTest extends TableLaws<DocumentState, Payload, Optional<BigInte
         .allMatch(write -> countsFor(history, write, delete));
   }
 
-  /** A delete that counts in the past of the write has seen as much as this one, or is it. */
+  /**
+   * Returns true if the past of the write contains an effective delete that is this delete, or that
+   * has seen everything this delete has seen.
+   */
   private static boolean countsFor(SmallHistories.Small<Payload> history, int write, int delete) {
     int past = history.past().get(write);
     int seen = history.past().get(delete);

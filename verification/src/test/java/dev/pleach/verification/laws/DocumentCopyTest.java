@@ -26,8 +26,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
+/** Tests that a copy of a document state equals the original and is independent of it. */
 class DocumentCopyTest {
-  /** A history by its root: where the root itself is a list or a text, edits meet in it. */
+  /**
+   * A history with its root type. If the root itself is a list or a text, concurrent edits collide
+   * in the root.
+   */
   record Case(DocumentCrdt documents, History<Payload> history) {}
 
   @Provide
@@ -76,14 +80,15 @@ class DocumentCopyTest {
 
     DocumentState original = drawn.documents().replay(graphs.get(0));
     if (random.nextBoolean()) {
-      original.snapshot(); // what was shown is remembered, and copied with the rest
+      original.snapshot(); // Fills the snapshot cache, which is copied with the rest.
     }
     DocumentState copy = original.copy();
     DocumentState untouched = copy.copy();
-    // Field by field: one that a copy forgets may matter to rare documents alone.
+    // Compares field by field, because a field that the copy omits may matter only for rare
+    // documents.
     assertThat(copy)
         .usingRecursiveComparison()
-        .ignoringFields("run", "fieldRun") // what the last op was read into
+        .ignoringFields("run", "fieldRun") // Buffers for the last decoded op.
         .ignoringFieldsMatchingRegexes(".*\\.scratch")
         .withComparatorForType(StringBuilder::compareTo, StringBuilder.class)
         .isEqualTo(original);

@@ -6,7 +6,7 @@ import dev.pleach.crdt.Payload;
 import dev.pleach.dag.Value;
 import java.util.List;
 
-/** Short ways to write payloads on the root. */
+/** Creates single-op payloads for tests, mostly on the root container. */
 final class Documents {
   private Documents() {}
 

@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
-/** A state-based type of somebody else's, here a grow-only set, comes in by its join. */
+/**
+ * Tests that a third-party state-based CRDT, here a grow-only set, can be adapted through its join
+ * function.
+ */
 class JoinLawsTest extends JoinLaws<SortedSet<Integer>, Integer> {
   private static <T> SortedSet<T> with(SortedSet<T> set, Iterable<T> more) {
     SortedSet<T> union = new TreeSet<>(set);

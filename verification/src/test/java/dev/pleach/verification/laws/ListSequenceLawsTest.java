@@ -12,6 +12,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.testkit.laws.SequenceLaws;
 import java.util.List;
 
+/** Tests the sequence laws on a list. */
 class ListSequenceLawsTest extends SequenceLaws<DocumentState, Payload> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {

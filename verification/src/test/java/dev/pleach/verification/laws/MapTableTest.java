@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Update-wins: of a key there is what no delete dominates. Here with a number below the key: the
- * value is that of the live set with the greatest key, plus the live increments that it has not
- * seen.
+ * Tests the update-wins semantics of maps on all small histories. A key retains the ops that no
+ * delete dominates. In this test, the key contains a number. Its value is that of the live set op
+ * with the greatest order key, plus the live increments that the set op has not seen.
  */
 class MapTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   private static final ContainerRef NUMBER = ContainerRef.ROOT.child("k", ContainerType.NUMBER);

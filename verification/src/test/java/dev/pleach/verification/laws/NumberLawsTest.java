@@ -3,6 +3,7 @@ package dev.pleach.verification.laws;
 import dev.pleach.crdt.ContainerType;
 import dev.pleach.testkit.laws.DocumentLaws;
 
+/** Tests the document laws with a number as the root. */
 class NumberLawsTest extends DocumentLaws {
   @Override
   protected ContainerType rootType() {

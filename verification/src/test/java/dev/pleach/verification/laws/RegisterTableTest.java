@@ -13,7 +13,10 @@ import dev.pleach.testkit.laws.TableLaws;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Multi-value: what no other write dominates, the greatest key first. */
+/**
+ * Tests the multi-value semantics of registers on all small histories. A register contains the
+ * writes that no other write dominates, with the greatest order key first.
+ */
 class RegisterTableTest extends TableLaws<DocumentState, Payload, List<Value>> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {

@@ -11,7 +11,10 @@ import dev.pleach.testkit.arbitraries.SmallHistories;
 import dev.pleach.testkit.laws.TableLaws;
 import java.util.List;
 
-/** Add-wins: x is in exactly if some add of it is not dominated by a remove of it. */
+/**
+ * Tests the add-wins semantics of sets on all small histories. The set contains x if and only if
+ * some add of x is not dominated by a remove of x.
+ */
 class SetTableTest extends TableLaws<DocumentState, Payload, Value> {
   private static final Value X = Value.of("x");
   private static final Payload ADD = Documents.value(OpKind.ADD, X);

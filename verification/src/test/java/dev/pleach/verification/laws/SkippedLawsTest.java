@@ -27,11 +27,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** Documents of which some events do not count. */
+/** Tests the merge laws for documents in which some blocks are skipped and have no effect. */
 class SkippedLawsTest {
   private static final int TRIES = 400;
 
-  /** A history by its root. */
+  /** A history with its root type. */
   record Case(DocumentCrdt documents, History<Payload> history) {
     byte[] bytes(EventGraph<Payload> graph) {
       return documents.canonicalBytes(documents.replay(graph));
@@ -44,7 +44,7 @@ class SkippedLawsTest {
       return graph;
     }
 
-    /** Some blocks by chance, or all that an author wrote from some block on. */
+    /** Selects either random blocks, or all blocks of one author from a random block onwards. */
     Set<Cid> some(Random random) {
       Set<Cid> some = new HashSet<>();
       boolean isOneAuthor = random.nextBoolean();

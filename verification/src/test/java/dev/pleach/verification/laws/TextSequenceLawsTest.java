@@ -12,6 +12,7 @@ import dev.pleach.crdt.Payload;
 import dev.pleach.testkit.laws.SequenceLaws;
 import java.util.List;
 
+/** Tests the sequence laws on a text. */
 class TextSequenceLawsTest extends SequenceLaws<DocumentState, Payload> {
   @Override
   protected Crdt<DocumentState, Payload> crdt() {
