@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A device has a database and a messenger on one encrypted store, under one key, over libp2p. */
+/**
+ * Tests a database and a messenger that share one encrypted store and one peer key, over libp2p.
+ */
 @Tag("integration")
 class MessengerBesideDatabaseTest {
   private static final long SECONDS_MAX = 60;
