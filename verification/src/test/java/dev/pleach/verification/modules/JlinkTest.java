@@ -24,7 +24,7 @@ class JlinkTest {
   void linkedImage_runTwice_keepsItsDocuments() throws Exception {
     Path starter = Repository.root().resolve("starter/target");
     Path dependencies = starter.resolve("runtime-classpath");
-    assumeTrue(Files.exists(dependencies), "the phase package has not run");
+    assumeTrue(Files.exists(dependencies), "the package phase has not run");
     String modulePath =
         String.join(
             File.pathSeparator,

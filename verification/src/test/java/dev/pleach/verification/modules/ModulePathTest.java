@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Everything else is tested on the class path. Here our modules are put on a module path of their
- * own, as a user's program would have them, and must resolve, load and offer what they export.
+ * Tests that the modules resolve, load and expose their exports on a module path, as a user's
+ * program would use them. All other tests run on the class path.
  */
 class ModulePathTest {
   private static final Set<String> OURS =
@@ -45,7 +45,8 @@ class ModulePathTest {
           "dev.pleach.adapter.inmem",
           "dev.pleach.adapter.libp2p");
 
-  // Only what these modules require: one automatic module draws in every other that can be seen.
+  // Contains only the jars that these modules require, because one automatic module pulls in all
+  // other observable automatic modules.
   private static final Pattern NEEDED =
       Pattern.compile(
           "(guava|failureaccess|jackson-(core|annotations|databind|dataformat-cbor)|bcprov-jdk18on"
@@ -81,7 +82,7 @@ class ModulePathTest {
         .noneMatch(module -> module.matches("org\\.junit.*|net\\.jqwik.*|org\\.assertj.*"));
   }
 
-  /** A package that holds public types and is not exported was forgotten, unless it is internal. */
+  /** Tests that every package with public types is exported, unless the package is internal. */
   @Test
   void everyPackageWithPublicTypesIsExported() throws IOException {
     List<String> forgotten = new ArrayList<>();
@@ -99,7 +100,10 @@ class ModulePathTest {
     assertThat(forgotten).isEmpty();
   }
 
-  /** On the class path a provider is found in META-INF/services, on the module path otherwise. */
+  /**
+   * Tests that both declarations of a provider match: META-INF/services for the class path, and the
+   * module descriptor for the module path.
+   */
   @Test
   void providersStandInBothPlaces() throws IOException {
     for (ModuleReference reference : ours()) {
