@@ -21,23 +21,28 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** The measurable side of one source: its length, its longest lines and its methods. */
+/** The size metrics of one source file: its number of lines, its overlong lines and its methods. */
 record SourceFile(String name, int lines, List<Integer> longLines, List<Method> methods) {
   static final int LINE_COLUMNS_MAX = 100;
 
-  /** Tables of byte layouts in comments may be wider. */
+  /** The line limit for comments, which is higher to allow tables of byte layouts. */
   static final int COMMENT_COLUMNS_MAX = 120;
 
   private static final Pattern STRING = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"");
 
-  /** A method or constructor, from its signature to its closing brace, without its Javadoc. */
+  /**
+   * A method or constructor, measured from its signature to its closing brace, without its Javadoc.
+   */
   record Method(String name, int firstLine, int lines) {}
 
   static SourceFile of(String name, String text) {
     return all(Map.of(name, text)).get(name);
   }
 
-  /** The files by name, parsed by one compiler: setting one up costs more than parsing a file. */
+  /**
+   * Measures several files and returns them by name. One compiler parses all files, because
+   * creating a compiler costs more than parsing a file.
+   */
   static Map<String, SourceFile> all(Map<String, String> texts) {
     Map<String, List<Method>> methods = methods(texts);
     Map<String, SourceFile> files = new TreeMap<>();
@@ -56,7 +61,10 @@ record SourceFile(String name, int lines, List<Integer> longLines, List<Method> 
     return new SourceFile(name, lines.size(), longLines, methods);
   }
 
-  /** Imports and string literals cannot be broken, and the formatter leaves them alone. */
+  /**
+   * Returns true if a line is too long. Imports and string literals are ignored, because the
+   * formatter cannot break them.
+   */
   private static boolean isTooLong(String line) {
     if (line.startsWith("import ")) {
       return false;
@@ -82,7 +90,7 @@ record SourceFile(String name, int lines, List<Integer> longLines, List<Method> 
         methods.put(unit.getSourceFile().toUri().getPath().substring(1), found);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("a source that is in memory", e);
+      throw new UncheckedIOException("cannot read an in-memory source", e);
     }
     return methods;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link SourceFile} measures methods and lines. */
 class SourceFileTest {
   @Test
   void aMethodIsMeasuredFromItsSignatureToItsBrace() {

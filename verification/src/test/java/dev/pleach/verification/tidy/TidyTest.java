@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the size limits and the conventions of all Java sources. */
+/** Tests the size limits and the conventions of all Java sources. */
 class TidyTest {
   private static final int FILE_LINES_MAX = 600;
   private static final int METHOD_LINES_MAX = 70;
@@ -78,14 +78,17 @@ class TidyTest {
         .isEmpty();
   }
 
-  /** NullAway looks only where it is told to; one forgotten package would be off silently. */
+  /**
+   * Tests the annotations. NullAway checks only marked packages, so it would silently skip an
+   * unmarked package.
+   */
   @Test
   void everyPackageOfTheProductIsNullMarked() throws IOException {
     List<String> faults = new ArrayList<>();
     for (Path module : Repository.modules()) {
       Path base = module.resolve("src/main/java");
-      // The benchmarks are not published, and reach into packages of modules that are marked.
-      // The sources of RE2/J are not ours.
+      // The benchmarks are not published, and add classes to packages of modules that are marked.
+      // The RE2/J sources are third-party code.
       if (module.endsWith("benchmarks") || module.endsWith("re2j")) {
         continue;
       }
@@ -102,7 +105,10 @@ class TidyTest {
     assertThat(faults).isEmpty();
   }
 
-  /** What replaces classes of the JDK and of libraries in a web page has their signatures. */
+  /**
+   * Returns true for the browser replacements of JDK and library classes, which must keep the
+   * original signatures.
+   */
   private static boolean standsInForOthers(Path folder) {
     String place = folder.toString().replace('\\', '/');
     return place.contains("/dev/pleach/browser/instead") || place.contains("/org/teavm/");
