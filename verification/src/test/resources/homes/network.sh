@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# A small internet out of network namespaces: homes a and b, each behind a router, with two more devices
-# a2 and a3 in the first, and the hosts o and r with public addresses. Nothing leaves it. 51.0.0.0/24
-# stands for the public network, since libp2p has no use for addresses of private and documentation
-# ranges.
+# Builds a small internet from network namespaces. The home networks a and b are each behind a router,
+# and home a has two more devices, a2 and a3. The hosts o and r have public addresses. No traffic leaves
+# the namespaces. 51.0.0.0/24 represents the public network, because libp2p ignores addresses in private
+# and documentation ranges.
 #
 #  a3 10.1.0.12 --+
 #  a2 10.1.0.11 --+
@@ -10,12 +10,12 @@
 #   b 10.2.0.10 --- 10.2.0.1 home-b 51.0.0.3 --+-- 51.0.0.8 o
 #                                              +-- 51.0.0.9 r
 #
-# "network.sh build" is for a fresh network and mount namespace (unshare --net --mount).
-# "network.sh router home-a KIND" makes a router one of these:
-#   keeps-ports   the usual kind: maps a port to itself, and drops what nobody inside has asked for
-#   symmetric     takes another port for each connection
-#   closed        keeps ports, and lets nobody in or out but to r
-#   forwards      keeps ports, and passes port 4001 on to the host behind it
+# "network.sh build" must run in a fresh network and mount namespace (unshare --net --mount).
+# "network.sh router home-a KIND" configures a router as one of these kinds:
+#   keeps-ports   the usual kind: preserves source ports, and drops unsolicited inbound traffic
+#   symmetric     uses a different port for each connection
+#   closed        preserves ports, and allows only traffic to and from r
+#   forwards      preserves ports, and forwards port 4001 to the host behind the router
 set -euo pipefail
 
 outside() { # NAMESPACE ADDRESS
@@ -74,7 +74,7 @@ router() { # NAMESPACE KIND
     closed) closed='ip saddr != 51.0.0.9 ip daddr != 51.0.0.9 drop' ;;
     symmetric) ports=fully-random ;;
     forwards) forwarded="iifname \"wan0\" tcp dport 4001 dnat to $(inner "$1"):4001" ;;
-    *) echo "no kind of router: $2" >&2; exit 2 ;;
+    *) echo "unknown router kind: $2" >&2; exit 2 ;;
   esac
   ip netns exec "$1" nft -f - <<END
 flush ruleset

@@ -12,19 +12,25 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link Resident} on a host, or a program like it, in a process of its own. */
+/**
+ * Runs a {@link Resident}, or a program with the same command protocol, as a process on a simulated
+ * host.
+ */
 final class Guest implements AutoCloseable {
   private final Process process;
   private final BufferedReader out;
   private final BufferedWriter in;
   private final Path log = Files.createTempFile("pleach-guest", ".log");
 
-  /** Starts one that listens at the addresses; {@code role} is {@code relay} or {@code peer}. */
+  /**
+   * Starts a node that listens on the given addresses. {@code role} is {@code relay} or {@code
+   * peer}.
+   */
   Guest(Internet internet, String host, String role, String... listen) throws IOException {
     this(internet, host, Resident.class, role, listen);
   }
 
-  /** Starts another program, which takes its commands in the same way. */
+  /** Starts another program that uses the same command protocol. */
   Guest(Internet internet, String host, Class<?> program, String role, String... listen)
       throws IOException {
     List<String> java = new ArrayList<>();
@@ -41,13 +47,13 @@ final class Guest implements AutoCloseable {
     this.in = process.outputWriter(StandardCharsets.UTF_8);
   }
 
-  /** Gives a command and returns its answer. */
+  /** Sends a command and returns the response. */
   String ask(String command) throws IOException {
     tell(command);
     return answer();
   }
 
-  /** Gives a command whose {@link #answer} is asked for later. */
+  /** Sends a command without waiting. Read the response later with {@link #answer}. */
   void tell(String command) throws IOException {
     in.write(command + "\n");
     in.flush();
@@ -55,11 +61,11 @@ final class Guest implements AutoCloseable {
 
   String answer() throws IOException {
     String line = out.readLine();
-    assertThat(line).as("an answer of a node that lives").isNotNull();
+    assertThat(line).as("the response of a running node").isNotNull();
     return line;
   }
 
-  /** Where it can be dialled through the relay; its own address, if it listens at none. */
+  /** Returns the node's relayed address, or its first address if it has no relayed address. */
   String address() throws IOException {
     List<String> all = List.of(ask("addresses").split(" "));
     return all.stream().filter(a -> a.contains("/p2p-circuit")).findFirst().orElse(all.get(0));
@@ -74,7 +80,7 @@ final class Guest implements AutoCloseable {
     return Files.readString(log);
   }
 
-  /** Waits until the node has written a line with this text to its log. */
+  /** Waits until the node's log contains the given string. */
   void awaitLog(String text) throws IOException {
     await()
         .untilAsserted(() -> assertThat(Files.readString(log)).as(log.toString()).contains(text));
@@ -82,7 +88,7 @@ final class Guest implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    in.close(); // it ends with its input
+    in.close(); // The process exits at the end of its input.
     process.destroy();
     Files.delete(log);
   }

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two people, each at home behind a router, share a database through a relay. */
+/**
+ * Tests that two peers in separate home networks, each behind a NAT router, share a database
+ * through a relay and connect directly where possible.
+ */
 @Tag("long")
 @Timeout(600)
 class HomesTest {
@@ -42,7 +45,10 @@ class HomesTest {
     }
   }
 
-  /** Starts a peer behind a router of a kind, or on the host {@code o} if that is {@code open}. */
+  /**
+   * Starts a peer behind a router of the given kind, or on the public host {@code o} if the kind is
+   * {@code open}.
+   */
   private static Guest peer(String home, String router) throws Exception {
     if (!router.equals("open")) {
       internet.router(home, router);
@@ -59,7 +65,7 @@ class HomesTest {
     return peer;
   }
 
-  /** The table of docs/NODE.md. */
+  /** Tests the router combinations in the table of docs/NODE.md. */
   @ParameterizedTest
   @CsvSource({
     "keeps-ports, keeps-ports, direct",
@@ -92,7 +98,10 @@ class HomesTest {
     }
   }
 
-  /** The router does not lead from inside to its own public address, as most do not. */
+  /**
+   * Tests two devices behind one router. Like most routers, this router does not support hairpin
+   * NAT.
+   */
   @Test
   void twoDevicesInOneHome_goOnInside() throws Exception {
     try (Guest a = peer("a", "symmetric");
@@ -141,7 +150,10 @@ class HomesTest {
     }
   }
 
-  /** Both go on writing while the way between them changes; a limit cuts the first one besides. */
+  /**
+   * Tests that both peers can keep writing while their connection changes from relayed to direct.
+   * In one case, a byte limit also closes the relayed connection.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"RELAYED_BYTES_MAX=2147483647", "RELAYED_BYTES_MAX=100000"})
   void fromTheRelayToADirectWay_nothingIsLostOrLate(String limit) throws Exception {
@@ -171,7 +183,8 @@ class HomesTest {
   }
 
   /**
-   * As when a laptop leaves the Wi-Fi for a phone: without a word to those it was connected with.
+   * Tests an address change without any notice to the connected peers, as when a laptop switches
+   * from Wi-Fi to a phone's hotspot.
    */
   @Test
   void deviceOnAnotherNetwork_isBackAtOnce_andReservesAnew() throws Exception {
@@ -186,7 +199,7 @@ class HomesTest {
       move("b", "10.2.0.20");
       writeInTurns(a, b, 5, 10);
       move("a", "10.1.0.20");
-      writeInTurns(a, b, 10, 15); // though it was b that had dialled, and knows of nothing
+      writeInTurns(a, b, 10, 15); // b had dialled, and is unaware of the change.
       other.ask("follow " + a.address());
       other.ask("join " + database);
       assertThat(other.ask("read b14-9")).isNotEqualTo("missing");
@@ -202,7 +215,10 @@ class HomesTest {
     internet.ip(host, "route add default via " + address.replaceAll("\\d+$", "1"));
   }
 
-  /** In each round both write ten documents at once, and wait for the last of the other's. */
+  /**
+   * Runs rounds in which both peers concurrently write ten documents, and then wait for the other
+   * peer's last document.
+   */
   private static void writeInTurns(Guest a, Guest b, int from, int to) throws IOException {
     for (int round = from; round < to; round++) {
       a.tell("write " + ten("a", round));
@@ -220,7 +236,7 @@ class HomesTest {
         .collect(Collectors.joining(" "));
   }
 
-  /** Whether a text lies anywhere in the memory of a node, garbage included. */
+  /** Returns true if the string occurs anywhere in the heap of a node, including garbage. */
   private static boolean remembers(Guest node, Path folder, String text) throws IOException {
     Path dump = folder.resolve(System.nanoTime() + ".hprof");
     node.ask("dump " + dump);

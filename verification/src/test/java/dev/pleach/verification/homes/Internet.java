@@ -13,22 +13,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A small internet on this machine, as {@code network.sh} draws it: the homes {@code a} and {@code
- * b} behind their routers, and the hosts {@code o} and {@code r}. It lives in namespaces of its own
- * that end with it, so nothing gets out of it and nothing is left.
+ * Simulates a small internet on the local machine, as defined in {@code network.sh}. The home
+ * networks {@code a} and {@code b} are behind routers, and the hosts {@code o} and {@code r} are
+ * public. The network has its own namespaces, which are removed when it is closed, so no traffic
+ * escapes and nothing is left behind.
  */
 final class Internet implements AutoCloseable {
   private static final Path SCRIPT =
       Repository.root().resolve("verification/src/test/resources/homes/network.sh");
 
-  /** Holds the namespaces; ends when its input does. */
+  /** The process that keeps the namespaces alive. It exits at the end of its input. */
   private final Process holder;
 
   private Internet(Process holder) {
     this.holder = holder;
   }
 
-  /** Builds it, or skips the test with a line that says what is missing. */
+  /** Builds the network, or skips the test with a message that names the missing requirement. */
   static Internet orSkip() throws IOException {
     Process holder;
     try {
@@ -44,24 +45,22 @@ final class Internet implements AutoCloseable {
               .redirectErrorStream(true)
               .start();
     } catch (IOException e) {
-      return abort("homes behind routers skipped: " + e.getMessage());
+      return abort("NAT tests skipped: " + e.getMessage());
     }
     String line = firstLine(holder);
     if (!line.equals("ready")) {
       holder.destroy();
-      abort(
-          "homes behind routers skipped: they need root, ip and nft (Debian: iproute2, nftables): "
-              + line);
+      abort("NAT tests skipped: they need root, ip and nft (Debian: iproute2, nftables): " + line);
     }
     return new Internet(holder);
   }
 
   private static String firstLine(Process process) throws IOException {
     BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-    return Optional.ofNullable(out.readLine()).orElse("no word");
+    return Optional.ofNullable(out.readLine()).orElse("no output");
   }
 
-  /** The command that runs another one on a host or router. */
+  /** Returns a command that runs the given command on a host or router. */
   List<String> on(String host, List<String> command) {
     List<String> all = new ArrayList<>(inside());
     all.addAll(List.of("ip", "netns", "exec", host));
@@ -73,14 +72,14 @@ final class Internet implements AutoCloseable {
     return List.of("nsenter", "--target", String.valueOf(holder.pid()), "--net", "--mount");
   }
 
-  /** Makes the router of a home one of the kinds that {@code network.sh} lists. */
+  /** Configures the router of a home network as one of the kinds that {@code network.sh} lists. */
   void router(String home, String kind) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(inside());
     command.addAll(List.of("bash", SCRIPT.toString(), "router", "home-" + home, kind));
     run(command);
   }
 
-  /** Runs a command of {@code ip} about a host. */
+  /** Runs an {@code ip} command for a host. */
   void ip(String host, String arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(inside());
     command.addAll(List.of("ip", "-n", host));

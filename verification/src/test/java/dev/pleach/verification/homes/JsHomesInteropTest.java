@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Finding a direct way together with js-libp2p, which cannot dial from a given port: so one of the
- * two has a public address, and the other one, behind its router, is told of it through the relay.
+ * Tests the upgrade from a relayed to a direct connection with js-libp2p. js-libp2p cannot dial
+ * from a given port, so one peer has a public address. The other peer is behind a router and learns
+ * that address through the relay.
  */
 @Tag("interop")
 @Timeout(300)
@@ -31,7 +32,7 @@ class JsHomesInteropTest {
   private static final Path PEER = FIXTURE.resolve("peer.mjs");
   private static final String CIRCUIT = "/p2p-circuit";
 
-  /** The peer of {@code peer.mjs} on a host. */
+  /** Runs {@code peer.mjs} as a process on a simulated host. */
   private static final class JsGuest implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private final Process process;

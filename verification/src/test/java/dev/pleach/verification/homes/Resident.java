@@ -35,9 +35,10 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A node that the tests start on a host of the {@link Internet}: {@code Resident
- * relay|peer|neighbour ADDRESS… LIMIT=VALUE…}; a neighbour looks for others on its network. It
- * takes a command a line, and answers each with a line.
+ * Runs a node that tests start on a host of the {@link Internet} and control with commands. The
+ * arguments are {@code relay|peer|neighbour ADDRESS… LIMIT=VALUE…}. A {@code neighbour} discovers
+ * other nodes on its local network. The program reads one command per line, and prints one response
+ * line for each.
  */
 final class Resident {
   static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -160,7 +161,10 @@ final class Resident {
     return isThere ? all.find(Filter.eq("_id", id)).toList().get(0).toString() : "missing";
   }
 
-  /** How the peer is reached. */
+  /**
+   * Returns whether the connection to the peer is {@code relayed} or {@code direct}, or {@code
+   * none}.
+   */
   private String path(String peer) {
     return pleach.replica().status().toCompletableFuture().join().peers().stream()
         .filter(status -> status.peer().toString().equals(peer))
@@ -170,7 +174,7 @@ final class Resident {
         .orElse("none");
   }
 
-  /** Writes all that lies in the memory of this process into a file. */
+  /** Writes a heap dump of this process to a file. */
   private static String dump(String file) throws IOException {
     ManagementFactory.getPlatformMXBean(com.sun.management.HotSpotDiagnosticMXBean.class)
         .dumpHeap(file, false);

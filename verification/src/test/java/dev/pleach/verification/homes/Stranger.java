@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Our libp2p without documents above it, for peers that know nothing of them: {@code Stranger peer
- * ADDRESS…}. Commanded as a {@link Resident} is.
+ * Runs only Pleach's libp2p host, without the document layer, for tests with peers that do not sync
+ * documents. The arguments are {@code peer ADDRESS…}. The program uses the same command protocol as
+ * {@link Resident}.
  */
 final class Stranger {
   private Stranger() {}
