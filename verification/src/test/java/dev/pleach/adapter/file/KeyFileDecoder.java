@@ -3,11 +3,14 @@ package dev.pleach.adapter.file;
 import dev.pleach.port.StoreKey;
 import java.util.Arrays;
 
-/** The key file's line, plain and encrypted. */
+/** Fuzzes the parser of key files, in the plain and the encrypted form. */
 public final class KeyFileDecoder {
   private KeyFileDecoder() {}
 
-  /** What is read is written back; a refusal never tells what is in the file. */
+  /**
+   * Parses the bytes as a key file. A plain file that is accepted must encode back to the same
+   * bytes. A rejection must never reveal the content of the file.
+   */
   public static void read(byte[] data) {
     SecretForm encrypted = new UnderStoreKey(StoreKey.of(new byte[32]), nonce -> {});
     for (SecretForm form : new SecretForm[] {SecretForm.PLAIN, encrypted}) {
@@ -21,14 +24,14 @@ public final class KeyFileDecoder {
     try {
       byte[] seed = text.read(data);
       if (text.form() == SecretForm.PLAIN && !Arrays.equals(text.write(seed), data)) {
-        throw new AssertionError("a key file that is not written back");
+        throw new AssertionError("the key file does not round-trip");
       }
     } catch (IllegalArgumentException e) {
-      // The typed refusal.
+      // The expected exception for invalid input.
     }
   }
 
-  /** Returns a key file. */
+  /** Returns a valid key file as a seed input. */
   public static byte[] seed() {
     return new KeyText(KeyRole.PEER, SecretForm.PLAIN).write(new byte[32]);
   }

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The decoders of the libp2p adapter. A {@link WireFault} is their typed refusal. */
+/**
+ * Fuzzes the decoders of the libp2p adapter. The decoders must reject invalid input with a {@link
+ * WireFault}.
+ */
 public final class WireDecoders {
   private WireDecoders() {}
 
@@ -32,30 +35,33 @@ public final class WireDecoders {
       action.run();
     } catch (WireFault e) {
       if (e.text().isBlank()) {
-        throw new AssertionError("a refusal without a reason", e);
+        throw new AssertionError("a rejection has no reason", e);
       }
     }
   }
 
-  /** As bytes and as text; what is read prints back to itself. */
+  /**
+   * Parses a multiaddr from bytes and from a string. An accepted address must round-trip through
+   * its string form.
+   */
   public static void multiaddr(byte[] data) {
     refusing(
         () -> {
           Multiaddr address = Multiaddr.decode(data);
           if (!Multiaddr.parse(address.toString()).toString().equals(address.toString())) {
-            throw new AssertionError(address + " does not print back");
+            throw new AssertionError(address + " does not round-trip");
           }
         });
     refusing(
         () -> {
           Multiaddr address = Multiaddr.parse(new String(data, StandardCharsets.UTF_8));
           if (!Multiaddr.parse(address.toString()).toString().equals(address.toString())) {
-            throw new AssertionError(address + " does not print back");
+            throw new AssertionError(address + " does not round-trip");
           }
         });
   }
 
-  /** Both sides of multistream-select, in pieces. */
+  /** Feeds the input in pieces to either side of multistream-select. */
   public static void multistream(byte[] data) {
     ByteSource in = new ByteSource(data);
     Negotiation side =
@@ -71,7 +77,7 @@ public final class WireDecoders {
         });
   }
 
-  /** Noise frames, handshake messages and payloads. */
+  /** Feeds the input to the decoders of Noise frames, handshake messages and payloads. */
   public static void noise(byte[] data) {
     ByteSource in = new ByteSource(data);
     boolean isInitiator = in.flag();
@@ -106,7 +112,10 @@ public final class WireDecoders {
     return X25519.ofSecret(secret);
   }
 
-  /** Frames of the multiplexer, in pieces, with our side opening, writing and reading meanwhile. */
+  /**
+   * Feeds the input in pieces to the multiplexer, while the local side opens, writes and reads
+   * streams.
+   */
   public static void yamux(byte[] data) {
     ByteSource in = new ByteSource(data);
     Yamux yamux = new Yamux(in.flag(), Libp2pOptions.defaults());
@@ -141,7 +150,7 @@ public final class WireDecoders {
         });
   }
 
-  /** A message of identify, merged with a later one. */
+  /** Decodes an identify message and merges it with a later message. */
   public static void identify(byte[] data) {
     refusing(
         () -> {
@@ -151,7 +160,7 @@ public final class WireDecoders {
         });
   }
 
-  /** Messages behind their lengths. */
+  /** Decodes the input as length-prefixed messages. */
   public static void prefixed(byte[] data) {
     PrefixedMessages messages = new PrefixedMessages("fuzzed", 4_096);
     refusing(

@@ -15,13 +15,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The decoders of the exchange that are not public. */
+/** Fuzzes the package-private decoders of the sync protocol. */
 public final class SyncDecoders {
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[1]).bytes());
 
   private SyncDecoders() {}
 
-  /** Frames one after the other, each behind a length byte, put together again. */
+  /**
+   * Splits the input into frames, each prefixed with a length byte, and reassembles their messages.
+   */
   public static void frames(byte[] data) {
     ByteSource in = new ByteSource(data);
     Reassembly reassembly = new Reassembly();
@@ -32,23 +34,26 @@ public final class SyncDecoders {
         whole.value().flatMap(bytes -> bytes).ifPresent(MessageCodec::decode);
       }
       if (reassembly.halfReceived() > Reassembly.HALF_RECEIVED_MAX) {
-        throw new AssertionError("too many messages half received");
+        throw new AssertionError("too many partially received messages");
       }
     }
   }
 
-  /** What is read is written back. */
+  /** Decodes a message. An accepted reset message must encode back to the same bytes. */
   public static void message(byte[] data) {
     Optional<Message> read = MessageCodec.decode(data).value();
     if (read.isPresent() && read.get() instanceof Message.Reset) {
       byte[] written = MessageCodec.encode(read.get());
       if (!Arrays.equals(written, 1, written.length, data, 1, written.length)) {
-        throw new AssertionError("a message that was not canonical");
+        throw new AssertionError("a non-canonical message was accepted");
       }
     }
   }
 
-  /** A body in any encoding; whatever does not come out of a plain one are canonical blocks. */
+  /**
+   * Decodes a pack body in any encoding. Every encoding except the plain one must produce only
+   * canonical blocks.
+   */
   public static void pack(byte[] data) {
     ByteSource in = new ByteSource(data);
     int enc = in.below(4);
@@ -60,12 +65,12 @@ public final class SyncDecoders {
       Optional<Block> block = record.block().value();
       if (enc != Message.ENC_PLAIN
           && !Block.decode(block.orElseThrow().bytes()).value().equals(block)) {
-        throw new AssertionError("a pack gave a block that is none");
+        throw new AssertionError("a pack produced an invalid block");
       }
     }
   }
 
-  /** Bodies to begin with: plain, compact, deflated. */
+  /** Returns seed inputs: a plain, a compact and a deflated pack body. */
   public static List<byte[]> packs() {
     PackContent records = new PackContent();
     Optional<Block> back = Optional.empty();
@@ -73,7 +78,7 @@ public final class SyncDecoders {
       AuthorId author = AuthorId.of(Digest.sha256(new byte[] {7}).bytes());
       back = Optional.of(Block.append(author, DOCUMENT, back, List.of(), 1, new byte[] {1, 0, 97}));
       if (!records.addIfRoom(new SignedBlock(back.get(), Optional.empty()), 1 << 20)) {
-        throw new AssertionError("no room");
+        throw new AssertionError("the pack is full");
       }
     }
     PackBody compact = records.toBody(new boolean[20]);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A member of a group that says any bytes: they are refused, or are a payload and do no harm. */
+/**
+ * Fuzzes MVDS with a group member that sends arbitrary bytes. The bytes must either be rejected, or
+ * parse as a payload that causes no harm.
+ */
 public final class FuzzedMember {
   private static final SigningKey OURS = SigningKey.ofSeed(new byte[32]);
   private static final SigningKey THEIRS = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
@@ -22,13 +25,13 @@ public final class FuzzedMember {
 
   private FuzzedMember() {}
 
-  /** Hears the bytes twice, and goes on. */
+  /** Receives the bytes twice, and then checks that sending still works. */
   public static void hear(byte[] data) {
     Payload payload;
     try {
       payload = Payload.parse(data);
     } catch (MalformedException e) {
-      return; // the typed refusal
+      return; // The expected exception for invalid input.
     }
     InMemStore store = InMemStore.create();
     MessageSync sync = new MessageSync(store, OURS, bytes -> {});
@@ -41,11 +44,11 @@ public final class FuzzedMember {
     Digest id = sync.send(GROUP, data, Mode.BATCH, NOW);
     sync.commit();
     if (!new MessageSync(store, OURS, bytes -> {}).unacknowledged(GROUP).containsKey(id)) {
-      throw new AssertionError("what we sent is forgotten");
+      throw new AssertionError("the sent message was not stored");
     }
   }
 
-  /** Returns payloads to begin with. */
+  /** Returns valid payloads as seed inputs. */
   public static List<byte[]> payloads() {
     WireMessage first =
         new WireMessage(GROUP, 1, new byte[3], List.of(), false, Optional.empty()).signed(THEIRS);

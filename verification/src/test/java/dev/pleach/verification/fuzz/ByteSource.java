@@ -1,6 +1,6 @@
 package dev.pleach.verification.fuzz;
 
-/** Small decisions out of fuzzed bytes; zeros once they are used up. */
+/** Reads small choices from fuzzer input. Returns zeros once the input is exhausted. */
 public final class ByteSource {
   private final byte[] bytes;
   private int at;
@@ -13,7 +13,7 @@ public final class ByteSource {
     return at >= bytes.length;
   }
 
-  /** Returns a number below the bound, which is at most 256. */
+  /** Returns a number below the bound, which must be at most 256. */
   public int below(int bound) {
     return isEmpty() ? 0 : (bytes[at++] & 0xff) % bound;
   }
@@ -22,7 +22,7 @@ public final class ByteSource {
     return below(2) == 1;
   }
 
-  /** Returns so many bytes, or those that are left. */
+  /** Returns the next {@code count} bytes, or the remaining bytes if fewer are left. */
   public byte[] take(int count) {
     int length = Math.min(count, Math.max(0, bytes.length - at));
     byte[] taken = new byte[length];
@@ -31,7 +31,7 @@ public final class ByteSource {
     return taken;
   }
 
-  /** Returns exactly so many bytes. */
+  /** Returns exactly {@code count} bytes, padded with zeros if necessary. */
   public byte[] exactly(int count) {
     byte[] exact = new byte[count];
     byte[] taken = take(count);

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Inputs that are kept: {@code fuzz/<target>.txt}, hexadecimal digits, one input a line; lines that
- * begin with # say why. Whatever fuzzing finds is added here.
+ * Loads the saved fuzzer inputs from {@code fuzz/<target>.txt}. Each line is one input in
+ * hexadecimal. Lines that start with # explain why inputs were saved. Every input that makes a
+ * target fail is added to these files.
  */
 final class FuzzCorpus {
   private FuzzCorpus() {}
 
-  /** Returns the seeds of a target and what is kept for it. */
+  /** Returns the seeds and the saved inputs of a target. */
   static List<byte[]> of(FuzzTarget target) {
     List<byte[]> inputs = new ArrayList<>(target.seeds());
     String name = "/fuzz/" + target.name().toLowerCase(Locale.ROOT) + ".txt";

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The kept inputs of every target, and as many near them as fit into a build. */
+/**
+ * Tests every fuzz target with its saved inputs, and with as many mutations of them as fit into a
+ * build.
+ */
 class FuzzCorpusTest {
   private static final int MUTANTS = 300;
   private static final long SEED = 20_261_121;

@@ -1,17 +1,17 @@
 package dev.pleach.verification.fuzz;
 
-/** Where the fuzzer enters; the argument names the target. */
+/** The entry point that Jazzer calls. The argument selects the fuzz target. */
 public final class FuzzEntry {
   private static FuzzTarget target = FuzzTarget.DAG_CBOR;
 
   private FuzzEntry() {}
 
-  /** Called once, by name. */
+  /** Selects the target. Jazzer calls this method once, by reflection. */
   public static void fuzzerInitialize(String[] args) {
     target = FuzzTarget.valueOf(args[0]);
   }
 
-  /** Called for each input, by name. */
+  /** Runs the target on one input. Jazzer calls this method by reflection. */
   public static void fuzzerTestOneInput(byte[] data) {
     target.run(data);
   }

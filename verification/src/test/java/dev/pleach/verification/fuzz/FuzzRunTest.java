@@ -12,13 +12,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Coverage-guided fuzzing with Jazzer, one process per target: {@code ./mvnw -Pfuzz -pl
- * verification -am verify}. The number of runs is the system property {@code pleach.fuzz.runs}
- * (1,000,000), the corpus grows in {@code target/fuzz}, and what fails is left there.
+ * Runs coverage-guided fuzzing with Jazzer, in one process per target: {@code ./mvnw -Pfuzz -pl
+ * verification -am verify}. The system property {@code pleach.fuzz.runs} sets the number of runs
+ * (default 1,000,000). The corpus and any failing inputs are written to {@code target/fuzz}.
  */
 @Tag("fuzz")
 class FuzzRunTest {
-  /** A run takes less than a millisecond: this is for a hang, not for a machine that is busy. */
+  /**
+   * The timeout of one run. A run takes less than a millisecond, so this limit detects hangs and is
+   * not reached on a busy machine.
+   */
   private static final int SECONDS_MAX = 120;
 
   private static final long RUNS = Long.getLong("pleach.fuzz.runs", 1_000_000);

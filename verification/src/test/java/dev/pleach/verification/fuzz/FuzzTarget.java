@@ -43,8 +43,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What strangers' bytes reach: each takes any bytes, and ends in a typed refusal or in a value that
- * obeys a law. Whatever else comes out of it is a finding.
+ * The fuzz targets, which are the decoders and protocols that process untrusted bytes. For any
+ * input, a target must either reject the input with its documented error type, or produce a value
+ * that satisfies an invariant. Any other outcome is a bug.
  */
 enum FuzzTarget {
   DAG_CBOR(FuzzTarget::dagCbor, FuzzTarget::someValues),
@@ -100,39 +101,40 @@ enum FuzzTarget {
     this.seeds = seeds;
   }
 
-  /** Feeds bytes; returns if all is well. */
+  /** Runs the target on one input. Returns normally if no invariant is violated. */
   void run(byte[] data) {
     action.accept(data);
   }
 
-  /** Returns inputs to begin with. */
+  /** Returns the seed inputs. */
   List<byte[]> seeds() {
     return seeds.get();
   }
 
-  // ---- the core ----
+  // ---- core formats ----
 
   private static void dagCbor(byte[] data) {
     Decoded<Value> read = DagCbor.decode(data, 1 << 20);
     Decoded<Value> open =
         DagCbor.decodeOpen(data, 1 << 20, DagCbor.NESTING_MAX, r -> r.value(DagCbor.NESTING_MAX));
-    require(open.value().equals(read.value()), "the two ways of reading differ");
+    require(open.value().equals(read.value()), "the two decoders return different values");
     read.value()
-        .ifPresent(v -> require(Arrays.equals(DagCbor.encode(v), data), "not written back"));
+        .ifPresent(
+            v -> require(Arrays.equals(DagCbor.encode(v), data), "the value does not round-trip"));
   }
 
   private static void cid(byte[] data) {
     try {
       Cid cid = Cid.of(data);
-      require(Cid.parse(cid.toString()).equals(cid), "does not print back");
+      require(Cid.parse(cid.toString()).equals(cid), "the CID does not round-trip as a string");
     } catch (IllegalArgumentException e) {
-      // The typed refusal.
+      // The expected exception for invalid input.
     }
     try {
       Cid cid = Cid.parse(new String(data, StandardCharsets.UTF_8));
-      require(Cid.of(cid.bytes()).equals(cid), "does not write back");
+      require(Cid.of(cid.bytes()).equals(cid), "the CID does not round-trip as bytes");
     } catch (IllegalArgumentException e) {
-      // The typed refusal.
+      // The expected exception for invalid input.
     }
   }
 
@@ -141,8 +143,10 @@ enum FuzzTarget {
         .value()
         .ifPresent(
             block -> {
-              require(Arrays.equals(block.bytes(), data), "not written back");
-              require(Arrays.equals(Block.of(block.fields()).bytes(), data), "not canonical");
+              require(Arrays.equals(block.bytes(), data), "the block does not round-trip");
+              require(
+                  Arrays.equals(Block.of(block.fields()).bytes(), data),
+                  "the block is not canonical");
             });
   }
 
@@ -152,7 +156,9 @@ enum FuzzTarget {
     byte[] bytes = in.rest();
     Payload.decode(bytes, ops)
         .value()
-        .ifPresent(payload -> require(Arrays.equals(payload.bytes(), bytes), "not written back"));
+        .ifPresent(
+            payload ->
+                require(Arrays.equals(payload.bytes(), bytes), "the payload does not round-trip"));
   }
 
   private static void car(byte[] data) {
@@ -179,9 +185,15 @@ enum FuzzTarget {
     refusing(
         () -> {
           Document document = Document.parse(json);
-          require(Document.parse(document.toString()).equals(document), "does not print back");
+          require(
+              Document.parse(document.toString()).equals(document),
+              "the document does not round-trip");
         });
-    refusing(() -> require(!Filter.parse(Document.parse(json)).toString().isEmpty(), "no text"));
+    refusing(
+        () ->
+            require(
+                !Filter.parse(Document.parse(json)).toString().isEmpty(),
+                "the filter has an empty string form"));
     refusing(
         () -> {
           boolean unused = Filter.parse(Document.parse(json)).matches(SAMPLE);
@@ -200,7 +212,7 @@ enum FuzzTarget {
     try {
       action.run();
     } catch (InvalidJsonException | InvalidQueryException | InvalidDocumentException e) {
-      require(e.getMessage() != null, "a refusal without a reason");
+      require(e.getMessage() != null, "a rejection has no reason");
     }
   }
 

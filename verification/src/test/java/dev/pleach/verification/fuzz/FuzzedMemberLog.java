@@ -18,7 +18,10 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 
-/** The log of an owner, who signs whatever comes: it is refused, or the log goes on with it. */
+/**
+ * Fuzzes the member log with arbitrary entries from the owner. An entry must either be rejected, or
+ * leave the log with an owner and a usable key.
+ */
 final class FuzzedMemberLog {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
@@ -68,7 +71,7 @@ final class FuzzedMemberLog {
           fuzzed.log.now().members().stream()
               .anyMatch(member -> member.role().equals(Optional.of(Role.OWNER)));
       if (!hasOwner || fuzzed.log.now().needsKey() && fuzzed.log.now().key().isEmpty()) {
-        throw new AssertionError("no owner or no key is left");
+        throw new AssertionError("the log has lost its owner or its key");
       }
     }
   }
