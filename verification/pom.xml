@@ -12,15 +12,15 @@
 
   <artifactId>pleach-verification</artifactId>
   <name>Pleach verification</name>
-  <description>Checks of the whole house: arrows, contracts, simulation, goldens, interoperability.</description>
+  <description>Project-wide tests: module dependencies, contracts, simulation, golden files, interoperability.</description>
 
   <properties>
-    <!-- tests only: there is nothing to install -->
+    <!-- This module contains only tests, so there is nothing to install. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- nothing of its own to be covered -->
+    <!-- This module has no production code to cover. -->
     <jacoco.skip>true</jacoco.skip>
     <!-- The rest of the build waits for this module, so its tests use both cores. -->
     <pleach.test.forks>2</pleach.test.forks>
@@ -132,7 +132,7 @@
       <artifactId>pleach-node</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Runs the contract suites against implementations that are wrong on purpose. -->
+    <!-- Runs the contract suites against deliberately faulty implementations. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>

@@ -13,9 +13,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Examples in the README and in Javadoc are code of a test, word by word, so they compile and run.
- * A comment before the example names the test and the part of it, which there stands between {@code
- * // Example: NAME} and {@code // Example ends}, in one piece or several.
+ * Tests that the examples in the README and in Javadoc match test code word for word, which proves
+ * that they compile and run. A comment before each example names the test and a section of the
+ * test. That section is marked with {@code // Example: NAME} and {@code // Example ends}, and may
+ * consist of several pieces.
  */
 class ExamplesTest {
   private static final Pattern SHOWN =
@@ -38,7 +39,7 @@ class ExamplesTest {
         String name = example.group(1) + ": " + example.group(2);
         String code = example.group(3);
         assertThat(squeezed(isJava ? MARGIN.matcher(code).replaceAll("") : code))
-            .as(document.getFileName() + " shows " + name)
+            .as(document.getFileName() + " contains the example " + name)
             .isEqualTo(squeezed(tested(example.group(1), example.group(2))));
         found.add(name);
       }
@@ -64,7 +65,7 @@ class ExamplesTest {
         .collect(Collectors.joining());
   }
 
-  /** Formatters break lines elsewhere. */
+  /** Removes all whitespace, because formatters break lines differently. */
   private static String squeezed(String code) {
     return code.replaceAll("\\s+", "");
   }

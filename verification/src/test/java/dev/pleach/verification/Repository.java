@@ -8,17 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The source tree that is being built. */
+/** Locates the modules and source files of the repository that is being built. */
 public final class Repository {
   private Repository() {}
 
-  /** Its root folder, as the build names it; the parent folder when an editor runs the test. */
+  /** Returns the root folder that the build sets, or the parent folder if an IDE runs the test. */
   public static Path root() {
     String named = System.getProperty("pleach.root");
     return (named == null ? Path.of("..") : Path.of(named)).toAbsolutePath().normalize();
   }
 
-  /** The folders of its modules, sorted. */
+  /** Returns the module folders, sorted. */
   public static List<Path> modules() {
     try (Stream<Path> folders = Files.list(root())) {
       return folders
@@ -30,7 +30,7 @@ public final class Repository {
     }
   }
 
-  /** Those of the modules whose jars are for users. */
+  /** Returns the folders of the modules whose jars are published. */
   public static List<Path> publishedModules() {
     return modules().stream()
         .filter(
@@ -49,7 +49,7 @@ public final class Repository {
     }
   }
 
-  /** All Java sources of all modules, tests included, sorted. */
+  /** Returns all Java sources of all modules, including tests, sorted. */
   public static List<Path> javaSources() {
     List<Path> sources = new ArrayList<>();
     for (Path module : modules()) {
