@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Gives whoever has proved an account an invite to a closed database, once. */
+/** Issues one invite to a private database for each authenticated account on a guest list. */
 public final class Door {
-  private static final Duration TIME_TO_JOIN = Duration.ofMinutes(10);
+  private static final Duration INVITE_LIFETIME = Duration.ofMinutes(10);
 
   private final Database database;
   private final Map<String, Role> guests;
 
-  /** A real application keeps this where it is after a restart. */
+  /** The accounts that have received an invite. A real application stores this set durably. */
   private final Set<String> admitted = new HashSet<>();
 
   /**
-   * Opens the door.
+   * Creates an issuer.
    *
-   * @param database one in which this device may invite others
-   * @param guests who is expected, by account
+   * @param database a database in which this device may invite members
+   * @param guests the role of each expected account
    */
   public Door(Database database, Map<String, Role> guests) {
     this.database = database;
@@ -32,20 +32,23 @@ public final class Door {
   }
 
   /**
-   * Returns the invite of an account.
+   * Returns the invite for an account.
    *
-   * @throws SecurityException if it is not expected, or has had one
+   * @throws SecurityException if the account is not on the guest list, or has already received an
+   *     invite
    */
   public synchronized Invite admit(String account) {
     Role role = guests.get(account);
     if (role == null) {
-      throw new SecurityException("nobody expects " + account);
+      throw new SecurityException("the guest list does not contain " + account);
     }
     if (!admitted.add(account)) {
-      throw new SecurityException(account + " has had its invite; members invite further devices");
+      throw new SecurityException(
+          account
+              + " has already received an invite; members invite their other devices themselves");
     }
     InviteTerms terms =
-        InviteTerms.of(role).withName(account).withExpires(Optional.of(TIME_TO_JOIN));
+        InviteTerms.of(role).withName(account).withExpires(Optional.of(INVITE_LIFETIME));
     return database.members().invite(terms);
   }
 }

@@ -12,39 +12,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks id tokens of OpenID Connect, by which somebody proves an account of the web (OpenID
- * Connect Core 1.0, section 3.1.3.7).
+ * Validates OpenID Connect ID tokens, which prove that a user owns a web account (OpenID Connect
+ * Core 1.0, section 3.1.3.7).
  *
- * @param issuer the provider's address, as it calls itself
- * @param client this application's id there
+ * @param issuer the provider's issuer identifier
+ * @param client this application's client id at the provider
  * @param key the provider's RSA key, from its {@code jwks_uri}
- * @param clock the time
+ * @param clock the clock for the expiry check
  */
 public record IdTokens(String issuer, String client, PublicKey key, Clock clock) {
   /**
-   * Returns the account that a token proves.
+   * Validates a token and returns its account.
    *
-   * @param nonce what this application sent along when it asked for the token
-   * @throws SecurityException saying why the token proves nothing
+   * @param nonce the nonce that this application sent when it requested the token
+   * @throws SecurityException if the token is invalid; the message gives the reason
    */
   public String account(String token, String nonce) {
     String[] parts = token.strip().split("\\.", -1);
-    require(parts.length == 3, "this is no id token");
-    require(json(parts[0]).text("alg").equals(Optional.of("RS256")), "it is not signed by RS256");
-    require(isSigned(parts), "its signature is not the provider's");
+    require(parts.length == 3, "the string is not an ID token");
+    require(
+        json(parts[0]).text("alg").equals(Optional.of("RS256")),
+        "the token is not signed with RS256");
+    require(isSigned(parts), "the token is not signed by the provider");
     Document claims = json(parts[1]);
-    require(claims.text("iss").equals(Optional.of(issuer)), "another provider made it");
-    require(isForUs(claims), "it was made for another application");
-    require(claims.text("nonce").equals(Optional.of(nonce)), "it answers another question");
-    require(claims.number("exp").orElse(0) > clock.millis() / 1000.0, "it has expired");
+    require(
+        claims.text("iss").equals(Optional.of(issuer)), "the token was issued by another provider");
+    require(isForUs(claims), "the token was issued for another application");
+    require(claims.text("nonce").equals(Optional.of(nonce)), "the token has the wrong nonce");
+    require(claims.number("exp").orElse(0) > clock.millis() / 1000.0, "the token has expired");
     String subject = claims.text("sub").orElse("");
-    require(!subject.isEmpty(), "it names no account");
-    return issuer + "#" + subject; // other providers may have the same subject
+    require(!subject.isEmpty(), "the token has no subject");
+    return issuer + "#" + subject; // Other providers may use the same subject.
   }
 
   private boolean isForUs(Document claims) {
-    List<Value> all = claims.list("aud").orElseGet(() -> claims.get("aud").stream().toList());
-    return all.equals(List.of(Value.of(client))); // whoever else it is for could show it here
+    List<Value> audiences = claims.list("aud").orElseGet(() -> claims.get("aud").stream().toList());
+    // Another audience could replay the token here.
+    return audiences.equals(List.of(Value.of(client)));
   }
 
   private boolean isSigned(String[] parts) {
@@ -62,7 +66,7 @@ public record IdTokens(String issuer, String client, PublicKey key, Clock clock)
     try {
       return Document.parse(new String(bytes(part), StandardCharsets.UTF_8));
     } catch (RuntimeException e) {
-      throw new SecurityException("this is no id token", e);
+      throw new SecurityException("the string is not an ID token", e);
     }
   }
 
@@ -70,13 +74,13 @@ public record IdTokens(String issuer, String client, PublicKey key, Clock clock)
     try {
       return Base64.getUrlDecoder().decode(part);
     } catch (IllegalArgumentException e) {
-      throw new SecurityException("this is no id token", e);
+      throw new SecurityException("the string is not an ID token", e);
     }
   }
 
-  private static void require(boolean condition, String otherwise) {
+  private static void require(boolean condition, String message) {
     if (!condition) {
-      throw new SecurityException(otherwise);
+      throw new SecurityException(message);
     }
   }
 }

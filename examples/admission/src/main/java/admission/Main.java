@@ -21,10 +21,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 
-/** Bob comes in by an account of the web and may write; Carol by her wallet, and may read. */
+/**
+ * Admits two users to a private database. Bob authenticates with a web account and may write. Carol
+ * authenticates with her wallet and may read.
+ */
 public final class Main {
   private static final String ISSUER = "https://accounts.example";
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   public static void main(String[] args) throws Exception {
     KeyPair provider = KeyPairGenerator.getInstance("RSA").generateKeyPair();
@@ -43,17 +46,18 @@ public final class Main {
 
       IdTokens tokens = new IdTokens(ISSUER, "garden", provider.getPublic(), Clock.systemUTC());
       String token = Provider.token(provider.getPrivate(), ISSUER, "garden", "bob", "nonce 1");
-      Collection his = join(bob, door.admit(tokens.account(token, "nonce 1")));
-      his.insertOne(Document.of("_id", "gate"));
-      System.out.println("Bob proved his account, and wrote");
+      Collection bobsPlans = join(bob, door.admit(tokens.account(token, "nonce 1")));
+      bobsPlans.insertOne(Document.of("_id", "gate"));
+      System.out.println("Bob proved his account and wrote a document");
 
       Wallets wallets = new Wallets("garden");
       String challenge = wallets.challenge();
-      byte[] answer = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
-      Collection hers = join(carol, door.admit(wallets.account(carolsAccount, challenge, answer)));
+      byte[] response = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
+      Collection carolsPlans =
+          join(carol, door.admit(wallets.account(carolsAccount, challenge, response)));
       try {
-        hers.insertOne(Document.of("_id", "pond"));
-        throw new AssertionError("Carol wrote, and may only read");
+        carolsPlans.insertOne(Document.of("_id", "pond"));
+        throw new AssertionError("Carol could write although she may only read");
       } catch (NotAllowedException e) {
         System.out.println("Carol proved her key, and may read: " + e.getMessage());
       }
@@ -61,7 +65,7 @@ public final class Main {
   }
 
   private static Collection join(Pleach device, Invite invite) {
-    return device.join(invite).awaitCollection("plans", PATIENCE);
+    return device.join(invite).awaitCollection("plans", TIMEOUT);
   }
 
   private static Pleach open(InMemNetwork network) {

@@ -8,9 +8,9 @@ import java.security.Signature;
 import java.time.Instant;
 import java.util.Base64;
 
-/** Stands for a provider of accounts, which a real application reaches over the web. */
+/** Simulates an identity provider. A real application reaches its provider over the web. */
 final class Provider {
-  private static final int SECONDS = 300;
+  private static final int TOKEN_LIFETIME_SECONDS = 300;
 
   private Provider() {}
 
@@ -23,23 +23,23 @@ final class Provider {
             .with("aud", client)
             .with("sub", account)
             .with("nonce", nonce)
-            .with("exp", Instant.now().getEpochSecond() + SECONDS));
+            .with("exp", Instant.now().getEpochSecond() + TOKEN_LIFETIME_SECONDS));
   }
 
   static String token(PrivateKey key, Document header, Document claims)
       throws GeneralSecurityException {
-    String signed = coded(utf8(header.toJson())) + "." + coded(utf8(claims.toJson()));
+    String signed = base64Url(utf8(header.toJson())) + "." + base64Url(utf8(claims.toJson()));
     Signature signature = Signature.getInstance("SHA256withRSA");
     signature.initSign(key);
     signature.update(utf8(signed));
-    return signed + "." + coded(signature.sign());
+    return signed + "." + base64Url(signature.sign());
   }
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String coded(byte[] bytes) {
+  private static String base64Url(byte[] bytes) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }

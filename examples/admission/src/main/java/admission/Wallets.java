@@ -10,45 +10,47 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Lets a wallet prove its key by signing a challenge. The key is named by a {@code did:key}: the
- * letter {@code z} and base58 of the bytes ed 01, which say Ed25519, and the key.
+ * Authenticates a wallet by having it sign a challenge. The wallet's key is identified by a {@code
+ * did:key}: the character {@code z}, followed by the base58 encoding of the bytes ed 01 (the code
+ * for Ed25519) and the key.
  */
 public final class Wallets {
   private static final String PREFIX = "did:key:z";
   private static final byte[] ED25519 = {(byte) 0xed, 0x01};
 
   private final String application;
-  private final Set<String> open = new HashSet<>();
+  private final Set<String> pendingChallenges = new HashSet<>();
 
   /**
-   * Begins without a challenge.
+   * Creates an authenticator without pending challenges.
    *
-   * @param application stands in every challenge, so that no other can use the answer
+   * @param application the name that every challenge contains, so that no other application can
+   *     reuse the response
    */
   public Wallets(String application) {
     this.application = application;
   }
 
-  /** Returns a text for a wallet to sign, once. */
+  /** Returns a single-use challenge for a wallet to sign. */
   public synchronized String challenge() {
     byte[] random = new byte[32];
     new SecureRandom().nextBytes(random);
     String challenge = "Let me into " + application + ": " + Multibase.base16(random);
-    open.add(challenge);
+    pendingChallenges.add(challenge);
     return challenge;
   }
 
   /**
-   * Returns the account that an answer proves.
+   * Verifies the signed challenge and returns the account.
    *
-   * @throws SecurityException saying why it proves nothing
+   * @throws SecurityException if the response is invalid; the message gives the reason
    */
   public synchronized String account(String did, String challenge, byte[] signature) {
-    if (!open.remove(challenge)) {
-      throw new SecurityException("this challenge was not given out, or was answered before");
+    if (!pendingChallenges.remove(challenge)) {
+      throw new SecurityException("this challenge was not issued, or has already been answered");
     }
     if (!isSigned(key(did), challenge, signature)) {
-      throw new SecurityException("the signature is not that of " + did);
+      throw new SecurityException("the challenge is not signed by " + did);
     }
     return did;
   }
@@ -65,12 +67,12 @@ public final class Wallets {
         return PublicKey.of(Arrays.copyOfRange(bytes, 2, bytes.length));
       }
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      throw new SecurityException("no did:key of an Ed25519 key: " + did, e);
+      throw new SecurityException("not the did:key of an Ed25519 key: " + did, e);
     }
-    throw new SecurityException("no did:key of an Ed25519 key: " + did);
+    throw new SecurityException("not the did:key of an Ed25519 key: " + did);
   }
 
-  /** Returns how the owner of a key is called. */
+  /** Returns the {@code did:key} of a public key. */
   public static String did(PublicKey key) {
     byte[] bytes = Arrays.copyOf(ED25519, 2 + key.bytes().length);
     System.arraycopy(key.bytes(), 0, bytes, 2, key.bytes().length);

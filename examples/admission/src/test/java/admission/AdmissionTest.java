@@ -14,6 +14,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the validation of ID tokens and of wallet signatures. */
 class AdmissionTest {
   private static final Instant NOW = Instant.parse("2030-05-06T12:00:00Z");
   private static final Document RS256 = Document.of("alg", "RS256");
@@ -44,16 +45,16 @@ class AdmissionTest {
   }
 
   @Test
-  void tokenOfTheProvider_provesTheAccount() throws Exception {
+  void idToken_valid_returnsTheAccount() throws Exception {
     assertEquals("https://a.example#bob", tokens.account(token(claims()), "n"));
     Document list = claims().with("aud", List.of("us"));
     assertEquals("https://a.example#bob", tokens.account(token(list) + "\n", "n"));
   }
 
   @Test
-  void tokenThatIsNotAsItShouldBe_provesNothing() throws Exception {
+  void idToken_invalid_isRejected() throws Exception {
     String none = Provider.token(provider.getPrivate(), Document.of("alg", "none"), claims());
-    String[] sound = token(claims()).split("\\.");
+    String[] valid = token(claims()).split("\\.");
     String[] other = token(claims().with("sub", "alice")).split("\\.");
     for (String wrong :
         List.of(
@@ -66,8 +67,8 @@ class AdmissionTest {
             token(claims().without("sub")),
             Provider.token(newKey().getPrivate(), RS256, claims()),
             none,
-            sound[0] + "." + other[1] + "." + sound[2],
-            sound[0] + "." + sound[1] + ".",
+            valid[0] + "." + other[1] + "." + valid[2],
+            valid[0] + "." + valid[1] + ".",
             "nonsense",
             "")) {
       assertThrows(SecurityException.class, () -> tokens.account(wrong, "n"), wrong);
@@ -75,18 +76,19 @@ class AdmissionTest {
   }
 
   @Test
-  void signedChallenge_provesTheWallet_once() {
+  void walletChallenge_signed_isAcceptedOnlyOnce() {
     SigningKey key = SigningKey.ofSeed(new byte[32]);
     String did = Wallets.did(key.publicKey());
     Wallets wallets = new Wallets("garden");
     String challenge = wallets.challenge();
-    byte[] answer = key.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
-    assertEquals(did, wallets.account(did, challenge, answer));
-    assertThrows(SecurityException.class, () -> wallets.account(did, challenge, answer));
-    assertThrows(SecurityException.class, () -> wallets.account(did, wallets.challenge(), answer));
+    byte[] response = key.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
+    assertEquals(did, wallets.account(did, challenge, response));
+    assertThrows(SecurityException.class, () -> wallets.account(did, challenge, response));
+    assertThrows(
+        SecurityException.class, () -> wallets.account(did, wallets.challenge(), response));
     for (String wrong : List.of("", "did:key:z", "did:key:z6Mk", "did:web:example.org")) {
       assertThrows(
-          SecurityException.class, () -> wallets.account(wrong, wallets.challenge(), answer));
+          SecurityException.class, () -> wallets.account(wrong, wallets.challenge(), response));
     }
   }
 }
