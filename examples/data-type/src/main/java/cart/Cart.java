@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A shopping cart that several people fill. Whoever takes an item out takes out what they see of
- * it; what somebody puts in at the same time stays.
+ * A shopping cart that several people edit, implemented as an observed-remove set. Removing an item
+ * removes only the additions that the author has seen, so a concurrent addition remains.
  *
- * @param put every item that was ever put in, by the event that did it
- * @param taken those of these events that were undone
+ * @param put every item that was ever added, by the id of the event that added it
+ * @param removed the ids of the additions that were removed
  */
-public record Cart(Map<Cid, String> put, Set<Cid> taken) {
-  /** An item goes in or out. */
+public record Cart(Map<Cid, String> put, Set<Cid> removed) {
+  /** An op that adds or removes an item. */
   public record Op(boolean isPut, String item) {
     byte[] write() {
       return ((isPut ? "+" : "-") + item).getBytes(UTF_8);
@@ -30,7 +30,7 @@ public record Cart(Map<Cid, String> put, Set<Cid> taken) {
     static Op read(byte[] bytes) {
       String text = new String(bytes, UTF_8);
       if (!text.startsWith("+") && !text.startsWith("-")) {
-        throw new IllegalArgumentException("no op of a cart: " + text);
+        throw new IllegalArgumentException("not a cart op: " + text);
       }
       return new Op(text.startsWith("+"), text.substring(1));
     }
@@ -46,10 +46,10 @@ public record Cart(Map<Cid, String> put, Set<Cid> taken) {
   public static final DataType<?, Cart, Op> TYPE =
       DataType.of(128, CRDT, Joined::value, Op::write, Op::read);
 
-  /** Sorts, so that equal carts print alike. */
+  /** Sorts both collections, so that equal carts have equal string forms. */
   public Cart {
     put = Collections.unmodifiableMap(new TreeMap<>(put));
-    taken = Collections.unmodifiableSet(new TreeSet<>(taken));
+    removed = Collections.unmodifiableSet(new TreeSet<>(removed));
   }
 
   private Cart after(Op op, Events<Op> all, int event) {
@@ -61,9 +61,9 @@ public record Cart(Map<Cid, String> put, Set<Cid> taken) {
   private Cart join(Cart other) {
     Map<Cid, String> allPut = new TreeMap<>(put);
     allPut.putAll(other.put);
-    Set<Cid> allTaken = new TreeSet<>(taken);
-    allTaken.addAll(other.taken);
-    return new Cart(allPut, allTaken);
+    Set<Cid> allRemoved = new TreeSet<>(removed);
+    allRemoved.addAll(other.removed);
+    return new Cart(allPut, allRemoved);
   }
 
   private Set<Cid> eventsOf(String item) {
@@ -72,10 +72,10 @@ public record Cart(Map<Cid, String> put, Set<Cid> taken) {
     return events;
   }
 
-  /** Returns what is in the cart. */
+  /** Returns the items in the cart. */
   public Set<String> items() {
-    Map<Cid, String> in = new TreeMap<>(put);
-    in.keySet().removeAll(taken);
-    return new TreeSet<>(in.values());
+    Map<Cid, String> present = new TreeMap<>(put);
+    present.keySet().removeAll(removed);
+    return new TreeSet<>(present.values());
   }
 }

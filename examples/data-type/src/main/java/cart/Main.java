@@ -14,10 +14,13 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Alice and Bob fill one cart, first apart, then together. */
+/**
+ * Demonstrates a custom data type. Alice and Bob add items to one cart while disconnected, and then
+ * sync.
+ */
 public final class Main {
   public static void main(String[] args) throws Exception {
-    byte[] secret = new byte[32]; // whoever has it may read and write
+    byte[] secret = new byte[32]; // Anyone with the secret may read and write.
     new SecureRandom().nextBytes(secret);
     ScopeMembership scope = ScopeMembership.open(ScopeSecret.of(secret));
     InMemNetwork network = InMemNetwork.create();
@@ -28,11 +31,11 @@ public final class Main {
       cart.edit(now -> new Cart.Op(true, "milk")).toCompletableFuture().join();
 
       bob.join(scope);
-      DocumentHandle<Cart, Cart.Op> same = bob.document(scope, "weekend", Cart.TYPE);
-      same.edit(now -> new Cart.Op(true, "bread")).toCompletableFuture().join();
+      DocumentHandle<Cart, Cart.Op> bobsCart = bob.document(scope, "weekend", Cart.TYPE);
+      bobsCart.edit(now -> new Cart.Op(true, "bread")).toCompletableFuture().join();
 
       CompletableFuture<Cart> full = new CompletableFuture<>();
-      same.watch(
+      bobsCart.watch(
           now -> {
             if (now.items().size() == 2) {
               full.complete(now);

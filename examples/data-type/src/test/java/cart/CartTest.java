@@ -7,7 +7,7 @@ import dev.pleach.testkit.laws.JoinLaws;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 
-/** A cart keeps all laws of a data type. */
+/** Tests that the cart satisfies all laws of a data type. */
 class CartTest extends JoinLaws<Cart, Cart.Op> {
   @Override
   protected Crdt<Joined<Cart>, Cart.Op> crdt() {
