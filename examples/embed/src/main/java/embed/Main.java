@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Alice writes a document; Bob, another peer in this process, is told of it. */
+/** Syncs two peers in one process. Alice writes a document, and Bob is notified of it. */
 public final class Main {
   public static void main(String[] args) throws Exception {
     InMemNetwork network = InMemNetwork.create();
