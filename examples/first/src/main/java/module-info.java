@@ -1,4 +1,7 @@
-/** Only for programs on the module path; without this file, all runs on the class path. */
+/**
+ * Needed only for programs on the module path. Without this file, the program runs on the class
+ * path.
+ */
 module first {
   requires dev.pleach;
 }

@@ -5,7 +5,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Pleach;
 import java.nio.file.Path;
 
-/** Adds a todo to those of its earlier runs. */
+/** Adds a todo to a local database on each run, and prints the number of todos. */
 public final class Main {
   public static void main(String[] args) {
     try (Pleach pleach = Pleach.open(Path.of("data"))) {
