@@ -12,15 +12,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What the screens of an app for inspecting flats call. All of it works offline. */
+/**
+ * Implements the operations behind the screens of an app for inspecting flats. All operations work
+ * offline.
+ */
 public final class Inspections {
-  /** A point of a checklist, with those below it. */
+  /** A checklist item with its sub-items. */
   public record Check(String id, boolean done, List<Check> children) {}
 
-  /** A flat; the first release called its address {@code street}. */
+  /** A flat. The first release stored its address in the field {@code street}. */
   public record Flat(String id, String address, String notes, int defects, List<Check> checks) {}
 
-  /** Something to mend. Its ids sort in the order in which defects were found. */
+  /** A defect that needs repair. The ids sort in the order in which the defects were found. */
   public record Defect(
       String id, String flat, String title, BigDecimal cost, LocalDate due, Attachment photo) {}
 
@@ -33,7 +36,7 @@ public final class Inspections {
   private final TypedCollection<Defect> defects;
   private final UndoManager undo;
 
-  /** Takes a database that has its collections. */
+  /** Creates the operations on a database whose collections already exist. */
   public Inspections(Pleach pleach, Database database) {
     this.pleach = pleach;
     this.database = database;
@@ -44,8 +47,8 @@ public final class Inspections {
     undo = database.undoManager();
   }
 
-  /** Creates the database of a firm, in which only members read and write. */
-  public static Database found(Pleach pleach, String owner) {
+  /** Creates the private database of a firm, which only members can read and write. */
+  public static Database createFirm(Pleach pleach, String owner) {
     Database firm = pleach.createClosedDatabase(owner).setName("firm");
     firm.createCollection("flats");
     firm.createCollection("defects");
@@ -62,27 +65,33 @@ public final class Inspections {
     return flats.findById(id).orElseThrow();
   }
 
-  /** Returns the addresses as a German reader looks for them. */
+  /** Returns the addresses in German alphabetical order. */
   public List<String> addresses() {
     Sort byStreet = Sort.ascending("street").in(Locale.GERMAN);
     return flats.find().sort(byStreet).toList().stream().map(Flat::address).toList();
   }
 
-  /** Saves a text field; what others have typed since it was shown stays. */
-  public WriteResult saveNotes(Flat shown, String notes) {
-    return flats.updateOne(byId(shown.id()), Update.text("notes", shown.notes(), notes));
+  /**
+   * Saves an edited text field. Text that others have typed since the field was displayed is
+   * preserved.
+   */
+  public WriteResult saveNotes(Flat displayed, String notes) {
+    return flats.updateOne(byId(displayed.id()), Update.text("notes", displayed.notes(), notes));
   }
 
-  public WriteResult addCheck(String flat, String check, String below) {
+  public WriteResult addCheck(String flat, String check, String parent) {
     Document node = Document.of("_id", check, "done", false);
-    return flats.updateOne(byId(flat), Update.addNode("checks", node, TreePlace.into(below)));
+    return flats.updateOne(byId(flat), Update.addNode("checks", node, TreePlace.into(parent)));
   }
 
   public WriteResult tick(String flat, String check) {
     return flats.updateOne(byId(flat), Update.set("checks." + check + ".done", true));
   }
 
-  /** Notes a defect and counts it in its flat: both or neither, on every device. */
+  /**
+   * Records a defect and increments the defect count of its flat. Both changes appear atomically on
+   * every device.
+   */
   public WriteResult report(String flat, String title, String cost, InputStream jpeg)
       throws IOException {
     Attachment photo = pleach.attachments().put(jpeg, "image/jpeg");
@@ -103,17 +112,17 @@ public final class Inspections {
     return undo.undo();
   }
 
-  /** Keeps a screen filled with the ten dearest defects. */
-  public Watch showDearest(Consumer<List<Defect>> screen) {
+  /** Keeps a screen updated with the ten most expensive defects. */
+  public Watch watchMostExpensive(Consumer<List<Defect>> screen) {
     return defects.find().sort(Sort.descending("cost")).limit(10).watch(screen);
   }
 
-  /** Returns the defects that fit what was typed so far, the oldest first. */
+  /** Returns the defects that match the text typed so far, oldest first. */
   public List<Defect> search(String typed) {
     return defects.find(Filter.text(typed + "*")).toList();
   }
 
-  /** Returns what mending costs, by address. */
+  /** Returns the total repair costs by address. */
   public Map<String, BigDecimal> costs() {
     return defects
         .documents()
@@ -129,7 +138,7 @@ public final class Inspections {
                 row -> row.decimal("total").orElseThrow()));
   }
 
-  /** Returns who has changed the notes of a flat. */
+  /** Returns the members who have changed the notes of a flat. */
   public List<String> authorsOfNotes(String flat) {
     return flats.documents().history(flat, "notes").stream()
         .map(change -> change.revision().member())

@@ -20,10 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ann runs the office, Bob has a tablet. Each device is a folder; all talk over loopback. */
+/**
+ * Tests the inspection app with several devices. Ann runs the office, and Bob has a tablet. Each
+ * device has its own folder, and all devices connect over loopback.
+ */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class InspectionsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final byte[] JPEG = {(byte) 0xFF, (byte) 0xD8, 1, 2, 3};
 
   @TempDir private Path folder;
@@ -33,8 +36,8 @@ class InspectionsTest {
   private Inspections bob;
 
   @BeforeEach
-  void begin() {
-    firm = Inspections.found(open("Ann", true), "Ann");
+  void setUp() {
+    firm = Inspections.createFirm(open("Ann", true), "Ann");
     ann = new Inspections(devices.get("Ann"), firm);
     ann.addFlat("a1", "Zollweg 1");
     ann.addFlat("a2", "Überweg 2");
@@ -42,7 +45,7 @@ class InspectionsTest {
   }
 
   @AfterEach
-  void end() {
+  void tearDown() {
     devices.values().forEach(Pleach::close);
   }
 
@@ -51,25 +54,26 @@ class InspectionsTest {
       devices.get(name).close();
     }
     String[] loopback = {"/ip4/127.0.0.1/tcp/0"};
-    Path own = folder.resolve(name);
-    devices.put(name, Pleach.open(own, isOnline ? o -> o.listen(loopback) : o -> o.offline()));
+    Path deviceFolder = folder.resolve(name);
+    devices.put(
+        name, Pleach.open(deviceFolder, isOnline ? o -> o.listen(loopback) : o -> o.offline()));
     return devices.get(name);
   }
 
   private Inspections join(String name, Role role) {
     String link = firm.members().invite(InviteTerms.of(role).withName(name)).link();
     Database joined = open(name, true).join(link).setName("firm");
-    joined.awaitCollection("defects", PATIENCE);
+    joined.awaitCollection("defects", TIMEOUT);
     CompletableFuture<Boolean> hasFlats = new CompletableFuture<>();
-    Find flats = joined.awaitCollection("flats", PATIENCE).find();
+    Find flats = joined.awaitCollection("flats", TIMEOUT).find();
     try (Watch watch = flats.watch((all, changes) -> completeIf(all.size() == 2, hasFlats))) {
       hasFlats.join();
     }
     return new Inspections(devices.get(name), joined);
   }
 
-  private static void completeIf(boolean isSo, CompletableFuture<Boolean> result) {
-    if (isSo) {
+  private static void completeIf(boolean condition, CompletableFuture<Boolean> result) {
+    if (condition) {
       result.complete(true);
     }
   }
@@ -79,8 +83,8 @@ class InspectionsTest {
     return new Inspections(tablet, tablet.database("firm"));
   }
 
-  private void awaitTick(WriteResult bobs) {
-    assertTrue(devices.get("Bob").database("firm").awaitPeers(bobs, 1, PATIENCE));
+  private void awaitAcknowledgement(WriteResult bobsWrite) {
+    assertTrue(devices.get("Bob").database("firm").awaitPeers(bobsWrite, 1, TIMEOUT));
   }
 
   private static WriteResult report(Inspections app, String flat, String title, String cost)
@@ -90,16 +94,16 @@ class InspectionsTest {
 
   @Test
   void defects_reachTheOfficeWithPhotosAndCosts() throws IOException {
-    CompletableFuture<Boolean> isShown = new CompletableFuture<>();
-    ann.showDearest(
-        list -> completeIf(list.size() == 3 && list.get(0).title().equals("Roof"), isShown));
+    CompletableFuture<Boolean> isDisplayed = new CompletableFuture<>();
+    ann.watchMostExpensive(
+        list -> completeIf(list.size() == 3 && list.get(0).title().equals("Roof"), isDisplayed));
 
     report(bob, "a1", "Damp wall", "120.10");
     report(bob, "a2", "Roof", "900");
     assertThrows(IllegalArgumentException.class, () -> report(bob, "a9", "Door", "1"));
-    awaitTick(report(bob, "a1", "Wallpaper", "0.20"));
+    awaitAcknowledgement(report(bob, "a1", "Wallpaper", "0.20"));
 
-    isShown.join();
+    isDisplayed.join();
     assertEquals(2, ann.flat("a1").defects());
     assertEquals(0, new BigDecimal("120.30").compareTo(ann.costs().get("Zollweg 1")));
     assertEquals(List.of("Überweg 2", "Zollweg 1"), ann.addresses());
@@ -110,7 +114,7 @@ class InspectionsTest {
   }
 
   @Test
-  void workInTheCellar_comesOnAStick_andUndoLeavesTheOthers() throws IOException {
+  void offlineEdits_syncThroughAFolder_andUndoKeepsRemoteEdits() throws IOException {
     bob = restartBob(false);
     bob.saveNotes(bob.flat("a1"), "Notes: smells damp");
     bob.tick("a1", "stove");
@@ -138,8 +142,8 @@ class InspectionsTest {
   }
 
   @Test
-  void lostTablet_keepsWhatItHadSent_andWritesNoMore() throws IOException {
-    awaitTick(report(bob, "a1", "Damp wall", "120"));
+  void removedDevice_earlierWritesRemain_laterWritesHaveNoEffect() throws IOException {
+    awaitAcknowledgement(report(bob, "a1", "Damp wall", "120"));
     Inspections thief = restartBob(false);
     report(thief, "a1", "Gold taps", "9000");
     firm.members().removeDevice(devices.get("Bob").replica().peerId());
@@ -155,15 +159,17 @@ class InspectionsTest {
   }
 
   @Test
-  void officeThatIsAway_isAProblemAndNoTick() {
-    CompletableFuture<Boolean> isTold = new CompletableFuture<>();
+  void officeOffline_reportsDialFailureAndNoAcknowledgement() {
+    CompletableFuture<Boolean> isReported = new CompletableFuture<>();
     devices.get("Ann").close();
     bob = restartBob(true);
-    devices.get("Bob").watchProblems(p -> completeIf(p.kind() == Problem.Kind.DIAL_FAILED, isTold));
+    devices
+        .get("Bob")
+        .watchProblems(p -> completeIf(p.kind() == Problem.Kind.DIAL_FAILED, isReported));
 
     WriteResult write = bob.tick("a1", "stove");
 
-    isTold.join();
+    isReported.join();
     assertFalse(devices.get("Bob").database("firm").awaitPeers(write, 1, Duration.ZERO));
   }
 }
