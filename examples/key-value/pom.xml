@@ -12,7 +12,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <exec.mainClass>keyvalue.KeyValue</exec.mainClass>
-    <exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads> <!-- the JDK's own never end -->
+    <exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads> <!-- The JDK's daemon threads never stop. -->
   </properties>
 
   <dependencyManagement>

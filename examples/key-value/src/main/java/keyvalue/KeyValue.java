@@ -22,30 +22,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** A durable key-value database on Pleach, with an index: which keys have this value? */
+/** A durable key-value database built on Pleach, with an index that finds the keys for a value. */
 public final class KeyValue implements AutoCloseable {
   private static final Path KEY = Path.of("key");
   private static final Path VALUE = Path.of("value");
-  private static final String SECRET = "keyvalue/secret"; // a record of our own in the store
+  private static final String SECRET = "keyvalue/secret"; // The name of our own state record.
 
   private final Store store;
   private final Replica replica;
   private final ScopeMembership scope;
   private final View byValue;
 
-  /** Opens the database in this folder. */
+  /** Opens the database in the given folder. */
   public KeyValue(java.nio.file.Path folder) {
     store = RocksStores.open(RocksStoreOptions.of(folder));
     replica =
         Replica.open(
-            ReplicaPorts.of(store, FileKeyStore.in(folder)), // and a transport, to have peers
+            ReplicaPorts.of(store, FileKeyStore.in(folder)), // Add a transport to sync with peers.
             ReplicaOptions.defaults());
     scope = ScopeMembership.open(secret());
     await(replica.join(scope));
     byValue = await(replica.openView(scope.scopeId(), "by-value", 1, KeyValue::index));
   }
 
-  /** Whoever has the secret may read and write, so peers that share the database need it. */
+  /**
+   * Loads or creates the scope secret. Anyone with the secret may read and write, so every peer
+   * that shares the database needs it.
+   */
   private ScopeSecret secret() {
     Optional<byte[]> known = await(replica.state(SECRET));
     byte[] secret = known.orElse(new byte[32]);
@@ -60,7 +63,7 @@ public final class KeyValue implements AutoCloseable {
     rows.put(bytes(text(state, VALUE)), bytes(text(state, KEY)));
   }
 
-  /** Returns once this is on disk. */
+  /** Stores a value, and returns once the value is on disk. */
   public void put(String key, String value) {
     await(
         replica.edit(
@@ -78,7 +81,10 @@ public final class KeyValue implements AutoCloseable {
         .map(state -> text(state, VALUE));
   }
 
-  /** Finds values of up to 960 bytes: longer ones are no keys of a view. */
+  /**
+   * Returns the keys that have the given value. Values longer than 960 bytes are not found, because
+   * they are too long for the key of a view.
+   */
   public List<String> keysWith(String value) {
     return byValue.get(bytes(value)).stream()
         .map(row -> new String(row.value(), StandardCharsets.UTF_8))
@@ -109,7 +115,7 @@ public final class KeyValue implements AutoCloseable {
       colours.put("hedge", "green");
       colours.put("lawn", "green");
       colours.put("rose", "red");
-      System.out.println("green are " + colours.keysWith("green"));
+      System.out.println("keys with the value green: " + colours.keysWith("green"));
     }
   }
 }

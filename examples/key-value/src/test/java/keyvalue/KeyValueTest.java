@@ -8,9 +8,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that {@link KeyValue} retains its values and its index across a restart. */
 class KeyValueTest {
   @Test
-  void whatWasPut_isFoundAfterARestart(@TempDir Path folder) {
+  void valuesAndIndex_surviveARestart(@TempDir Path folder) {
     try (KeyValue database = new KeyValue(folder)) {
       database.put("hedge", "red");
       database.put("hedge", "green");
