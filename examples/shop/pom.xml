@@ -10,13 +10,13 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.parameters>true</maven.compiler.parameters> <!-- jqwik prints the names -->
+    <maven.compiler.parameters>true</maven.compiler.parameters> <!-- jqwik prints parameter names. -->
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- jqwik asks for an older JUnit Platform than JUnit needs. -->
+      <!-- jqwik depends on an older JUnit Platform than JUnit needs. -->
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>

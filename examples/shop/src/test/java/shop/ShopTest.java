@@ -6,6 +6,7 @@ import dev.pleach.test.TestDevice;
 import dev.pleach.test.TestNetwork;
 import org.junit.jupiter.api.Test;
 
+/** Tests the shop on a simulated network with a partition and a restart. */
 class ShopTest {
   @Test
   void sales_madeOffline_addUp() {
