@@ -13,7 +13,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <exec.mainClass>files.Main</exec.mainClass>
     <exec.args>target/notes "water the hedge"</exec.args>
-    <exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads> <!-- the JDK's own never end -->
+    <exec.cleanupDaemonThreads>false</exec.cleanupDaemonThreads> <!-- The JDK's daemon threads never stop. -->
   </properties>
 
   <dependencyManagement>

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A batch as bytes: four lists, each with its length before it. */
+/** Encodes and decodes a batch as four lists, each prefixed with its length. */
 final class BatchBytes {
   private static final int DIGEST_BYTES = 32;
   private static final int ABSENT = -1;
@@ -54,7 +54,7 @@ final class BatchBytes {
         write(out, state.value());
       }
     } catch (IOException e) {
-      throw new IllegalStateException("memory does not fail", e);
+      throw new IllegalStateException("writing to memory cannot fail", e);
     }
     return bytes.toByteArray();
   }

@@ -21,78 +21,84 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * One end of a connection. A frame is a file, numbered from 0 in each direction; its receiver
- * deletes it once it is consumed, by which the sender sees what is still under way.
+ * One end of a connection over a shared folder. Each frame is a file, numbered from 0 in each
+ * direction. The receiver deletes a file once its frame is consumed, so the sender can see which
+ * frames are still in flight.
  *
- * <p>File 0 is a challenge of 32 random bytes, file 1 the answer to the other's: a signature over
- * it and both peers. Only then is the connection reported.
+ * <p>File 0 is a challenge of 32 random bytes. File 1 is the response to the other end's challenge:
+ * a signature over that challenge and both peer ids. The connection is reported only after this
+ * handshake.
  */
 final class FolderConnection implements Connection {
   private static final int FRAME_BYTES_MAX = 65_536;
   private static final int CHALLENGE_BYTES = 32;
-  private static final int LOOKS_UNTIL_PROVEN_MAX = 2_000;
-  private static final int FRAMES_PER_LOOK_MAX = 64; // others want to be heard, too
+  private static final int HANDSHAKE_POLLS_MAX = 2_000;
+  private static final int FRAMES_PER_POLL_MAX = 64; // Lets other connections run too.
 
-  /** What a file takes besides its bytes, so that short frames are bounded as well. */
-  private static final int FILE_BYTES = 512;
+  /**
+   * The overhead that is counted for each file, so that the number of short frames is also bounded.
+   */
+  private static final int FILE_OVERHEAD_BYTES = 512;
 
   private static final int WINDOW_BYTES = 1 << 20;
   private static final int UNDER_WAY_BYTES_MAX = 8 << 20;
 
-  private record Lying(Path file, int bytes) {}
+  private record FrameFile(Path file, int bytes) {}
 
-  private final Path place;
-  private final Path inside;
+  private final Path connectionFolder;
+  private final Path inboxes;
   private final SigningKey key;
   private final PeerId self;
   private final PeerId remote;
   private final TransportListener transport;
-  private final CompletableFuture<PeerId> proven = new CompletableFuture<>();
+  private final CompletableFuture<PeerId> authenticated = new CompletableFuture<>();
   private final byte[] challenge = new byte[CHALLENGE_BYTES];
 
-  /** Used on the transport's thread alone. */
+  /** Accessed only on the transport's thread. */
   private Optional<ConnectionListener> listener = Optional.empty();
 
-  private long heard;
-  private int looks;
+  private long filesRead;
+  private int handshakePolls;
 
-  /** What is below is guarded by this. */
-  private final Queue<Lying> sent = new ArrayDeque<>();
+  /** This field and the fields below are guarded by {@code this}. */
+  private final Queue<FrameFile> sent = new ArrayDeque<>();
 
-  private final Queue<Lying> received = new ArrayDeque<>();
-  private long written;
+  private final Queue<FrameFile> received = new ArrayDeque<>();
+  private long filesWritten;
   private int underWayBytes;
   private int consumedBytes;
   private boolean isBlocked;
-  private Optional<String> end = Optional.empty();
+  private Optional<String> closeReason = Optional.empty();
 
-  FolderConnection(Path place, SigningKey key, PeerId remote, TransportListener transport)
+  FolderConnection(
+      Path connectionFolder, SigningKey key, PeerId remote, TransportListener transport)
       throws IOException {
-    this.place = place;
+    this.connectionFolder = connectionFolder;
     this.key = key;
     this.self = new PeerId(key.publicKey());
     this.remote = remote;
     this.transport = transport;
-    try (Stream<Path> only = Files.list(place)) {
-      this.inside = only.findFirst().orElseThrow(() -> new IOException(place + " is empty"));
+    try (Stream<Path> entries = Files.list(connectionFolder)) {
+      this.inboxes =
+          entries.findFirst().orElseThrow(() -> new IOException(connectionFolder + " is empty"));
     }
     new SecureRandom().nextBytes(challenge);
     write(challenge);
   }
 
   private synchronized void write(byte[] bytes) throws IOException {
-    Path inbox = inside.resolve(remote.toString());
-    Path file = inbox.resolve(Long.toString(written));
+    Path inbox = inboxes.resolve(remote.toString());
+    Path file = inbox.resolve(Long.toString(filesWritten));
     Path part = inbox.resolve("part");
     Files.write(part, bytes);
     Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    written++;
-    sent.add(new Lying(file, bytes.length + FILE_BYTES));
-    underWayBytes += bytes.length + FILE_BYTES;
+    filesWritten++;
+    sent.add(new FrameFile(file, bytes.length + FILE_OVERHEAD_BYTES));
+    underWayBytes += bytes.length + FILE_OVERHEAD_BYTES;
   }
 
-  void completeWhenProven(CompletableFuture<PeerId> dial, PeerAddress address) {
-    proven.whenComplete(
+  void completeWhenAuthenticated(CompletableFuture<PeerId> dial, PeerAddress address) {
+    authenticated.whenComplete(
         (peer, failure) -> {
           if (failure == null) {
             dial.complete(peer);
@@ -102,19 +108,22 @@ final class FolderConnection implements Connection {
         });
   }
 
-  /** Takes what has come and tells the listener; returns false after the end. */
-  boolean look() {
+  /**
+   * Reads the frames that have arrived and passes them to the listener. Returns false once the
+   * connection has ended.
+   */
+  boolean poll() {
     try {
-      for (int i = 0; i < FRAMES_PER_LOOK_MAX && !hasEnded() && Files.exists(next()); i++) {
-        take(next(), Files.readAllBytes(next()));
-        heard++;
+      for (int i = 0; i < FRAMES_PER_POLL_MAX && !hasEnded() && Files.exists(nextFile()); i++) {
+        receive(nextFile(), Files.readAllBytes(nextFile()));
+        filesRead++;
       }
       if (isWritableAgain()) {
         listener.ifPresent(ConnectionListener::writable);
       }
-      if (!Files.exists(inside)) {
+      if (!Files.exists(inboxes)) {
         close("the other end has closed");
-      } else if (listener.isEmpty() && ++looks > LOOKS_UNTIL_PROVEN_MAX) {
+      } else if (listener.isEmpty() && ++handshakePolls > HANDSHAKE_POLLS_MAX) {
         close("the other end does not answer");
       }
     } catch (IOException | RuntimeException e) {
@@ -122,32 +131,32 @@ final class FolderConnection implements Connection {
     }
     boolean ended = hasEnded();
     if (ended) {
-      proven.completeExceptionally(new TransportException(reason()));
-      listener.ifPresent(hearer -> hearer.closed(reason()));
+      authenticated.completeExceptionally(new TransportException(reason()));
+      listener.ifPresent(receiver -> receiver.closed(reason()));
     }
     return !ended;
   }
 
-  private Path next() {
-    return inside.resolve(self.toString()).resolve(Long.toString(heard));
+  private Path nextFile() {
+    return inboxes.resolve(self.toString()).resolve(Long.toString(filesRead));
   }
 
-  private void take(Path file, byte[] bytes) throws IOException {
-    if (heard == 0) {
+  private void receive(Path file, byte[] bytes) throws IOException {
+    if (filesRead == 0) {
       write(key.sign(claim(bytes, self, remote)).bytes());
       Files.delete(file);
-    } else if (heard == 1) {
+    } else if (filesRead == 1) {
       if (!remote.key().verifies(claim(challenge, remote, self), Signature.of(bytes))) {
         throw new IOException(remote + " has not proven its key");
       }
       Files.delete(file);
       listener = Optional.of(transport.connected(this));
-      proven.complete(remote);
+      authenticated.complete(remote);
     } else {
       synchronized (this) {
-        received.add(new Lying(file, bytes.length));
+        received.add(new FrameFile(file, bytes.length));
       }
-      listener.ifPresent(hearer -> hearer.frame(bytes));
+      listener.ifPresent(receiver -> receiver.frame(bytes));
     }
   }
 
@@ -169,11 +178,11 @@ final class FolderConnection implements Connection {
   }
 
   private synchronized boolean hasEnded() {
-    return end.isPresent();
+    return closeReason.isPresent();
   }
 
   private synchronized String reason() {
-    return end.orElse("");
+    return closeReason.orElse("");
   }
 
   @Override
@@ -183,7 +192,7 @@ final class FolderConnection implements Connection {
 
   @Override
   public boolean isDialler() {
-    return inside.getFileName().toString().startsWith(self + ".");
+    return inboxes.getFileName().toString().startsWith(self + ".");
   }
 
   @Override
@@ -227,16 +236,16 @@ final class FolderConnection implements Connection {
 
   @Override
   public synchronized void close(String reason) {
-    if (end.isPresent()) {
+    if (closeReason.isPresent()) {
       return;
     }
-    end = Optional.of(reason);
+    closeReason = Optional.of(reason);
     try {
-      if (Files.exists(inside)) {
-        Folders.remove(place);
+      if (Files.exists(inboxes)) {
+        Folders.remove(connectionFolder);
       }
     } catch (IOException e) {
-      // the other end was faster
+      // The other end has already removed the folder.
     }
   }
 }

@@ -27,22 +27,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A transport over a folder that processes of one machine share. Frames are files, which the
- * receiver deletes ({@link FolderConnection}). Whoever may write in the folder can break
- * connections, but cannot speak for a peer whose key it does not have.
+ * A transport over a folder that processes on one machine share. Frames are files, which the
+ * receiver deletes ({@link FolderConnection}). Anyone who can write to the folder can break
+ * connections, but cannot impersonate a peer without that peer's key.
  *
- * <p>In the folder each running peer holds a lock on the file {@code PEER.here}. A connection is a
- * folder named after both peers: moving it to that name succeeds for one of two who dial at once.
- * It ends when either moves it away. All callbacks run on one thread, which looks at the folder
- * every {@value #LOOK_MILLIS} ms.
+ * <p>Each running peer locks the file {@code PEER.here} in the folder. A connection is a subfolder
+ * named after both peers. If two peers dial each other at the same time, only one succeeds in
+ * moving its subfolder to that name. The connection ends when either peer moves the subfolder away.
+ * All callbacks run on one thread, which polls the folder every {@value #POLL_MILLIS} ms.
  *
- * <p>Peers of one process meet as well, but other processes may then take them for gone: on many
- * systems a process that looks at a lock of its own loses it.
+ * <p>Peers in the same process can also connect, but other processes may then consider them
+ * stopped. On many systems, a process loses its own lock when it tests that lock.
  */
 public final class FolderTransport implements Transport {
   private static final System.Logger LOG = System.getLogger(FolderTransport.class.getName());
-  private static final int LOOK_MILLIS = 5;
-  private static final int LOOKS_PER_CHECK = 200;
+  private static final int POLL_MILLIS = 5;
+  private static final int POLLS_PER_LIVENESS_CHECK = 200;
   private static final int CLOSE_SECONDS_MAX = 5;
 
   private final Path folder;
@@ -52,14 +52,17 @@ public final class FolderTransport implements Transport {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(threads);
 
-  /** Used on the thread alone. */
+  /** Accessed only on the transport's thread. */
   private final Map<PeerId, FolderConnection> connections = new HashMap<>();
 
-  private int looks;
+  private int polls;
   private Optional<FileChannel> lock = Optional.empty();
   private TransportListener listener = connection -> null;
 
-  /** Makes a transport, not started, that meets the others in a folder. */
+  /**
+   * Creates a transport that connects to other peers through the folder. The transport is not
+   * started yet.
+   */
   public FolderTransport(Path folder, SigningKey key) {
     this.folder = folder.toAbsolutePath().normalize();
     this.key = key;
@@ -72,24 +75,24 @@ public final class FolderTransport implements Transport {
   }
 
   @Override
-  public synchronized void start(TransportListener heard) {
-    listener = heard;
+  public synchronized void start(TransportListener transportListener) {
+    listener = transportListener;
     try {
       Files.createDirectories(folder);
       lock = lock(self);
       if (lock.isEmpty()) {
-        throw new TransportException("peer " + self + " runs in " + folder + " already");
+        throw new TransportException("peer " + self + " is already running in " + folder);
       }
-      for (Path left : connectionFolders()) {
-        Folders.remove(left); // of a process that was killed
+      for (Path stale : connectionFolders()) {
+        Folders.remove(stale); // Left behind by a process that was killed.
       }
     } catch (IOException e) {
       throw new TransportException("cannot use " + folder, e);
     }
-    var unused = thread.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    var unused = thread.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns the lock of a peer, if nobody holds it. */
+  /** Acquires the lock of a peer. Returns empty if the lock is already taken. */
   private Optional<FileChannel> lock(PeerId peer) throws IOException {
     FileChannel file =
         FileChannel.open(
@@ -99,13 +102,13 @@ public final class FolderTransport implements Transport {
         return Optional.of(file);
       }
     } catch (OverlappingFileLockException e) {
-      // held by this process
+      // This process already has the lock.
     }
     file.close();
     return Optional.empty();
   }
 
-  private boolean isHere(PeerId peer) {
+  private boolean isRunning(PeerId peer) {
     try {
       Optional<FileChannel> free = lock(peer);
       if (free.isPresent()) {
@@ -123,12 +126,12 @@ public final class FolderTransport implements Transport {
     }
   }
 
-  /** Returns the two peers after whom the folder of a connection is named. */
+  /** Returns the two peer ids in the name of a connection folder. */
   private static List<String> names(Path path) {
     return List.of(path.getFileName().toString().split("[+]"));
   }
 
-  private Path place(PeerId remote) {
+  private Path connectionFolder(PeerId remote) {
     return folder.resolve(self.compareTo(remote) < 0 ? self + "+" + remote : remote + "+" + self);
   }
 
@@ -162,44 +165,46 @@ public final class FolderTransport implements Transport {
   }
 
   private void dial(PeerId remote, PeerAddress address, CompletableFuture<PeerId> dial) {
-    look(); // at what has ended or begun meanwhile
+    poll(); // Picks up connections that have ended or started since the last poll.
     try {
-      if (remote.equals(self) || !isHere(remote)) {
+      if (remote.equals(self) || !isRunning(remote)) {
         throw new TransportException("no other peer is at " + address);
       }
       if (!connections.containsKey(remote)) {
-        Folders.offer(folder, place(remote), self, remote);
-        accept(place(remote));
+        Folders.create(folder, connectionFolder(remote), self, remote);
+        accept(connectionFolder(remote));
       }
-      connections.get(remote).completeWhenProven(dial, address);
+      connections.get(remote).completeWhenAuthenticated(dial, address);
     } catch (IOException | TransportException e) {
       dial.completeExceptionally(new TransportException("cannot dial " + address, e));
     }
   }
 
-  private void accept(Path place) throws IOException {
+  private void accept(Path connectionFolder) throws IOException {
     PeerId remote =
-        PeerId.parse(names(place).get(names(place).get(0).equals(self.toString()) ? 1 : 0));
+        PeerId.parse(
+            names(connectionFolder)
+                .get(names(connectionFolder).get(0).equals(self.toString()) ? 1 : 0));
     if (!connections.containsKey(remote)) {
-      connections.put(remote, new FolderConnection(place, key, remote, listener));
+      connections.put(remote, new FolderConnection(connectionFolder, key, remote, listener));
     }
   }
 
-  private void look() {
+  private void poll() {
     try {
-      connections.values().removeIf(connection -> !connection.look());
-      for (Path place : connectionFolders()) {
-        accept(place);
+      connections.values().removeIf(connection -> !connection.poll());
+      for (Path connectionFolder : connectionFolders()) {
+        accept(connectionFolder);
       }
     } catch (NoSuchFileException e) {
-      // a connection that has ended already
+      // The connection has already ended.
     } catch (IOException | RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "cannot look at " + folder, e);
+      LOG.log(System.Logger.Level.WARNING, "cannot poll " + folder, e);
     }
-    if (++looks % LOOKS_PER_CHECK == 0) {
+    if (++polls % POLLS_PER_LIVENESS_CHECK == 0) {
       connections.forEach(
           (remote, connection) -> {
-            if (!isHere(remote)) {
+            if (!isRunning(remote)) {
               connection.close("the other process has ended");
             }
           });
@@ -225,6 +230,7 @@ public final class FolderTransport implements Transport {
 
   private void closeConnections() {
     connections.values().forEach(connection -> connection.close("the transport closes"));
-    connections.values().removeIf(connection -> !connection.look()); // each ends once
+    // Reports each end exactly once.
+    connections.values().removeIf(connection -> !connection.poll());
   }
 }

@@ -11,35 +11,40 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The folders of connections. One holds a single folder, {@code DIALLER.NUMBER}, with a folder for
- * each end, where the frames to it lie. They come and go whole, by being moved.
+ * Creates and removes the folders of connections. A connection folder contains a single folder,
+ * {@code DIALLER.NUMBER}, with one inbox folder for each end. Connection folders appear and
+ * disappear atomically, by being moved.
  */
 final class Folders {
   private Folders() {}
 
-  /** Begins a connection, unless there is one: of two peers who dial at once one succeeds. */
-  static void offer(Path folder, Path place, PeerId self, PeerId remote) throws IOException {
-    Path made = Files.createTempDirectory(folder, "new");
-    Path inside = made.resolve(self + "." + made.getFileName());
-    Files.createDirectories(inside.resolve(self.toString()));
-    Files.createDirectories(inside.resolve(remote.toString()));
+  /**
+   * Creates a connection folder unless it exists. If two peers dial each other at the same time,
+   * exactly one succeeds.
+   */
+  static void create(Path folder, Path connectionFolder, PeerId self, PeerId remote)
+      throws IOException {
+    Path staging = Files.createTempDirectory(folder, "new");
+    Path inboxes = staging.resolve(self + "." + staging.getFileName());
+    Files.createDirectories(inboxes.resolve(self.toString()));
+    Files.createDirectories(inboxes.resolve(remote.toString()));
     try {
-      Files.move(made, place, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(staging, connectionFolder, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
-      delete(made);
-      if (!Files.exists(place)) {
+      delete(staging);
+      if (!Files.exists(connectionFolder)) {
         throw e;
       }
     }
   }
 
-  /** Ends a connection: at once for both ends, whatever they are doing in it. */
-  static void remove(Path place) throws IOException {
-    Path away = Files.createTempDirectory(place.getParent(), "old");
+  /** Ends a connection atomically for both ends, even while they are using its folder. */
+  static void remove(Path connectionFolder) throws IOException {
+    Path trash = Files.createTempDirectory(connectionFolder.getParent(), "old");
     try {
-      Files.move(place, away, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(connectionFolder, trash, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      delete(away);
+      delete(trash);
     }
   }
 

@@ -23,11 +23,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
- * A store of one file, to which each commit appends its batch. Opening reads the file into a store
- * in memory, which answers all questions. The file only grows: fine for thousands of commits.
+ * A store that appends the batch of each commit to one file. Opening the store replays the file
+ * into an in-memory store, which serves all reads. The file only grows, which is fine for thousands
+ * of commits.
  *
- * <p>A record is the length of a batch (4 bytes), its complement (4), the batch's CRC-32 (4), and
- * the batch. A last one that a crash cut short was never acknowledged, and is dropped at opening.
+ * <p>A record consists of the batch length (4 bytes), the complement of the length (4), the CRC-32
+ * of the batch (4), and the batch. If a crash truncated the last record, that record was never
+ * acknowledged, and opening the store drops it.
  */
 public final class JournalStore implements Store {
   private static final int HEADER_BYTES = 12;
@@ -40,7 +42,7 @@ public final class JournalStore implements Store {
     this.file = file;
   }
 
-  /** Opens the store of a folder, which is made if it is not there. */
+  /** Opens the store in a folder, and creates the folder if it does not exist. */
   public static JournalStore in(Path folder) {
     Path path = folder.resolve("journal");
     try {
@@ -52,7 +54,7 @@ public final class JournalStore implements Store {
       try {
         store.lock(path);
         store.replay(path);
-        sync(folder); // the file's name, too, must outlive a loss of power
+        sync(folder); // The directory entry must also survive a power loss.
         return store;
       } catch (IOException | RuntimeException e) {
         file.close();
@@ -69,9 +71,9 @@ public final class JournalStore implements Store {
         return;
       }
     } catch (OverlappingFileLockException e) {
-      // this process has it open
+      // This process already has the file open.
     }
-    throw new StoreInUseException(path + " is open already: close it there first");
+    throw new StoreInUseException(path + " is already open: close the other store first");
   }
 
   private void replay(Path path) throws IOException {
@@ -85,7 +87,10 @@ public final class JournalStore implements Store {
     file.force(true);
   }
 
-  /** Returns where the record that begins at a place ends; the same place if there is none. */
+  /**
+   * Returns the end of the record that starts at {@code begin}, or {@code begin} if no complete
+   * record starts there.
+   */
   private long next(long begin, Path path) throws IOException {
     long size = file.size();
     if (size - begin < HEADER_BYTES) {
@@ -95,18 +100,18 @@ public final class JournalStore implements Store {
     int length = header.getInt();
     int complement = header.getInt();
     long end = begin + HEADER_BYTES + length;
-    boolean isLength = complement == ~length;
-    if ((length | complement) == 0 || (isLength && end > size)) {
-      return begin; // a crash leaves half a record, or zeros
+    boolean isLengthValid = complement == ~length;
+    if ((length | complement) == 0 || (isLengthValid && end > size)) {
+      return begin; // A crash leaves a partial record or zeros.
     }
-    if (isLength && crc(read(length, begin + HEADER_BYTES).array()) == header.getInt()) {
+    if (isLengthValid && crc(read(length, begin + HEADER_BYTES).array()) == header.getInt()) {
       return end;
     }
-    if (isLength && end == size) {
+    if (isLengthValid && end == size) {
       return begin;
     }
     throw new CorruptDataException(
-        path + " is damaged at byte " + begin + ": restore it from a backup");
+        path + " is corrupt at byte " + begin + ": restore it from a backup");
   }
 
   private ByteBuffer read(int length, long at) throws IOException {
@@ -126,7 +131,7 @@ public final class JournalStore implements Store {
   }
 
   private static void sync(Path folder) throws IOException {
-    if (!System.getProperty("os.name").startsWith("Windows")) { // which opens no folders
+    if (!System.getProperty("os.name").startsWith("Windows")) { // Windows cannot open a folder.
       try (FileChannel channel = FileChannel.open(folder)) {
         channel.force(true);
       }
@@ -158,7 +163,7 @@ public final class JournalStore implements Store {
       }
       file.force(false);
     } catch (IOException e) {
-      hasFailed = true; // nobody knows what is on disk: nothing more may be acknowledged
+      hasFailed = true; // The state on disk is unknown, so nothing more may be acknowledged.
       throw new StoreException("cannot write the journal", e);
     }
   }

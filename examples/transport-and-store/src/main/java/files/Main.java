@@ -19,24 +19,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Alice writes a note, and Bob reads it and all earlier ones: two peers with a store each, who meet
- * in a folder.
+ * Syncs two peers, each with its own store, through a shared folder. Alice writes a note, and Bob
+ * reads that note and all earlier notes.
  */
 public final class Main {
   private Main() {}
 
-  /** Takes a folder to keep everything in, and the words of the note. */
+  /** Runs the example. The arguments are a folder for all data, and the words of the note. */
   public static void main(String[] args) throws Exception {
     if (args.length < 2) {
       System.err.println("usage: FOLDER WORDS...");
       System.exit(2);
     }
     String note = String.join(" ", List.of(args).subList(1, args.length));
-    tell(Path.of(args[0]), note).forEach(System.out::println);
+    writeAndSync(Path.of(args[0]), note).forEach(System.out::println);
   }
 
-  /** Returns the notes that Bob has once the new one has reached him. */
-  static List<String> tell(Path folder, String note) throws Exception {
+  /** Writes a note as Alice, and returns Bob's notes once the new note has reached him. */
+  static List<String> writeAndSync(Path folder, String note) throws Exception {
     try (Store store = JournalStore.in(folder.resolve("alice"));
         Pleach alice = open(folder, "alice", store);
         Store other = JournalStore.in(folder.resolve("bob"));

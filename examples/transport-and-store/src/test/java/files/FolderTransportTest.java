@@ -6,6 +6,7 @@ import dev.pleach.testkit.tck.TransportTck;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests {@link FolderTransport} with the contract suite for transports. */
 class FolderTransportTest extends TransportTck {
   @TempDir Path folder;
 

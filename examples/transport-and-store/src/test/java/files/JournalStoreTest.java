@@ -16,6 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests {@link JournalStore} with the contract suite for stores, and with truncated and corrupt
+ * journals.
+ */
 class JournalStoreTest extends StoreTck {
   @Override
   protected Store open(Path place) {
@@ -27,7 +31,7 @@ class JournalStoreTest extends StoreTck {
   }
 
   @Test
-  void lastRecordIsCutAnywhere_allBeforeItIsThere(@TempDir Path folder) throws IOException {
+  void open_lastRecordTruncated_keepsEarlierRecords(@TempDir Path folder) throws IOException {
     Path journal = folder.resolve("journal");
     try (Store store = JournalStore.in(folder)) {
       put(store, "first");
@@ -36,9 +40,9 @@ class JournalStoreTest extends StoreTck {
     try (Store store = JournalStore.in(folder)) {
       put(store, "second");
     }
-    byte[] whole = Files.readAllBytes(journal);
-    for (int length = first; length < whole.length; length++) {
-      Files.write(journal, Arrays.copyOf(whole, length));
+    byte[] intact = Files.readAllBytes(journal);
+    for (int length = first; length < intact.length; length++) {
+      Files.write(journal, Arrays.copyOf(intact, length));
       try (Store store = JournalStore.in(folder)) {
         assertThat(store.states().get("first")).isPresent();
         assertThat(store.states().get("second")).isEmpty();
@@ -51,21 +55,21 @@ class JournalStoreTest extends StoreTck {
   }
 
   @Test
-  void earlierRecordIsDamaged_nothingIsCutOff(@TempDir Path folder) throws IOException {
+  void open_earlierRecordCorrupt_failsWithoutTruncating(@TempDir Path folder) throws IOException {
     Path journal = folder.resolve("journal");
     try (Store store = JournalStore.in(folder)) {
       put(store, "first");
       put(store, "second");
     }
-    byte[] whole = Files.readAllBytes(journal);
-    for (int at = 0; at < whole.length / 2; at++) {
-      byte[] damaged = whole.clone();
-      damaged[at] ^= 1;
-      Files.write(journal, damaged);
+    byte[] intact = Files.readAllBytes(journal);
+    for (int offset = 0; offset < intact.length / 2; offset++) {
+      byte[] corrupt = intact.clone();
+      corrupt[offset] ^= 1;
+      Files.write(journal, corrupt);
       assertThatThrownBy(() -> JournalStore.in(folder))
           .isInstanceOf(CorruptDataException.class)
-          .hasMessageContaining("damaged at byte 0");
-      assertThat(Files.readAllBytes(journal)).isEqualTo(damaged);
+          .hasMessageContaining("corrupt at byte 0");
+      assertThat(Files.readAllBytes(journal)).isEqualTo(corrupt);
     }
   }
 }

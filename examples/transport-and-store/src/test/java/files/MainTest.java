@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests that the example program syncs notes and retains them between runs. */
 class MainTest {
   @Test
-  void notesOfAlice_reachBob_andAreThereNextTime(@TempDir Path folder) throws Exception {
-    assertThat(Main.tell(folder, "water the hedge")).containsExactly("water the hedge");
-    assertThat(Main.tell(folder, "cut it")).containsExactlyInAnyOrder("water the hedge", "cut it");
+  void notesOfAlice_reachBob_andSurviveARestart(@TempDir Path folder) throws Exception {
+    assertThat(Main.writeAndSync(folder, "water the hedge")).containsExactly("water the hedge");
+    assertThat(Main.writeAndSync(folder, "cut it"))
+        .containsExactlyInAnyOrder("water the hedge", "cut it");
   }
 }
