@@ -13,7 +13,7 @@
   <artifactId>pleach-examples</artifactId>
   <packaging>pom</packaging>
   <name>Pleach examples</name>
-  <description>Builds and runs every folder beside this file as a project of its own.</description>
+  <description>Builds and runs each subfolder as a separate example project.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -22,7 +22,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
-  <!-- With what they need themselves, these are all that examples may ask for. -->
+  <!-- Examples may depend only on these modules and their dependencies. -->
   <dependencies>
     <dependency>
       <groupId>dev.pleach</groupId>
@@ -75,13 +75,13 @@
           </pomIncludes>
           <cloneProjectsTo>${project.build.directory}/run</cloneProjectsTo>
           <cloneClean>true</cloneClean>
-          <!-- The modules go into a repository of this build; all else is read where Maven keeps it. -->
+          <!-- The modules are installed into a repository of this build. Other artifacts come from Maven's local repository. -->
           <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
           <properties>
             <maven.repo.local.tail>${settings.localRepository}</maven.repo.local.tail>
             <pleach.listen>/ip4/127.0.0.1/tcp/0</pleach.listen>
           </properties>
-          <!-- An example that wants others has a file invoker.properties. -->
+          <!-- An example that needs other goals lists them in invoker.properties. -->
           <goals>
             <goal>compile</goal>
             <goal>exec:java</goal>
