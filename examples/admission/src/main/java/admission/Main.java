@@ -42,11 +42,12 @@ public final class Main {
         Pleach carol = open(network)) {
       Database garden = alice.createClosedDatabase("Alice");
       garden.createCollection("plans");
-      Door door = new Door(garden, Map.of(ISSUER + "#bob", Role.WRITE, carolsAccount, Role.READ));
+      InviteIssuer invites =
+          new InviteIssuer(garden, Map.of(ISSUER + "#bob", Role.WRITE, carolsAccount, Role.READ));
 
       IdTokens tokens = new IdTokens(ISSUER, "garden", provider.getPublic(), Clock.systemUTC());
       String token = Provider.token(provider.getPrivate(), ISSUER, "garden", "bob", "nonce 1");
-      Collection bobsPlans = join(bob, door.admit(tokens.account(token, "nonce 1")));
+      Collection bobsPlans = join(bob, invites.admit(tokens.account(token, "nonce 1")));
       bobsPlans.insertOne(Document.of("_id", "gate"));
       System.out.println("Bob proved his account and wrote a document");
 
@@ -54,7 +55,7 @@ public final class Main {
       String challenge = wallets.challenge();
       byte[] response = wallet.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes();
       Collection carolsPlans =
-          join(carol, door.admit(wallets.account(carolsAccount, challenge, response)));
+          join(carol, invites.admit(wallets.account(carolsAccount, challenge, response)));
       try {
         carolsPlans.insertOne(Document.of("_id", "pond"));
         throw new AssertionError("Carol could write although she may only read");

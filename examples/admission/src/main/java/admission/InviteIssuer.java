@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Issues one invite to a private database for each authenticated account on a guest list. */
-public final class Door {
+public final class InviteIssuer {
   private static final Duration INVITE_LIFETIME = Duration.ofMinutes(10);
 
   private final Database database;
@@ -26,7 +26,7 @@ public final class Door {
    * @param database a database in which this device may invite members
    * @param guests the role of each expected account
    */
-  public Door(Database database, Map<String, Role> guests) {
+  public InviteIssuer(Database database, Map<String, Role> guests) {
     this.database = database;
     this.guests = Map.copyOf(guests);
   }
