@@ -132,7 +132,7 @@ record AccessPath(
 
   /** Returns what is left of the paths of a sort once those that are fixed are left out. */
   private List<FieldPath> open(Sort sort) {
-    List<FieldPath> open = new ArrayList<>(sort.pathsTo(ID.get(0)));
+    List<FieldPath> open = new ArrayList<>(sort.order().pathsTo(ID.get(0)));
     open.removeAll(paths().subList(0, fixed));
     return open;
   }
@@ -140,11 +140,11 @@ record AccessPath(
   /** Returns true if the rows come in an order of documents, upwards or downwards. */
   boolean isIn(Sort sort) {
     List<FieldPath> full = open(sort);
-    boolean isOneWay = full.isEmpty() || sort.isUp() || sort.isDown();
+    boolean isOneWay = full.isEmpty() || sort.order().isUp() || sort.order().isDown();
     if (!full.containsAll(ID)) {
       full.addAll(ID);
     }
-    return sort.isOfKeys()
+    return sort.order().isOfKeys()
         && isOneWay
         && (order().isEmpty() || order().equals(full))
         && others.isEmpty();
@@ -158,9 +158,9 @@ record AccessPath(
   Iterator<Document> inOrder(Sort sort, long wanted) {
     List<FieldPath> open = open(sort);
     RowCursor walk =
-        open.isEmpty() || sort.isUp()
+        open.isEmpty() || sort.order().isUp()
             ? walkUp(ranges, sort)
-            : RowCursor.down(rows, ranges, fixed + open.size(), sort.comparator());
+            : RowCursor.down(rows, ranges, fixed + open.size(), sort.order().comparator());
     return walk.expecting(wanted);
   }
 
@@ -190,6 +190,6 @@ record AccessPath(
   }
 
   private RowCursor walkUp(List<KeyRange> some, Sort sort) {
-    return RowCursor.up(rows, some, sort.comparator());
+    return RowCursor.up(rows, some, sort.order().comparator());
   }
 }

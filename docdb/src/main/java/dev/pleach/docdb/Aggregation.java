@@ -142,12 +142,12 @@ public final class Aggregation {
     long skipped = 0;
     for (Step step : steps.subList(at, steps.size())) {
       if (step instanceof Step.Limit limit) {
-        return Find.saturatedAdd(skipped, limit.count());
+        return Counts.saturatedAdd(skipped, limit.count());
       }
       if (!(step instanceof Step.Skip skip)) {
         break;
       }
-      skipped = Find.saturatedAdd(skipped, skip.count());
+      skipped = Counts.saturatedAdd(skipped, skip.count());
     }
     return Long.MAX_VALUE;
   }

@@ -27,22 +27,6 @@ public record ChangeEvent(
     REMOVED
   }
 
-  /** Returns the event of a step of the result, or empty if it is none. */
-  static Optional<ChangeEvent> of(
-      Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    ChangeEvent event = new ChangeEvent(kind(before, after), id, before, after, isLocal);
-    return event.isNothing() ? Optional.empty() : Optional.of(event);
-  }
-
-  static Kind kind(Optional<?> before, Optional<?> after) {
-    return before.isEmpty() ? Kind.ADDED : after.isEmpty() ? Kind.REMOVED : Kind.CHANGED;
-  }
-
-  /** Returns one event in place of this and a later one of the same document. */
-  ChangeEvent to(ChangeEvent later) {
-    return new ChangeEvent(kind(before, later.after), id, before, later.after, later.isLocal);
-  }
-
   /**
    * Returns what changed in a text: apply it to what an editor shows, and {@link
    * TextChange#follow(int, List) follow} it with the cursor. What is no text counts as an empty
@@ -54,9 +38,5 @@ public record ChangeEvent(
 
   private static String text(Optional<Document> document, String path) {
     return document.flatMap(one -> one.text(path)).orElse("");
-  }
-
-  boolean isNothing() {
-    return before.equals(after);
   }
 }

@@ -754,6 +754,10 @@ public final class Collection {
     return local;
   }
 
+  boolean hasUncommittedWrites() {
+    return access.hasUncommittedWrites();
+  }
+
   CollectionAccess access() {
     return access;
   }

@@ -116,7 +116,9 @@ final class CollectionObservers {
             () -> {
               Observation observation = observe(observer);
               showNext(
-                  observation, RowCursor.up(scope.rows(), ranges, Sort.BY_ID.comparator()), done);
+                  observation,
+                  RowCursor.up(scope.rows(), ranges, Sort.BY_ID.order().comparator()),
+                  done);
               return observation;
             })
         .exceptionally(

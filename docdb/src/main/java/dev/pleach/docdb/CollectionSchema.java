@@ -179,7 +179,8 @@ final class CollectionSchema {
   private static Stream<Misfit> misfits(CollectionView view) {
     RowCursor.Rows rows =
         new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
-    return Query.stream(RowCursor.up(rows, List.of(OrderedKey.ANY), Sort.BY_ID.comparator()))
+    return Query.stream(
+            RowCursor.up(rows, List.of(OrderedKey.ANY), Sort.BY_ID.order().comparator()))
         .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
   }
 

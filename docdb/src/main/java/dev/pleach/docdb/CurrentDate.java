@@ -11,10 +11,10 @@ import java.util.Map;
  * Writes the time of the call, as {@code $currentDate} does. Of two that are written concurrently
  * the later one shows, since the field says when the document was changed last.
  */
-record CurrentDate(Instant time) implements Update.Action {
+record CurrentDate(Instant time) implements UpdateAction {
   private static final Value TYPE = Value.of(Map.of("$type", Value.of("date")));
 
-  static Update.Action parse(Value operand) {
+  static UpdateAction parse(Value operand) {
     if (operand.equals(Value.of(true)) || operand.equals(TYPE)) {
       return new CurrentDate(Instant.EPOCH);
     }
@@ -25,7 +25,7 @@ record CurrentDate(Instant time) implements Update.Action {
   }
 
   @Override
-  public Update.Action at(Instant now) {
+  public UpdateAction at(Instant now) {
     return new CurrentDate(now);
   }
 

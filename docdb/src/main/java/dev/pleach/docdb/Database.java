@@ -375,8 +375,8 @@ public final class Database {
   public UndoManager undoManager(String... collections) {
     Set<String> names = new TreeSet<>();
     List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
-    return undoManagers.add(
-        new UndoManager(replica, lane, transactions, undoManagers, catalogue().scope(), names));
+    return new UndoManager(replica, lane, transactions, undoManagers, catalogue().scope(), names)
+        .open();
   }
 
   /**

@@ -15,8 +15,10 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.Replica;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +88,7 @@ final class DocumentHistory {
     }
 
     List<Revision> revisions() {
-      return Revision.of(blocks, uncounted, names);
+      return toRevisions(blocks, uncounted, names);
     }
 
     List<FieldChange> diff(Frontier from, Frontier to) {
@@ -191,5 +193,35 @@ final class DocumentHistory {
     blocks.forEach(block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
     DocumentSnapshot then = DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
     return then.exists() ? Optional.of(Naming.shown(id, then)) : Optional.empty();
+  }
+
+  /** The commits of a document's blocks, which come in topological order. */
+  private static List<Revision> toRevisions(
+      List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
+    Map<Cid, Long> times = new HashMap<>();
+    List<Revision> revisions = new ArrayList<>(blocks.size());
+    for (Block block : blocks) {
+      long time = Payload.of(block).time().orElse(0);
+      for (Cid parent : block.links()) {
+        time = Math.max(time, times.getOrDefault(parent, 0L));
+      }
+      times.put(block.cid(), time);
+      String member = names.getOrDefault(block.author(), "");
+      revisions.add(toRevision(block, !uncounted.contains(block.cid()), time, member));
+    }
+    return revisions;
+  }
+
+  private static Revision toRevision(Block block, boolean counts, long time, String member) {
+    return new Revision(
+        block.cid(),
+        block.author(),
+        block.seq(),
+        block.height(),
+        block.opCount(),
+        block.links(),
+        counts,
+        time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
+        member);
   }
 }

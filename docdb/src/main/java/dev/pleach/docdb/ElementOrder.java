@@ -16,7 +16,7 @@ final class ElementOrder {
     if (operand instanceof Value.Int) {
       return isAscending(operand) ? DocumentOrder.INSTANCE : DocumentOrder.INSTANCE.reversed();
     }
-    return paths(operand)::compare;
+    return paths(operand).order()::compare;
   }
 
   /** Takes a path with 1 or -1, or a list of such paths. */

@@ -60,7 +60,7 @@ final class Erasing {
 
   /** Returns the {@code _id}s of the documents that matched before they were deleted. */
   List<Value> deleted(Filter filter) {
-    Value only = filter.equalities().get(ID_FIELD);
+    Value only = filter.condition().equalities().get(ID_FIELD);
     Stream<Value> deleted =
         only == null
             ? deleted().stream()

@@ -4,10 +4,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.KeyRange;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -198,21 +196,6 @@ public final class Filter implements FilterLike {
     return Optional.ofNullable(condition.equalities().get(ID_PATH));
   }
 
-  /** Returns the fields that the filter fixes plainly, for the document that an upsert makes. */
-  Map<FieldPath, Value> equalities() {
-    return condition.equalities();
-  }
-
-  /** Returns what it asks of elements of lists. */
-  List<Condition.Search> searches() {
-    return condition.searches();
-  }
-
-  /** Returns what it asks of the words of a document, as far as all of that must hold. */
-  List<WordSearch> wordSearches() {
-    return condition.wordSearches();
-  }
-
   /** Returns this filter with its searches for words looking at these paths. */
   Filter searching(List<FieldPath> paths) {
     return this == ALL ? this : new Filter(condition.searching(paths), fields, nesting, conditions);
@@ -223,9 +206,8 @@ public final class Filter implements FilterLike {
     return fields;
   }
 
-  /** Returns where in an index documents are that may match: {@link Condition#ranges}. */
-  Map<FieldPath, List<List<KeyRange>>> ranges() {
-    return condition.ranges();
+  Condition condition() {
+    return condition;
   }
 
   static Filter compare(String path, Comparison comparison, Object value) {

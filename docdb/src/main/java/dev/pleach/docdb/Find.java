@@ -187,12 +187,7 @@ public final class Find {
   }
 
   private long wanted() {
-    return saturatedAdd(skip, limit);
-  }
-
-  /** Adds counts; what is too much for a long is as good as all. */
-  static long saturatedAdd(long one, long other) {
-    return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
+    return Counts.saturatedAdd(skip, limit);
   }
 
   /** Returns how the query finds its documents: which index it uses, and whether it sorts. */

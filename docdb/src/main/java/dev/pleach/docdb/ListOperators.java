@@ -19,7 +19,7 @@ final class ListOperators {
 
   private ListOperators() {}
 
-  static Update.Action push(Value operand) {
+  static UpdateAction push(Value operand) {
     Map<String, Value> modifiers = modifiers("$push", operand, PUSH_MODIFIERS);
     List<Value> added = each(operand, modifiers);
     if (modifiers.size() < 2) {
@@ -52,7 +52,7 @@ final class ListOperators {
     place.remove(slice < 0 ? 0 : kept, grown - kept);
   }
 
-  static Update.Action addToSet(Value operand) {
+  static UpdateAction addToSet(Value operand) {
     List<Value> added = each(operand, modifiers("$addToSet", operand, ADD_MODIFIERS));
     return place -> {
       TreeSet<Value> there = new TreeSet<>(DocumentOrder.INSTANCE);
@@ -62,7 +62,7 @@ final class ListOperators {
   }
 
   /** Moves one element; indexes below 0 count from the end, and one beyond it is the end. */
-  static Update.Action move(Value operand) {
+  static UpdateAction move(Value operand) {
     if (!(operand instanceof Value.MapValue map)
         || !map.entries().keySet().equals(MOVE_MODIFIERS)) {
       throw new InvalidQueryException(
@@ -81,7 +81,7 @@ final class ListOperators {
     };
   }
 
-  static Update.Action pop(Value operand) {
+  static UpdateAction pop(Value operand) {
     boolean isLast = operand.equals(Value.of(1L));
     if (!isLast && !operand.equals(Value.of(-1L))) {
       throw new InvalidQueryException(
@@ -95,12 +95,12 @@ final class ListOperators {
     };
   }
 
-  static Update.Action pull(Value operand) {
+  static UpdateAction pull(Value operand) {
     Predicate<Value> test = FilterParser.elementTest(operand);
     return place -> removeAll(place, "$pull", test);
   }
 
-  static Update.Action pullAll(Value operand) {
+  static UpdateAction pullAll(Value operand) {
     TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
     values.addAll(FilterParser.list("$pullAll", Operands.requireElement(operand)));
     return place -> removeAll(place, "$pullAll", values::contains);

@@ -152,7 +152,7 @@ final class LiveResult implements Watch {
     Consumer<Map<Value, Optional<Document>>> fill =
         changes -> {
           window.fill(found, found.size() < count, changes);
-          tellOrRefill(Find.saturatedAdd(count, count));
+          tellOrRefill(Counts.saturatedAdd(count, count));
         };
     engine.run(() -> handOver(fill));
   }

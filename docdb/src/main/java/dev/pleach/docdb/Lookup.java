@@ -29,7 +29,7 @@ record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as) imp
     Others others = new Others(all.apply(from), foreign);
     return documents.map(
         document -> {
-          Set<Document> found = new TreeSet<>(Sort.BY_ID.comparator());
+          Set<Document> found = new TreeSet<>(Sort.BY_ID.order().comparator());
           keys(document).forEach(key -> found.addAll(others.equalTo(key)));
           Value list = Value.of(found.stream().<Value>map(Document::toValue).toList());
           return Reshaping.with(document, as, Optional.of(list));
@@ -55,7 +55,7 @@ record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as) imp
       this.isById = path.toString().equals(Document.ID);
       // Each query of a transaction looks through all that it has written.
       this.isIndexed =
-          !collection.access().hasUncommittedWrites()
+          !collection.hasUncommittedWrites()
               && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
     }
 

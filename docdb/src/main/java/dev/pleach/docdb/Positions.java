@@ -144,7 +144,7 @@ final class Positions {
   /** Returns the first element that answers all that the filter asks of elements of this list. */
   private int found(FieldPath path, FieldPath list, List<Value> elements) {
     List<Condition.Search> searches =
-        filter.searches().stream().filter(search -> search.isIn(list)).toList();
+        filter.condition().searches().stream().filter(search -> search.isIn(list)).toList();
     for (int i = 0; i < elements.size() && !searches.isEmpty(); i++) {
       Value alone = Value.of(List.of(elements.get(i)));
       if (searches.stream().allMatch(search -> search.finds(list, alone))) {

@@ -47,7 +47,7 @@ final class Query {
     this.sort = sort;
     this.wanted = wanted;
     this.way = way;
-    this.isInOrder = byWords.isPresent() ? sort.isById() : way.isIn(sort);
+    this.isInOrder = byWords.isPresent() ? sort.order().isById() : way.isIn(sort);
   }
 
   /**
@@ -56,7 +56,7 @@ final class Query {
    * @param wanted how many documents are wanted at most, in the order of the sort
    */
   static Query in(CollectionScope scope, Indexes indexes, Filter filter, Sort sort, long wanted) {
-    Map<FieldPath, List<List<KeyRange>>> ranges = filter.ranges();
+    Map<FieldPath, List<List<KeyRange>>> ranges = filter.condition().ranges();
     List<AccessPath> ways = new ArrayList<>(indexes.ways(ranges));
     ways.add(AccessPath.direct(scope.rows(), ranges));
     Optional<AccessPath> narrow =
@@ -77,7 +77,7 @@ final class Query {
   /** The text index is taken unless the way has few rows, and each word has many. */
   private static Optional<ByWords> byWords(
       CollectionScope scope, Indexes indexes, Filter filter, AccessPath way) {
-    List<WordSearch> searches = filter.wordSearches();
+    List<WordSearch> searches = filter.condition().wordSearches();
     if (searches.isEmpty()) {
       return Optional.empty();
     }
@@ -94,7 +94,7 @@ final class Query {
 
   /** Returns all documents of a collection in the order of their {@code _id}. */
   static RowCursor all(CollectionScope scope) {
-    return RowCursor.up(scope.rows(), List.of(OrderedKey.ANY), Sort.BY_ID.comparator());
+    return RowCursor.up(scope.rows(), List.of(OrderedKey.ANY), Sort.BY_ID.order().comparator());
   }
 
   QueryPlan plan() {
@@ -113,8 +113,8 @@ final class Query {
     }
     Stream<Document> found = inAnyOrder();
     return wanted <= PICKED_MAX
-        ? first(found, (int) wanted, sort.comparator()).stream()
-        : found.sorted(sort.comparator());
+        ? first(found, (int) wanted, sort.order().comparator()).stream()
+        : found.sorted(sort.order().comparator());
   }
 
   /** Returns what matches, as it is found. */

@@ -38,11 +38,11 @@ final class ResultWindow {
   private Optional<Document> bound = Optional.empty();
 
   ResultWindow(Sort sort, long skip, long limit, Projection projection) {
-    this.order = sort.comparator();
+    this.order = sort.order().comparator();
     this.projection = projection;
     this.skip = skip;
-    this.needed = Find.saturatedAdd(skip, limit);
-    this.room = Find.saturatedAdd(needed, Math.max(SPARE_MIN, limit));
+    this.needed = Counts.saturatedAdd(skip, limit);
+    this.room = Counts.saturatedAdd(needed, Math.max(SPARE_MIN, limit));
     this.rows = new TreeSet<>(Comparator.comparing(Row::document, order));
   }
 

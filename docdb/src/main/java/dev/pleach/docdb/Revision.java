@@ -1,16 +1,10 @@
 package dev.pleach.docdb;
 
-import dev.pleach.crdt.Payload;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
-import dev.pleach.dag.block.Block;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One commit in the history of a document.
@@ -73,34 +67,5 @@ public record Revision(
       List<Cid> parents,
       boolean counts) {
     this(commit, author, seq, height, opCount, parents, counts, Optional.empty());
-  }
-
-  /** The commits of a document's blocks, which come in topological order. */
-  static List<Revision> of(List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
-    Map<Cid, Long> times = new HashMap<>();
-    List<Revision> revisions = new ArrayList<>(blocks.size());
-    for (Block block : blocks) {
-      long time = Payload.of(block).time().orElse(0);
-      for (Cid parent : block.links()) {
-        time = Math.max(time, times.getOrDefault(parent, 0L));
-      }
-      times.put(block.cid(), time);
-      String member = names.getOrDefault(block.author(), "");
-      revisions.add(of(block, !uncounted.contains(block.cid()), time, member));
-    }
-    return revisions;
-  }
-
-  private static Revision of(Block block, boolean counts, long time, String member) {
-    return new Revision(
-        block.cid(),
-        block.author(),
-        block.seq(),
-        block.height(),
-        block.opCount(),
-        block.links(),
-        counts,
-        time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
-        member);
   }
 }

@@ -3,7 +3,6 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,14 +23,10 @@ public final class Sort {
   /** The order by {@code _id}. */
   public static final Sort BY_ID = new Sort(List.of(), DocumentOrder.INSTANCE);
 
-  private record Key(FieldPath path, boolean isAscending) {}
+  private final SortOrder order;
 
-  private final List<Key> keys;
-  private final Comparator<Value> values;
-
-  private Sort(List<Key> keys, Comparator<Value> values) {
-    this.values = values;
-    this.keys = List.copyOf(keys);
+  private Sort(List<SortOrder.Key> keys, Comparator<Value> values) {
+    this.order = new SortOrder(List.copyOf(keys), values);
     if (keys.size() > PATHS_MAX) {
       throw new InvalidQueryException("a sort has at most " + PATHS_MAX + " paths");
     }
@@ -54,18 +49,18 @@ public final class Sort {
 
   /** Returns this order, ties broken by a path, least first. */
   public Sort thenAscending(String path) {
-    return then(new Key(FieldPath.parse(path), true));
+    return then(new SortOrder.Key(FieldPath.parse(path), true));
   }
 
   /** Returns this order, ties broken by a path, greatest first. */
   public Sort thenDescending(String path) {
-    return then(new Key(FieldPath.parse(path), false));
+    return then(new SortOrder.Key(FieldPath.parse(path), false));
   }
 
-  private Sort then(Key key) {
-    List<Key> longer = new ArrayList<>(keys);
+  private Sort then(SortOrder.Key key) {
+    List<SortOrder.Key> longer = new ArrayList<>(order.keys());
     longer.add(key);
-    return new Sort(longer, values);
+    return new Sort(longer, order.values());
   }
 
   /**
@@ -75,12 +70,7 @@ public final class Sort {
    * those of the runtime, which takes its general ones for a language that it does not know.
    */
   public Sort in(Locale language) {
-    return new Sort(keys, new Collation(language));
-  }
-
-  /** Returns true if keys of rows can be in this order: theirs is by code points. */
-  boolean isOfKeys() {
-    return keys.isEmpty() || values instanceof DocumentOrder;
+    return new Sort(order.keys(), new Collation(language));
   }
 
   /**
@@ -92,7 +82,7 @@ public final class Sort {
    * @throws InvalidQueryException if a path is none
    */
   public static Sort parse(String json) {
-    return Json.read(json, SortReader::read);
+    return JsonReader.read(json, SortReader::read);
   }
 
   /**
@@ -105,69 +95,7 @@ public final class Sort {
     return ElementOrder.paths(order.toValue());
   }
 
-  /** Returns the paths in turn, up to one behind which no others matter. */
-  List<FieldPath> pathsTo(FieldPath last) {
-    List<FieldPath> paths = new ArrayList<>();
-    for (Key key : keys) {
-      paths.add(key.path());
-      if (key.path().equals(last)) {
-        break;
-      }
-    }
-    return paths;
-  }
-
-  boolean isById() {
-    return keys.isEmpty();
-  }
-
-  /** Returns true if the least comes first by each path. */
-  boolean isUp() {
-    return keys.stream().allMatch(Key::isAscending);
-  }
-
-  /** Returns true if the greatest comes first by each path. */
-  boolean isDown() {
-    return keys.stream().noneMatch(Key::isAscending);
-  }
-
-  /** Returns the whole order, ties broken by the {@code _id}. */
-  Comparator<Document> comparator() {
-    return (left, right) -> {
-      int order = compare(left, right);
-      return order != 0
-          ? order
-          : DocumentOrder.INSTANCE.compare(
-              left.id().orElse(Value.NULL), right.id().orElse(Value.NULL));
-    };
-  }
-
-  /** Returns the order of two documents; 0 if no path tells them apart. */
-  int compare(Document left, Document right) {
-    return compare(left.toValue(), right.toValue());
-  }
-
-  /** As {@link #compare(Document, Document)}, of any values. */
-  int compare(Value left, Value right) {
-    for (Key key : keys) {
-      int order = values.compare(sortValue(key, left), sortValue(key, right));
-      if (order != 0) {
-        return key.isAscending() ? order : -order;
-      }
-    }
-    return 0;
-  }
-
-  private Value sortValue(Key key, Value document) {
-    PathValues found = PathValues.of(key.path(), document);
-    List<Value> all = new ArrayList<>();
-    for (Value value : found.values()) {
-      if (value instanceof Value.ListValue list && !list.values().isEmpty()) {
-        all.addAll(list.values());
-      } else {
-        all.add(value);
-      }
-    }
-    return all.stream().min(key.isAscending() ? values : values.reversed()).orElse(Value.NULL);
+  SortOrder order() {
+    return order;
   }
 }

@@ -40,7 +40,7 @@ public final class Stage implements StageLike {
    * @throws InvalidQueryException as {@link #parse}
    */
   public static List<Stage> parseAll(String json) {
-    return Json.read(json, StageParser::read);
+    return JsonReader.read(json, StageParser::read);
   }
 
   /** Keeps the documents that match. At the beginning it uses indexes as a query does. */

@@ -40,7 +40,7 @@ final class StageParser {
       stages.add(
           isObject && name.equals("$sort")
               ? sort(SortReader.read(parser))
-              : parse(name, Json.value(parser, 0)));
+              : parse(name, JsonReader.value(parser, 0)));
       require(parser.nextToken() == JsonToken.END_OBJECT);
     }
     return List.copyOf(stages);
@@ -78,7 +78,7 @@ final class StageParser {
   }
 
   private static Stage sort(Sort sort) {
-    if (sort.isById()) {
+    if (sort.order().isById()) {
       throw new InvalidQueryException("$sort takes at least one path, as {\"age\": -1}");
     }
     return Stage.sort(sort);

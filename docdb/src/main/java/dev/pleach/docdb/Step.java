@@ -56,7 +56,7 @@ interface Step {
     }
 
     private void cut(List<Document> documents) {
-      documents.sort(sort.comparator());
+      documents.sort(sort.order().comparator());
       documents.subList((int) Math.min(wanted, documents.size()), documents.size()).clear();
     }
   }

@@ -97,7 +97,10 @@ final class TextDifference {
       TextChange change, int from, int to, List<TextChange> others, List<TextChange> moved) {
     if (from < to) {
       int grown =
-          others.stream().filter(other -> other.end() <= from).mapToInt(TextChange::growth).sum();
+          others.stream()
+              .filter(other -> other.end() <= from)
+              .mapToInt(other -> other.growth())
+              .sum();
       String rest = change.deleted().substring(from - change.at(), to - change.at());
       moved.add(new TextChange(from + grown, rest, ""));
     }

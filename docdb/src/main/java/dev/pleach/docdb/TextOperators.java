@@ -13,7 +13,7 @@ final class TextOperators {
   private TextOperators() {}
 
   /** Takes the new text, the new text beside the one it was made of, or one change. */
-  static Update.Action edit(Value operand) {
+  static UpdateAction edit(Value operand) {
     if (operand instanceof Value.Text text) {
       return place -> {
         String now = place.text(NAME);
@@ -43,7 +43,7 @@ final class TextOperators {
             + JsonText.shown(operand));
   }
 
-  private static Update.Action merge(String seen, String text) {
+  private static UpdateAction merge(String seen, String text) {
     List<TextChange> changes = TextChange.between(seen, text);
     return place -> {
       String now = place.text(NAME);
@@ -51,7 +51,7 @@ final class TextOperators {
     };
   }
 
-  private static Update.Action splice(long at, long delete, String insert) {
+  private static UpdateAction splice(long at, long delete, String insert) {
     if (delete < 0) {
       throw new InvalidQueryException(NAME + " deletes from $at on, got $delete " + delete);
     }

@@ -67,7 +67,7 @@ final class TransactionalAccess implements CollectionAccess {
     transaction.requireOpen();
     Map<Value, Optional<Document>> own = new HashMap<>(written);
     // Each written document may replace one of the committed documents.
-    long limit = Find.saturatedAdd(wanted, own.size());
+    long limit = Counts.saturatedAdd(wanted, own.size());
     Stream<Document> found = committed.find(filter, sort, limit);
     Stream<Document> others =
         (limit > Integer.MAX_VALUE ? found : found.limit(limit))
@@ -76,7 +76,7 @@ final class TransactionalAccess implements CollectionAccess {
         ? others
         : Stream.concat(
                 others, own.values().stream().flatMap(Optional::stream).filter(filter::matches))
-            .sorted(sort.comparator());
+            .sorted(sort.order().comparator());
   }
 
   @Override

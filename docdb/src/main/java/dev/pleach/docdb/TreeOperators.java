@@ -30,7 +30,7 @@ final class TreeOperators {
     return "$" + side.name().toLowerCase(Locale.ROOT);
   }
 
-  static Update.Action addNode(Value operand) {
+  static UpdateAction addNode(Value operand) {
     Map<String, Value> parts = parts("$addNode", operand);
     List<Added> added = new ArrayList<>();
     add(parts.getOrDefault(NODE, Value.NULL), place("$addNode", parts), added);
@@ -66,7 +66,7 @@ final class TreeOperators {
             + id.map(JsonText::shown).orElse("none"));
   }
 
-  static Update.Action moveNode(Value operand) {
+  static UpdateAction moveNode(Value operand) {
     Map<String, Value> parts = parts("$moveNode", operand);
     String id = requireId(Optional.of(parts.getOrDefault(NODE, Value.NULL)));
     TreePlace to = place("$moveNode", parts);

@@ -304,6 +304,6 @@ public final class TypedCollection<T> {
         ? Optional.empty()
         : Optional.of(
             new TypedChangeEvent<>(
-                ChangeEvent.kind(before, after), event.id(), before, after, event.isLocal()));
+                ChangeEvents.kind(before, after), event.id(), before, after, event.isLocal()));
   }
 }

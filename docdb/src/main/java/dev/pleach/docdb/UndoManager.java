@@ -44,6 +44,7 @@ public final class UndoManager implements AutoCloseable {
   private final UndoManagers undoManagers;
   private final ScopeId catalogue;
   private final Set<String> collections;
+  private final UndoManagers.Listener listener = new WriteListener();
 
   /** Held while a step is taken back; the lane never waits for it. */
   private final Object turn = new Object();
@@ -158,22 +159,14 @@ public final class UndoManager implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    undoManagers.remove(this);
+    undoManagers.remove(listener);
     clear();
   }
 
   // ---------------------------------------------------------------- noting
 
-  boolean isOfDatabase(CollectionScope scope) {
-    return scope.erasureList().equals(catalogue) && !scope.id().equals(catalogue);
-  }
-
-  boolean follows(CollectionScope scope) {
-    return isOfDatabase(scope) && (collections.isEmpty() || collections.contains(scope.name()));
-  }
-
-  synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
-    if (isClosed || parts.stream().noneMatch(part -> follows(part.scope()))) {
+  private synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
+    if (isClosed || parts.stream().noneMatch(part -> listener.follows(part.scope()))) {
       return;
     }
     UndoStep step = growing;
@@ -187,14 +180,43 @@ public final class UndoManager implements AutoCloseable {
     undone.clear();
   }
 
-  synchronized void callBegins() {
-    calls++;
+  /** Starts to follow writes, and returns this manager. */
+  UndoManager open() {
+    undoManagers.add(listener);
+    return this;
   }
 
-  synchronized void callEnds() {
-    calls--;
-    if (!isBegun) {
-      growing = null;
+  private final class WriteListener implements UndoManagers.Listener {
+    @Override
+    public boolean isOfDatabase(CollectionScope scope) {
+      return scope.erasureList().equals(catalogue) && !scope.id().equals(catalogue);
+    }
+
+    @Override
+    public boolean follows(CollectionScope scope) {
+      return isOfDatabase(scope) && (collections.isEmpty() || collections.contains(scope.name()));
+    }
+
+    @Override
+    public void written(List<UndoStep.Part> parts, boolean isTransaction) {
+      UndoManager.this.written(parts, isTransaction);
+    }
+
+    @Override
+    public void callBegins() {
+      synchronized (UndoManager.this) {
+        calls++;
+      }
+    }
+
+    @Override
+    public void callEnds() {
+      synchronized (UndoManager.this) {
+        calls--;
+        if (!isBegun) {
+          growing = null;
+        }
+      }
     }
   }
 

@@ -7,14 +7,31 @@ import java.util.function.Supplier;
 
 /** The open undo managers of a node, which are told what it writes. For any thread. */
 final class UndoManagers {
-  private final List<UndoManager> open = new CopyOnWriteArrayList<>();
+  private final List<Listener> open = new CopyOnWriteArrayList<>();
 
-  UndoManager add(UndoManager manager) {
-    open.add(manager);
-    return manager;
+  /** The part of an undo manager that follows writes. Any thread may call. */
+  interface Listener {
+    /** Returns true if a collection belongs to the database of the manager. */
+    boolean isOfDatabase(CollectionScope scope);
+
+    /** Returns true if the manager records the writes to a collection. */
+    boolean follows(CollectionScope scope);
+
+    /** Receives the changes of one durable commit. */
+    void written(List<UndoStep.Part> parts, boolean isTransaction);
+
+    /** Starts a call whose commits form one step. */
+    void callBegins();
+
+    /** Ends a call that {@link #callBegins} started. */
+    void callEnds();
   }
 
-  void remove(UndoManager manager) {
+  void add(Listener manager) {
+    open.add(manager);
+  }
+
+  void remove(Listener manager) {
     open.remove(manager);
   }
 
@@ -36,12 +53,12 @@ final class UndoManagers {
 
   /** Makes one step of the commits of a call. */
   <T> CompletionStage<T> asOneStep(CollectionScope scope, Supplier<CompletionStage<T>> call) {
-    List<UndoManager> told = open.stream().filter(manager -> manager.follows(scope)).toList();
-    told.forEach(UndoManager::callBegins);
+    List<Listener> told = open.stream().filter(manager -> manager.follows(scope)).toList();
+    told.forEach(Listener::callBegins);
     try {
-      return call.get().whenComplete((done, failure) -> told.forEach(UndoManager::callEnds));
+      return call.get().whenComplete((done, failure) -> told.forEach(Listener::callEnds));
     } catch (RuntimeException e) {
-      told.forEach(UndoManager::callEnds);
+      told.forEach(Listener::callEnds);
       throw e;
     }
   }

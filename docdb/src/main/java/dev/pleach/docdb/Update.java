@@ -39,25 +39,11 @@ public final class Update implements UpdateLike {
   /** Paths in one update. */
   public static final int PATHS_MAX = 1_024;
 
-  /** One operator on one path, already checked. */
-  record Step(FieldPath path, Action action, boolean isForInsertOnly) {}
+  private record Aimed(FieldPath path, UpdateAction action) {}
 
-  /** Changes a document at the path of an operator. */
-  @FunctionalInterface
-  interface Action {
-    void on(UpdateTarget place);
+  private final List<UpdateStep> steps;
 
-    /** Returns the action as it is at a time; most are the same at any. */
-    default Action at(Instant now) {
-      return this;
-    }
-  }
-
-  private record Aimed(FieldPath path, Action action) {}
-
-  private final List<Step> steps;
-
-  Update(List<Step> steps) {
+  Update(List<UpdateStep> steps) {
     this.steps = List.copyOf(steps);
     if (steps.size() > PATHS_MAX) {
       throw new InvalidQueryException(
@@ -67,7 +53,7 @@ public final class Update implements UpdateLike {
               + PATHS_MAX
               + "; replace the document");
     }
-    requireApart(steps.stream().map(Step::path).toList());
+    requireApart(steps.stream().map(UpdateStep::path).toList());
   }
 
   private static void requireApart(List<FieldPath> paths) {
@@ -262,7 +248,7 @@ public final class Update implements UpdateLike {
   public static Update resolve(String path, Function<List<Value>, ?> choice) {
     FieldPath at = UpdateParser.storedPath(path);
     return new Update(
-        List.of(new Step(at, place -> place.decide(choice.andThen(Values::of)), false)));
+        List.of(new UpdateStep(at, place -> place.decide(choice.andThen(Values::of)), false)));
   }
 
   static Update of(UpdateLike update) {
@@ -275,7 +261,7 @@ public final class Update implements UpdateLike {
 
   /** Returns the update that does what all of these do. */
   public static Update combine(Update... updates) {
-    List<Step> all = new ArrayList<>();
+    List<UpdateStep> all = new ArrayList<>();
     Arrays.stream(updates).forEach(update -> all.addAll(update.steps));
     return new Update(all);
   }
@@ -292,7 +278,7 @@ public final class Update implements UpdateLike {
    */
   void apply(UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
     List<Aimed> aimed = new ArrayList<>();
-    for (Step step : steps) {
+    for (UpdateStep step : steps) {
       if (isInsert || !step.isForInsertOnly()) {
         document
             .resolve(step.path(), positions)

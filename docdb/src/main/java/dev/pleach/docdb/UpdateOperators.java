@@ -15,12 +15,12 @@ import java.util.Optional;
 final class UpdateOperators {
   private UpdateOperators() {}
 
-  static Update.Action set(Value operand) {
+  static UpdateAction set(Value operand) {
     Stored.requireValue(operand);
     return place -> place.set(operand);
   }
 
-  static Update.Action inc(Value operand) {
+  static UpdateAction inc(Value operand) {
     requireNumber("$inc", operand);
     return place -> {
       requireNumberAt(place, "$inc");
@@ -28,7 +28,7 @@ final class UpdateOperators {
     };
   }
 
-  static Update.Action mul(Value operand) {
+  static UpdateAction mul(Value operand) {
     requireNumber("$mul", operand);
     return place -> {
       requireNumberAt(place, "$mul");
@@ -63,7 +63,7 @@ final class UpdateOperators {
    * Keeps the lesser (-1) or the greater (1) of what is here and the operand. Merging may order two
    * values of different types the other way round, and would not show a bound then.
    */
-  static Update.Action bound(Value operand, int direction) {
+  static UpdateAction bound(Value operand, int direction) {
     Stored.requireValue(operand);
     return place -> {
       Optional<Value> current = place.current();
@@ -82,7 +82,7 @@ final class UpdateOperators {
     return current.isEmpty() || order.compare(operand, current.get()) * direction > 0;
   }
 
-  static Update.Action rename(Value operand) {
+  static UpdateAction rename(Value operand) {
     if (!(operand instanceof Value.Text text)) {
       throw new InvalidQueryException(
           "$rename takes the new path as text, got " + JsonText.shown(operand));

@@ -15,8 +15,7 @@ final class UpdateParser {
    * The operators by name, in the order in which messages list them. A new one is added here, to
    * OperatorPairsTest and to docs/spec/documents.md.
    */
-  private static final Map<String, Function<Value, Update.Action>> OPERATORS =
-      new LinkedHashMap<>();
+  private static final Map<String, Function<Value, UpdateAction>> OPERATORS = new LinkedHashMap<>();
 
   static {
     OPERATORS.put("$set", UpdateOperators::set);
@@ -45,28 +44,28 @@ final class UpdateParser {
     if (update.isEmpty()) {
       throw new InvalidQueryException("an update without operators; there are " + names());
     }
-    List<Update.Step> steps = new ArrayList<>();
+    List<UpdateStep> steps = new ArrayList<>();
     update.fields().forEach((operator, operand) -> steps.addAll(steps(operator, operand)));
     return new Update(steps);
   }
 
-  private static List<Update.Step> steps(String operator, Value operand) {
-    Function<Value, Update.Action> factory = factory(operator);
+  private static List<UpdateStep> steps(String operator, Value operand) {
+    Function<Value, UpdateAction> factory = factory(operator);
     if (!(operand instanceof Value.MapValue map)) {
       throw new InvalidQueryException(
           operator + " takes a map of paths, got " + JsonText.shown(operand));
     }
-    List<Update.Step> steps = new ArrayList<>();
+    List<UpdateStep> steps = new ArrayList<>();
     for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
       FieldPath path = storedPath(entry.getKey());
-      Update.Action action = factory.apply(entry.getValue());
-      steps.add(new Update.Step(path, action, operator.equals("$setOnInsert")));
+      UpdateAction action = factory.apply(entry.getValue());
+      steps.add(new UpdateStep(path, action, operator.equals("$setOnInsert")));
       if (operator.equals("$rename")) {
         // Nothing is done at the target by itself; it stands here so that no other step touches it.
         FieldPath target = storedPath(((Value.Text) entry.getValue()).value());
         requireNoPositions(path);
         requireNoPositions(target);
-        steps.add(new Update.Step(target, place -> {}, false));
+        steps.add(new UpdateStep(target, place -> {}, false));
       }
     }
     return steps;
@@ -87,8 +86,8 @@ final class UpdateParser {
     }
   }
 
-  private static Function<Value, Update.Action> factory(String operator) {
-    Function<Value, Update.Action> factory = OPERATORS.get(operator);
+  private static Function<Value, UpdateAction> factory(String operator) {
+    Function<Value, UpdateAction> factory = OPERATORS.get(operator);
     if (factory == null) {
       throw new InvalidQueryException(
           operator.startsWith("$")

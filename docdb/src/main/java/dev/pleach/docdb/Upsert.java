@@ -24,7 +24,7 @@ final class Upsert {
    *     insert another document
    */
   static Document fields(Filter filter) {
-    Map<FieldPath, Value> equalities = filter.equalities();
+    Map<FieldPath, Value> equalities = filter.condition().equalities();
     requireId(filter);
     FieldPath.requireApart(
         new ArrayList<>(equalities.keySet()),
@@ -43,7 +43,7 @@ final class Upsert {
   /** Returns a document with the {@code _id} that the filter fixes, or else its own. */
   static Document replacement(Filter filter, Document document) {
     requireId(filter);
-    Value id = filter.equalities().get(ID_PATH);
+    Value id = filter.condition().equalities().get(ID_PATH);
     if (id == null) {
       return document;
     }
@@ -64,8 +64,9 @@ final class Upsert {
 
   private static void requireId(Filter filter) {
     boolean isSought =
-        filter.searches().stream().anyMatch(search -> search.path().first().equals(Document.ID));
-    if (isSought && !filter.equalities().containsKey(ID_PATH)) {
+        filter.condition().searches().stream()
+            .anyMatch(search -> search.path().first().equals(Document.ID));
+    if (isSought && !filter.condition().equalities().containsKey(ID_PATH)) {
       throw new InvalidQueryException(
           "nothing matched, and a document cannot be inserted under an _id that the filter does not"
               + " name; write {\"_id\": value}, or no upsert");

@@ -38,7 +38,7 @@ final class Watcher {
 
   /** A document of the collection changed. */
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    ChangeEvent.of(id, before.filter(filter::matches), after.filter(filter::matches), isLocal)
+    ChangeEvents.of(id, before.filter(filter::matches), after.filter(filter::matches), isLocal)
         .ifPresent(this::add);
   }
 
@@ -64,10 +64,12 @@ final class Watcher {
   static ArrayDeque<ChangeEvent> joined(Iterable<ChangeEvent> events) {
     Map<Value, ChangeEvent> byId = new LinkedHashMap<>();
     for (ChangeEvent event : events) {
-      byId.merge(event.id(), event, (first, last) -> first.to(last));
+      byId.merge(event.id(), event, ChangeEvents::merge);
     }
     ArrayDeque<ChangeEvent> joined = new ArrayDeque<>(byId.size());
-    byId.values().stream().filter(event -> !event.isNothing()).forEach(joined::add);
+    byId.values().stream()
+        .filter(event -> !event.before().equals(event.after()))
+        .forEach(joined::add);
     return joined;
   }
 

@@ -161,6 +161,6 @@ class AggregationProperties {
     Sort sort = Sort.descending(by);
     stages.addAll(List.of(Stage.sort(sort), Stage.skip(2), Stage.limit(5)));
     assertThat(collection.aggregate(stages).toList())
-        .isEqualTo(rows.stream().sorted(sort.comparator()).skip(2).limit(5).toList());
+        .isEqualTo(rows.stream().sorted(sort.order().comparator()).skip(2).limit(5).toList());
   }
 }

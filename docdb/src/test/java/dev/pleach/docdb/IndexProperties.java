@@ -40,7 +40,7 @@ class IndexProperties {
     documents =
         IntStream.range(0, some.size())
             .mapToObj(i -> some.get(i).with(Document.ID, i % 2 == 0 ? i : "t" + i))
-            .sorted(Sort.BY_ID.comparator())
+            .sorted(Sort.BY_ID.order().comparator())
             .toList();
     collection.insertMany(documents.subList(0, 150));
     INDEXES.forEach(collection::createIndex);
@@ -85,7 +85,7 @@ class IndexProperties {
         .isEqualTo(
             documents.stream()
                 .filter(asked::matches)
-                .sorted(sort.comparator())
+                .sorted(sort.order().comparator())
                 .skip(limit % 3)
                 .limit(limit == 0 ? Long.MAX_VALUE : limit)
                 .toList());

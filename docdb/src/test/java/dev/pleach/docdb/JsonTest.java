@@ -96,8 +96,8 @@ class JsonTest {
     Sort sort = Sort.parse("{\"bb\":-1,\"a\":1}");
     Document first = Document.of("a", 1).with("bb", 1);
     Document second = Document.of("a", 2).with("bb", 2);
-    assertThat(sort.compare(first, second)).isPositive();
-    assertThat(Sort.parse("{\"a\":1,\"bb\":-1}").compare(first, second)).isNegative();
+    assertThat(sort.order().compare(first, second)).isPositive();
+    assertThat(Sort.parse("{\"a\":1,\"bb\":-1}").order().compare(first, second)).isNegative();
     assertThatThrownBy(() -> Sort.parse("{\"a\":2}")).isInstanceOf(InvalidJsonException.class);
   }
 }

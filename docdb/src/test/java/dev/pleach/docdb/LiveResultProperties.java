@@ -90,12 +90,12 @@ class LiveResultProperties {
         seen.add(last);
       }
     }
-    List<Document> found = seen.stream().sorted(sort.comparator()).limit(6).toList();
+    List<Document> found = seen.stream().sorted(sort.order().comparator()).limit(6).toList();
     ResultWindow window = new ResultWindow(sort, 1, 3, Projection.ALL);
     window.fill(found, found.size() < 6, changes);
     if (!window.isShort()) {
       assertThat(window.shown().stream().map(ResultWindow.Row::shown))
-          .isEqualTo(now.stream().sorted(sort.comparator()).skip(1).limit(3).toList());
+          .isEqualTo(now.stream().sorted(sort.order().comparator()).skip(1).limit(3).toList());
     }
   }
 

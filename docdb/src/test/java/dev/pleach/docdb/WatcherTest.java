@@ -52,8 +52,8 @@ class WatcherTest {
 
   @Test
   void joined_backWhereItBegan_isNothing() {
-    ChangeEvent gone = ChangeEvent.of(Value.of(1L), doc(1, 1), Optional.empty(), true).get();
-    ChangeEvent back = ChangeEvent.of(Value.of(1L), Optional.empty(), doc(1, 1), true).get();
+    ChangeEvent gone = ChangeEvents.of(Value.of(1L), doc(1, 1), Optional.empty(), true).get();
+    ChangeEvent back = ChangeEvents.of(Value.of(1L), Optional.empty(), doc(1, 1), true).get();
     assertThat(Watcher.joined(List.of(gone, back))).isEmpty();
     assertThat(Watcher.joined(List.of(back, gone))).isEmpty();
   }
