@@ -1089,7 +1089,7 @@
                     <ignore>java.nio.ByteBuffer</ignore>
                   </ignores>
                   <annotations>
-                    <annotation>dev.pleach.docdb.RecordFields$NotOnAndroid</annotation>
+                    <annotation>dev.pleach.docdb.internal.mapping.RecordFields$NotOnAndroid</annotation>
                   </annotations>
                 </configuration>
               </execution>

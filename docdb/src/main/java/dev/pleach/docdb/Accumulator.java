@@ -1,6 +1,8 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.Expression;
+import dev.pleach.docdb.internal.aggregate.Fold;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.aggregate.Step;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.value.Counts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

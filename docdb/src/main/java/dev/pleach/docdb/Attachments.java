@@ -5,6 +5,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
 import dev.pleach.docdb.internal.attachment.StoredBytes;
 import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkHold.Purpose;

@@ -1,6 +1,11 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.filter.Operands;
+import dev.pleach.docdb.internal.filter.WordSearch;
+import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -184,11 +189,7 @@ public final class Filter implements FilterLike {
 
   /** Answers for one document. */
   public boolean matches(Document document) {
-    return matches(document.toValue());
-  }
-
-  boolean matches(Value value) {
-    return condition.matches(value);
+    return condition.matches(document.toValue());
   }
 
   /** Returns the {@code _id} that a document must have to match, if the filter says so plainly. */

@@ -1,7 +1,14 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.catalog.LocalCollection;
+import dev.pleach.docdb.internal.filter.Distinct;
+import dev.pleach.docdb.internal.filter.Projection;
+import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -2,6 +2,9 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.docdb.internal.network.FormerInvite;
+import dev.pleach.docdb.internal.network.InviteLetters;
+import dev.pleach.docdb.internal.network.Reach;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.JsonText;
 
 /**
@@ -26,7 +27,7 @@ public final class Json {
    * @throws InvalidJsonException naming the place and what is wrong there
    */
   public static Value parse(String json) {
-    return JsonReader.read(json, parser -> JsonReader.value(parser, -1));
+    return JsonReader.read(json, reader -> reader.value(-1));
   }
 
   /** Returns the JSON of a value on one line: {@code _id} first, then keys in canonical order. */

@@ -1,6 +1,10 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Converter;
+import dev.pleach.docdb.internal.mapping.ObjectReader;
+import dev.pleach.docdb.internal.mapping.ObjectType;
+import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.SigningKey;
+import dev.pleach.docdb.internal.catalog.Defaults;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;

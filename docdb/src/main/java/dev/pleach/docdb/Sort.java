@@ -1,6 +1,11 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.filter.Collation;
+import dev.pleach.docdb.internal.filter.ElementOrder;
+import dev.pleach.docdb.internal.filter.SortOrder;
+import dev.pleach.docdb.internal.filter.SortReader;
+import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.ArrayList;

@@ -1,5 +1,13 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.aggregate.Expression;
+import dev.pleach.docdb.internal.aggregate.Grouping;
+import dev.pleach.docdb.internal.aggregate.Lookup;
+import dev.pleach.docdb.internal.aggregate.Reshaping;
+import dev.pleach.docdb.internal.aggregate.StageParser;
+import dev.pleach.docdb.internal.aggregate.Step;
+import dev.pleach.docdb.internal.aggregate.Unwinding;
+import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.update.TextDifference;
 import java.util.List;
 
 /**

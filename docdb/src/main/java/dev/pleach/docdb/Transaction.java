@@ -1,5 +1,6 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.access.OpenTransaction;
 import java.util.function.Function;
 
 /**

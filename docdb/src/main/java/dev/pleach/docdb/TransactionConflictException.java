@@ -1,5 +1,7 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.access.Transactions;
+
 /** Others changed the documents of a transaction each time that it ran; nothing was written. */
 public final class TransactionConflictException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -3,6 +3,8 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.watch.ChangeEvents;
+import dev.pleach.docdb.internal.write.ObjectWrites;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

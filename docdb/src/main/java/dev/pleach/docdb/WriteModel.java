@@ -1,5 +1,8 @@
 package dev.pleach.docdb;
 
+import dev.pleach.docdb.internal.write.Updates;
+import dev.pleach.docdb.internal.write.WriteOperation;
+import dev.pleach.docdb.internal.write.Writer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

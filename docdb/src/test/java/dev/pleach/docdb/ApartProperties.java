@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.write.UpdateCall;
+import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

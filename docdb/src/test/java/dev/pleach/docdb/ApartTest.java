@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.write.Writer;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;

@@ -9,6 +9,7 @@ import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.adapter.inmem.InMemStorage;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
+import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentLayout;
 import dev.pleach.docdb.internal.attachment.StoredBytes;
 import dev.pleach.port.Batch;

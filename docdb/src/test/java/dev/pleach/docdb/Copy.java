@@ -12,7 +12,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
+import dev.pleach.docdb.internal.store.Naming;
 import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +26,7 @@ import java.util.Random;
  * One document as one device has it, written by the calls of a collection and merged block by block
  * without an engine: thousands of histories a second.
  */
-final class Copy {
+public final class Copy {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
   private static final Value ID = Value.of(1L);
 
@@ -35,13 +37,13 @@ final class Copy {
   private DocumentState state = DocumentCrdt.MAP.empty();
   private Optional<Block> newest = Optional.empty();
 
-  Copy(int number) {
+  public Copy(int number) {
     byte[] key = new byte[32];
     key[0] = (byte) number;
     author = AuthorId.of(key);
   }
 
-  List<Block> blocks() {
+  public List<Block> blocks() {
     return List.copyOf(blocks.values());
   }
 
@@ -49,12 +51,12 @@ final class Copy {
     return state.snapshot();
   }
 
-  Document shown() {
+  public Document shown() {
     return Naming.shown(ID, now());
   }
 
   /** Inserts a document, or changes the one that is there; as {@link Writer} does. */
-  void write(Document inserted, Writer.Change change) {
+  public void write(Document inserted, Writer.Change change) {
     DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::is);
     if (now().exists()) {
       change.apply(editor, now(), shown());
@@ -84,7 +86,7 @@ final class Copy {
   }
 
   /** Takes these blocks in a random order, each as soon as its parents are here. */
-  void takeAll(List<Block> some, Random random) {
+  public void takeAll(List<Block> some, Random random) {
     List<Block> waiting = new ArrayList<>(some);
     while (!waiting.isEmpty()) {
       Block next = waiting.get(random.nextInt(waiting.size()));

@@ -2,6 +2,8 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.update.UpdateParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

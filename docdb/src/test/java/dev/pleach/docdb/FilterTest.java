@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class FilterTest {
+public class FilterTest {
   @ParameterizedTest(name = "{0} on {1}: {2}")
   @CsvSource(
       delimiter = '|',
@@ -304,7 +304,7 @@ class FilterTest {
     assertThat(filter.matches(Document.of("0", inner))).isTrue();
   }
 
-  static Document json(String singleQuoted) {
+  public static Document json(String singleQuoted) {
     return Document.parse(singleQuoted.replace('\'', '"'));
   }
 }

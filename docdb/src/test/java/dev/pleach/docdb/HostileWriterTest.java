@@ -9,6 +9,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.ScopeMembership;
 import java.util.List;

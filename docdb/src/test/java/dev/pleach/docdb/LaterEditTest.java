@@ -3,6 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.internal.mapping.Values;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

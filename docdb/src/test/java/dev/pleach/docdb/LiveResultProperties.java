@@ -3,6 +3,9 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.filter.Projection;
+import dev.pleach.docdb.internal.watch.ResultDifference;
+import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

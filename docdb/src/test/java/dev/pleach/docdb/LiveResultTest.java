@@ -3,6 +3,8 @@ package dev.pleach.docdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pleach.docdb.internal.filter.Projection;
+import dev.pleach.docdb.internal.watch.ResultWindow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

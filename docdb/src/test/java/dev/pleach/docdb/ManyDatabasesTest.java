@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.internal.catalog.Databases;
 import dev.pleach.port.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package dev.pleach.docdb;
 
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.update.TreeOperators;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

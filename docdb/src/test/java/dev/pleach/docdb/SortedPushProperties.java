@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.pleach.docdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.docdb.internal.update.TextDifference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.filter.WordSearch;
+import dev.pleach.docdb.internal.query.WordIndex;
+import dev.pleach.docdb.internal.store.Records;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;

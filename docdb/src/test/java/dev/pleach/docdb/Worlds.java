@@ -52,7 +52,7 @@ public final class Worlds {
         .map(entries -> Value.of(entries));
   }
 
-  static Arbitrary<Document> documents() {
+  public static Arbitrary<Document> documents() {
     return maps(3).map(map -> Document.of(((Value.MapValue) map).entries()));
   }
 

@@ -15,17 +15,15 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import com.tngtech.archunit.library.cycle_detection.rules.CycleArchCondition;
+import com.tngtech.archunit.library.dependencies.Slice;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
+import com.tngtech.archunit.library.dependencies.Slices;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The walls between the modules as rules over compiled classes. Maven and the module descriptors
@@ -222,13 +220,12 @@ final class HouseRules {
         .as("6. no cycle between modules");
   }
 
-  /** Rule 6, second half: packages form no cycle, the root package of a module included. */
+  /**
+   * Rule 6, second half: packages form no cycle, whether they are internal or not. The only
+   * exception is that an API package and its own internal packages may refer to each other.
+   */
   ArchRule packagesFormNoCycle() {
-    return slices()
-        .assignedFrom(new PackageSlices(root, new HashMap<>()))
-        .should()
-        .beFreeOfCycles()
-        .as("6. no cycle between packages");
+    return new PackageSlices(root).areFreeOfCycles().as("6. no cycle between packages");
   }
 
   /** Rule 6, third part: what is internal stays in its module. */
@@ -338,64 +335,33 @@ final class HouseRules {
     return open && type.getEnclosingClass().map(HouseRules::visible).orElse(true);
   }
 
-  /**
-   * Each package one slice; classes outside the root in none. Where there are internal packages
-   * below, the public classes that use them and the values that they use share one package, since
-   * their names are promised; there each class is a slice, with all that it encloses. In a package
-   * that is knotted, classes that lead to each other and back within it are one slice.
-   */
-  private record PackageSlices(String root, Map<JavaClass, String> knotNames)
-      implements SliceAssignment {
-    /** Their promised classes name each other: collections and filters, ops and what they name. */
-    private static final Set<String> KNOTTED = Set.of("crdt", "docdb");
+  /** Makes one slice of each package below a root package. */
+  private record PackageSlices(String root) implements SliceAssignment {
+    ArchRule areFreeOfCycles() {
+      return ArchRuleDefinition.all(Slices.assignedFrom(this))
+          .should(
+              CycleArchCondition.<Slice>builder()
+                  .retrieveClassesBy(slice -> slice)
+                  .retrieveDescriptionBy(Slice::getDescription)
+                  .retrieveOutgoingDependenciesBy(Slice::getDependenciesFromSelf)
+                  .onlyConsiderDependencies(dependency -> !isOnOwnApi(dependency))
+                  .build());
+    }
+
+    /**
+     * Returns true if an internal package uses the API package that contains the internal package.
+     */
+    private static boolean isOnOwnApi(Dependency dependency) {
+      return (dependency.getOriginClass().getPackageName() + ".")
+          .startsWith(dependency.getTargetClass().getPackageName() + ".internal.");
+    }
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
       String name = type.getPackageName();
-      if (!name.startsWith(root + ".")) {
-        return SliceIdentifier.ignore();
-      }
-      String slice = name.substring(root.length() + 1);
-      if (!type.getPackage().containsPackage("internal")) {
-        return SliceIdentifier.of(slice);
-      }
-      JavaClass outer = outermost(type);
-      // ArchUnit asks for the slice of a class once for each dependency on that class.
-      return SliceIdentifier.of(
-          slice,
-          KNOTTED.contains(slice)
-              ? knotNames.computeIfAbsent(outer, PackageSlices::knot)
-              : outer.getSimpleName());
-    }
-
-    /** Names the first class of those that a class leads to within its package, and back. */
-    private static String knot(JavaClass type) {
-      Set<JavaClass> knot = reached(type, JavaClass::getDirectDependenciesFromSelf);
-      knot.retainAll(reached(type, JavaClass::getDirectDependenciesToSelf));
-      return knot.stream().map(JavaClass::getSimpleName).sorted().findFirst().orElseThrow();
-    }
-
-    private static Set<JavaClass> reached(
-        JavaClass type, Function<JavaClass, Set<Dependency>> dependencies) {
-      Set<JavaClass> reached = new HashSet<>();
-      Deque<JavaClass> next = new ArrayDeque<>(Set.of(outermost(type)));
-      while (!next.isEmpty()) {
-        JavaClass outer = next.pop();
-        if (reached.add(outer)) {
-          type.getPackage().getClasses().stream()
-              .filter(inner -> outermost(inner).equals(outer))
-              .flatMap(inner -> dependencies.apply(inner).stream())
-              .flatMap(one -> Stream.of(one.getOriginClass(), one.getTargetClass()))
-              .filter(other -> other.getPackageName().equals(type.getPackageName()))
-              .map(PackageSlices::outermost)
-              .forEach(next::add);
-        }
-      }
-      return reached;
-    }
-
-    private static JavaClass outermost(JavaClass type) {
-      return type.getEnclosingClass().map(PackageSlices::outermost).orElse(type);
+      return name.startsWith(root + ".")
+          ? SliceIdentifier.of(name.substring(root.length() + 1))
+          : SliceIdentifier.ignore();
     }
 
     @Override

@@ -38,8 +38,8 @@ class HouseRulesTest {
         broken("testkitsignatures", HouseRules::testkitNamesTestLibraries, "ShowsMockito"),
         broken("modulecycle", HouseRules::modulesFormNoCycle, "Database"),
         broken("packagecycle", HouseRules::packagesFormNoCycle, "Step"),
-        broken("doorcycle", HouseRules::packagesFormNoCycle, "Inside"),
-        broken("knotcycle", HouseRules::packagesFormNoCycle, "Inside"),
+        broken("internalcycle", HouseRules::packagesFormNoCycle, "Planner"),
+        broken("cycleviainternal", HouseRules::packagesFormNoCycle, "Cache"),
         broken("internal", HouseRules::internalStaysInside, "Peeks"),
         broken("open", HouseRules::publicClassesAreClosed, "Extendable"),
         broken("openstate", HouseRules::noOpenState, "Counts"),
@@ -76,8 +76,8 @@ class HouseRulesTest {
   }
 
   @Test
-  void aKnotWithinOnePackageIsNoCycleBetweenPackages() {
-    EvaluationResult result = evaluate("knot", HouseRules::packagesFormNoCycle);
+  void anApiPackageAndItsInternalPackagesMayReferToEachOther() {
+    EvaluationResult result = evaluate("doorcycle", HouseRules::packagesFormNoCycle);
 
     assertThat(result.hasViolation()).isFalse();
   }

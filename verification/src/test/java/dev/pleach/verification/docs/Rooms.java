@@ -16,22 +16,14 @@ import java.util.stream.Stream;
 /**
  * Computes the dependency graph of the packages in one module.
  *
- * <p>A public package with internal subpackages is split into several nodes. The classes that the
- * internal packages use form a separate "values" node. If such a class itself uses an internal
- * package, it gets its own node, named after the class.
+ * <p>An internal package may use its own API package, so those dependencies are omitted.
  */
 final class Rooms {
   private final String root;
-  private final Set<JavaClass> classes;
-  private final Set<JavaClass> usedInside;
-  private final Set<JavaClass> usesInside;
   private final Map<String, Set<String>> uses = new TreeMap<>();
 
-  private Rooms(String root, Set<JavaClass> classes) {
+  private Rooms(String root) {
     this.root = root;
-    this.classes = classes;
-    this.usedInside = usedInside(classes);
-    this.usesInside = usesInside(classes);
   }
 
   /** Builds the graph of the packages at and below a root, such as {@code dev.pleach.replica}. */
@@ -41,12 +33,15 @@ final class Rooms {
             .filter(type -> (type.getPackageName() + ".").startsWith(root + "."))
             .filter(type -> !type.getSimpleName().endsWith("-info"))
             .collect(Collectors.toSet());
-    Rooms rooms = new Rooms(root, own);
+    Rooms rooms = new Rooms(root);
     Map<JavaClass, String> names = own.stream().collect(Collectors.toMap(t -> t, rooms::room));
     for (JavaClass type : own) {
       String room = names.get(type);
       Set<String> used = rooms.uses.computeIfAbsent(room, name -> new TreeSet<>());
-      targets(type).filter(own::contains).map(names::get).forEach(used::add);
+      targets(type)
+          .filter(target -> own.contains(target) && !isInternalTo(type, target))
+          .map(names::get)
+          .forEach(used::add);
       used.remove(room);
     }
     return rooms;
@@ -95,64 +90,21 @@ final class Rooms {
   }
 
   private String room(JavaClass type) {
-    String name =
-        type.getPackageName().equals(root)
-            ? root.substring(root.lastIndexOf('.') + 1)
-            : type.getPackageName().substring(root.length() + 1);
-    if (isInternal(type) || !hasRooms(type.getPackageName()) || !usedInside.contains(type)) {
-      return name;
-    }
-    return usesInside.contains(type)
-        ? name + "." + outermost(type).getSimpleName()
-        : name + " values";
-  }
-
-  private boolean hasRooms(String name) {
-    return classes.stream().anyMatch(type -> type.getPackageName().startsWith(name + ".internal"));
-  }
-
-  private static JavaClass outermost(JavaClass type) {
-    return type.getEnclosingClass().map(Rooms::outermost).orElse(type);
+    return type.getPackageName().equals(root)
+        ? root.substring(root.lastIndexOf('.') + 1)
+        : type.getPackageName().substring(root.length() + 1);
   }
 
   private static String id(String room) {
-    String name = room.substring(room.lastIndexOf('.') + 1);
-    return name.replace(' ', '_');
-  }
-
-  private static Set<JavaClass> usedInside(Set<JavaClass> classes) {
-    Set<JavaClass> used = new HashSet<>();
-    Deque<JavaClass> next =
-        classes.stream()
-            .filter(Rooms::isInternal)
-            .collect(Collectors.toCollection(ArrayDeque::new));
-    while (!next.isEmpty()) {
-      JavaClass type = next.pop();
-      if (used.add(type)) {
-        targets(type).filter(classes::contains).forEach(next::add);
-      }
-    }
-    return used;
-  }
-
-  private static Set<JavaClass> usesInside(Set<JavaClass> classes) {
-    Set<JavaClass> using =
-        classes.stream().filter(Rooms::isInternal).collect(Collectors.toCollection(HashSet::new));
-    while (using.addAll(
-        classes.stream()
-            .filter(type -> !using.contains(type))
-            .filter(type -> targets(type).anyMatch(using::contains))
-            .toList())) {
-      // Repeats until no more classes are added.
-    }
-    return using;
+    return room.substring(room.lastIndexOf('.') + 1);
   }
 
   private static Stream<JavaClass> targets(JavaClass type) {
     return type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass);
   }
 
-  private static boolean isInternal(JavaClass type) {
-    return type.getPackageName().contains(".internal");
+  /** Returns true if the first class is in an internal package of the second class's package. */
+  private static boolean isInternalTo(JavaClass type, JavaClass api) {
+    return (type.getPackageName() + ".").startsWith(api.getPackageName() + ".internal.");
   }
 }

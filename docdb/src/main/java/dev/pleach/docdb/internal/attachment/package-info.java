@@ -1,2 +1,2 @@
-/** How the bytes of attachments lie in chunks, and the streams that write and read them. */
+/** Splits attachments into chunks, streams the chunks, and fetches attachments from peers. */
 package dev.pleach.docdb.internal.attachment;

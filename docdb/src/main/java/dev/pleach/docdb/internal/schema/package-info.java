@@ -1,5 +1,2 @@
-/**
- * JSON Schema: {@code SchemaReader} makes rules of its keywords, {@code DocumentSchema} holds a
- * document against them, and each {@code Fault} says what it finds.
- */
+/** Stores the JSON Schema of a collection, and validates documents against the schema. */
 package dev.pleach.docdb.internal.schema;

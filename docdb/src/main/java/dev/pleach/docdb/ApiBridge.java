@@ -1,0 +1,236 @@
+package dev.pleach.docdb;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.InternalApi;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.Expression;
+import dev.pleach.docdb.internal.aggregate.Fold;
+import dev.pleach.docdb.internal.aggregate.Step;
+import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.SortOrder;
+import dev.pleach.docdb.internal.update.Positions;
+import dev.pleach.docdb.internal.update.UpdateStep;
+import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.port.Broadcaster;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.KeyStore;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Store;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Gives the internal packages of this module access to package-private members of the API classes.
+ * Each method forwards to one member, which has the documentation.
+ *
+ * <p>This class is not part of the API. Applications must not use the class, and any release may
+ * change or remove its methods.
+ */
+@InternalApi
+@SuppressWarnings("exports")
+public final class ApiBridge {
+  private ApiBridge() {}
+
+  // ---------------------------------------------------------------- documents
+
+  public static Document mergedDocument(Value.MapValue value) {
+    return Document.merged(value);
+  }
+
+  public static int end(TextChange change) {
+    return change.end();
+  }
+
+  public static int growth(TextChange change) {
+    return change.growth();
+  }
+
+  // ---------------------------------------------------------------- queries
+
+  public static Condition condition(Filter filter) {
+    return filter.condition();
+  }
+
+  public static Set<String> fields(Filter filter) {
+    return filter.fields();
+  }
+
+  public static Optional<Value> requiredId(Filter filter) {
+    return filter.requiredId();
+  }
+
+  public static Filter searching(Filter filter, List<FieldPath> paths) {
+    return filter.searching(paths);
+  }
+
+  public static Filter filterAt(String path, Condition.OfField condition) {
+    return Filter.at(path, condition);
+  }
+
+  public static Filter joinFilters(List<Filter> filters, Condition.Join join) {
+    return Filter.join(filters, join);
+  }
+
+  public static SortOrder order(Sort sort) {
+    return sort.order();
+  }
+
+  public static List<FieldPath> fieldPaths(Index index) {
+    return index.fieldPaths();
+  }
+
+  public static boolean hasUncommittedWrites(Collection collection) {
+    return collection.hasUncommittedWrites();
+  }
+
+  // ---------------------------------------------------------------- aggregations
+
+  public static Stage newStage(Step step) {
+    return new Stage(step);
+  }
+
+  public static Accumulator newAccumulator(String field, Fold.Kind kind, Expression expression) {
+    return new Accumulator(field, kind, expression);
+  }
+
+  public static String field(Accumulator accumulator) {
+    return accumulator.field();
+  }
+
+  public static Fold.Kind kind(Accumulator accumulator) {
+    return accumulator.kind();
+  }
+
+  public static Expression expression(Accumulator accumulator) {
+    return accumulator.expression();
+  }
+
+  // ---------------------------------------------------------------- updates
+
+  public static Update newUpdate(List<UpdateStep> steps) {
+    return new Update(steps);
+  }
+
+  public static void apply(
+      Update update, UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
+    update.apply(document, isInsert, positions, time);
+  }
+
+  public static Set<String> positionNames(Update update) {
+    return update.positionNames();
+  }
+
+  // ---------------------------------------------------------------- mappings
+
+  public static boolean hasField(Mapping<?> mapping, String name) {
+    return mapping.hasField(name);
+  }
+
+  public static boolean isOfDocuments(Mapping<?> mapping) {
+    return mapping.isOfDocuments();
+  }
+
+  public static Optional<Document> known(Mapping<?> mapping, Document stored) {
+    return mapping.known(stored);
+  }
+
+  public static List<String> trees(Mapping<?> mapping) {
+    return mapping.trees();
+  }
+
+  public static <T> Set<String> sets(Mapping<T> mapping, T object) {
+    return mapping.sets(object);
+  }
+
+  public static <T> Document toWritten(Mapping<T> mapping, T object) {
+    return mapping.toWritten(object);
+  }
+
+  // ---------------------------------------------------------------- attachments
+
+  public static Digest chunk(Attachment attachment) {
+    return attachment.chunk();
+  }
+
+  public static StoredBytes stored(Attachment attachment) {
+    return attachment.stored();
+  }
+
+  public static Value toValue(Attachment attachment) {
+    return attachment.toValue();
+  }
+
+  public static boolean isErased(Attachments attachments, Attachment attachment) {
+    return attachments.isErased(attachment);
+  }
+
+  public static void fetchAhead(
+      Attachments attachments, Attachment attachment, BooleanSupplier hasRoom) throws IOException {
+    attachments.fetchAhead(attachment, hasRoom);
+  }
+
+  // ---------------------------------------------------------------- nodes
+
+  public static PleachOptions.Builder newOptionsBuilder(
+      Supplier<Store> store, Supplier<KeyStore> keys, Optional<Starter> starter) {
+    return new PleachOptions.Builder(store, keys, starter);
+  }
+
+  public static MessageTopic newMessageTopic(
+      Scheduler scheduler,
+      Executor events,
+      Entropy entropy,
+      List<Broadcaster> broadcasters,
+      String name) {
+    return new MessageTopic(scheduler, events, entropy, broadcasters, name);
+  }
+
+  public static String memberId(Cid member) {
+    return Members.id(member);
+  }
+
+  // ---------------------------------------------------------------- exceptions
+
+  public static BulkWriteException newBulkWriteException(
+      BulkWriteResult result, SortedMap<Integer, RuntimeException> failures) {
+    return new BulkWriteException(result, failures);
+  }
+
+  public static DuplicateIdException newDuplicateIdException(String collection, Value id) {
+    return new DuplicateIdException(collection, id);
+  }
+
+  public static InvalidArchiveException newInvalidArchiveException(String message) {
+    return new InvalidArchiveException(message);
+  }
+
+  public static NotAMemberException newNotAMemberException(String message) {
+    return new NotAMemberException(message);
+  }
+
+  public static NotHostedException newNotHostedException(String message) {
+    return new NotHostedException(message);
+  }
+
+  public static TransactionConflictException newTransactionConflictException() {
+    return new TransactionConflictException();
+  }
+
+  public static UnknownCollectionException newUnknownCollectionException(String collection) {
+    return new UnknownCollectionException(collection);
+  }
+
+  public static UnknownDatabaseException newUnknownDatabaseException() {
+    return new UnknownDatabaseException();
+  }
+}

@@ -1,0 +1,90 @@
+package dev.pleach.docdb.internal.access;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes the documents of one collection, directly or within a transaction.
+ * Implementations are thread-safe.
+ */
+public interface CollectionAccess {
+  /** Returns true if writes become durable only when a transaction commits. */
+  boolean isTransactional();
+
+  /** Returns true if queries have to consider writes that are not committed yet. */
+  boolean hasUncommittedWrites();
+
+  /** Returns the document with an id. */
+  Optional<Document> get(Value id);
+
+  /** Returns the matching documents in sort order: all documents, or at least the wanted number. */
+  Stream<Document> find(Filter filter, Sort sort, long wanted);
+
+  /** Returns all matching documents, in the order that needs the least memory. */
+  Stream<Document> findUnordered(Filter filter);
+
+  /** Returns the number of matching documents. */
+  long count(Filter filter);
+
+  /** Runs a query so that the query sees other transactions completely or not at all. */
+  <T> T readConsistently(Supplier<T> query);
+
+  /** Records that the application has seen a document, which a transaction then depends on. */
+  void recordRead(Value id, Optional<Document> document);
+
+  /** Returns a stream that calls {@link #recordRead} for each document that is consumed. */
+  Stream<Document> recordReads(Stream<Document> documents);
+
+  /** Throws an {@link IllegalStateException} if the calling thread must not write here. */
+  void requireWritable();
+
+  /** Returns an edit of the document with an id, for {@link #edit} or {@link #editMany}. */
+  DocumentEdit newEdit(Value id, DocumentEdit.Edit edit);
+
+  /** Applies edits atomically, and returns one result for each edit. */
+  CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits);
+
+  /** Applies edits atomically, and returns only the commits, which needs less memory. */
+  CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits);
+
+  /** Makes all writes of a call one step for the undo managers. */
+  <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call);
+
+  /** Returns the document with an id to the application, and records the read. */
+  default Optional<Document> read(Value id) {
+    Optional<Document> found = get(id);
+    recordRead(id, found);
+    return found;
+  }
+
+  /** Returns the id of the first matching document, without recording a read. */
+  default Optional<Value> firstId(Filter filter, Sort sort) {
+    return matching(filter, sort, 1).findFirst().flatMap(Document::id);
+  }
+
+  /** Returns the ids of all matching documents, without recording a read. */
+  default List<Value> ids(Filter filter) {
+    return matching(filter, Sort.BY_ID, Long.MAX_VALUE)
+        .flatMap(document -> document.id().stream())
+        .toList();
+  }
+
+  /** Like {@link #find}, but reads a document directly if the filter names an id. */
+  default Stream<Document> matching(Filter filter, Sort sort, long wanted) {
+    Optional<Value> id = ApiBridge.requiredId(filter);
+    return id.isPresent()
+        ? get(id.get()).filter(filter::matches).stream()
+        : find(filter, sort, wanted);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.pleach.docdb.internal.access;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.undo.Recording;
+import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reads the committed documents of a collection, and commits each write immediately. */
+public final class DirectAccess implements CollectionAccess {
+  private final CollectionScope scope;
+  private final CollectionSchema schema;
+  private final Indexes indexes;
+  private final Replica replica;
+  private final Transactions transactions;
+  private final UndoManagers undoManagers;
+
+  public DirectAccess(
+      CollectionScope scope,
+      CollectionSchema schema,
+      Indexes indexes,
+      Replica replica,
+      Transactions transactions,
+      UndoManagers undoManagers) {
+    this.scope = scope;
+    this.schema = schema;
+    this.indexes = indexes;
+    this.replica = replica;
+    this.transactions = transactions;
+    this.undoManagers = undoManagers;
+  }
+
+  /** Returns the access to this collection within a transaction. */
+  public CollectionAccess within(OpenTransaction transaction) {
+    return transaction.access(
+        scope.id(), () -> new TransactionalAccess(transaction, this, scope, schema, undoManagers));
+  }
+
+  /**
+   * Runs a call in a new transaction without blocking, and repeats the call after a conflict.
+   *
+   * @param result combines the result of the call with the commits of the transaction
+   */
+  public <T> CompletionStage<T> atomically(
+      Function<CollectionAccess, CompletionStage<T>> call, BiFunction<T, List<Cid>, T> result) {
+    return transactions.commitAsync(
+        transaction -> call.apply(within(transaction)), result, Transactions.TRIES_MAX);
+  }
+
+  @Override
+  public boolean isTransactional() {
+    return false;
+  }
+
+  @Override
+  public boolean hasUncommittedWrites() {
+    return false;
+  }
+
+  @Override
+  public Optional<Document> get(Value id) {
+    return scope.get(id);
+  }
+
+  @Override
+  public Stream<Document> find(Filter filter, Sort sort, long wanted) {
+    return Query.in(scope, indexes, filter, sort, wanted).run();
+  }
+
+  @Override
+  public Stream<Document> findUnordered(Filter filter) {
+    return Query.in(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder();
+  }
+
+  @Override
+  public long count(Filter filter) {
+    return Query.count(scope, indexes, filter);
+  }
+
+  @Override
+  public <T> T readConsistently(Supplier<T> query) {
+    return transactions.whole(query);
+  }
+
+  @Override
+  public void recordRead(Value id, Optional<Document> document) {}
+
+  @Override
+  public Stream<Document> recordReads(Stream<Document> documents) {
+    return documents;
+  }
+
+  @Override
+  public void requireWritable() {
+    transactions.requireOutside();
+  }
+
+  @Override
+  public DocumentEdit newEdit(Value id, DocumentEdit.Edit edit) {
+    return new DocumentEdit(scope.naming().first(id), edit);
+  }
+
+  @Override
+  public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
+    return commit(edits, replica::edit);
+  }
+
+  @Override
+  public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
+    return commit(edits, replica::editMany)
+        .thenApply(commits -> commits.stream().flatMap(List::stream).toList());
+  }
+
+  @Override
+  public <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call) {
+    return undoManagers.asOneStep(scope, call);
+  }
+
+  private <R> CompletionStage<R> commit(
+      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<R>> write) {
+    if (!undoManagers.follow(scope, false)) {
+      return write.apply(edits);
+    }
+    Recording recording = new Recording();
+    return write
+        .apply(recording.track(scope, schema, edits))
+        .thenApply(
+            result -> {
+              undoManagers.written(recording.parts(), false);
+              return result;
+            });
+  }
+}

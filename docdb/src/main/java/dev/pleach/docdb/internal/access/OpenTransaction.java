@@ -1,0 +1,94 @@
+package dev.pleach.docdb.internal.access;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.docdb.internal.store.EditHooks;
+import dev.pleach.docdb.internal.undo.Recording;
+import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The state of one run of a transaction, across all its collections. Thread-safe. */
+public final class OpenTransaction {
+  private final dev.pleach.replica.Transaction edits;
+  private final UndoManagers undoManagers;
+  private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
+  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicLong documentCount = new AtomicLong();
+  private final Recording recording = new Recording();
+  private volatile boolean isOver;
+
+  OpenTransaction(Replica replica, UndoManagers undoManagers) {
+    this.edits = replica.transaction();
+    this.undoManagers = undoManagers;
+  }
+
+  /** Returns the access to a collection, which is created at the first call. */
+  TransactionalAccess access(ScopeId scope, Supplier<TransactionalAccess> factory) {
+    requireOpen();
+    return collections.computeIfAbsent(scope, id -> factory.get());
+  }
+
+  void requireOpen() {
+    if (isOver) {
+      throw new IllegalStateException(
+          "the transaction has ended: outside its function take collections from the database");
+    }
+  }
+
+  /** Tries edits that are the first of so many documents. */
+  CompletionStage<List<EditResult>> edit(
+      List<DocumentEdit> some, int firsts, Consumer<List<EditResult>> tried) {
+    requireOpen();
+    CommitLimit.requireFewEnough(documentCount.addAndGet(firsts), 2); // each is in memory twice
+    underWay.incrementAndGet();
+    return EditHooks.addTo(edits, some)
+        .whenComplete(
+            (results, failure) -> {
+              try {
+                Optional.ofNullable(results).ifPresent(tried);
+              } finally {
+                underWay.decrementAndGet();
+              }
+            });
+  }
+
+  Recording recording() {
+    return recording;
+  }
+
+  void end() {
+    isOver = true;
+  }
+
+  /** Returns the blocks; empty, with nothing written, if what it relies on has changed. */
+  CompletionStage<Optional<List<Cid>>> commit() {
+    end();
+    if (underWay.get() > 0) {
+      throw new IllegalStateException(
+          "nothing is committed, since a write of the transaction is still under way: wait for"
+              + " each Async call before the function returns");
+    }
+    return edits
+        .commit(
+            () -> {
+              recording.clear();
+              return collections.values().stream().allMatch(TransactionalAccess::isValid);
+            })
+        .thenApply(
+            commits -> {
+              commits.ifPresent(any -> undoManagers.written(recording.parts(), true));
+              return commits;
+            });
+  }
+}

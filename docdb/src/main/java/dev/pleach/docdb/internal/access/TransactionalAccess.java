@@ -1,0 +1,178 @@
+package dev.pleach.docdb.internal.access;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.value.Counts;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Overlays a collection with the writes of a transaction, and tracks the reads. Thread-safe. */
+final class TransactionalAccess implements CollectionAccess {
+  private final OpenTransaction transaction;
+  private final CollectionAccess committed;
+  private final CollectionScope scope;
+  private final CollectionSchema schema;
+  private final UndoManagers undoManagers;
+
+  private final Map<DocumentName, Value> ids = new ConcurrentHashMap<>();
+
+  /** What the transaction leaves of documents. */
+  private final Map<Value, Optional<Document>> written = new ConcurrentHashMap<>();
+
+  /** What documents were when it first wrote them. */
+  private final Map<Value, Optional<Document>> before = new ConcurrentHashMap<>();
+
+  /** What documents have to be at the commit, since its function has seen them. */
+  private final Map<Value, Optional<Document>> relied = new ConcurrentHashMap<>();
+
+  private volatile boolean hasSeenTwo;
+
+  TransactionalAccess(
+      OpenTransaction transaction,
+      CollectionAccess committed,
+      CollectionScope scope,
+      CollectionSchema schema,
+      UndoManagers undoManagers) {
+    this.transaction = transaction;
+    this.committed = committed;
+    this.scope = scope;
+    this.schema = schema;
+    this.undoManagers = undoManagers;
+  }
+
+  @Override
+  public boolean isTransactional() {
+    return true;
+  }
+
+  @Override
+  public Optional<Document> get(Value id) {
+    transaction.requireOpen();
+    Optional<Document> own = written.get(id);
+    return own != null ? own : committed.get(id);
+  }
+
+  @Override
+  public Stream<Document> find(Filter filter, Sort sort, long wanted) {
+    transaction.requireOpen();
+    Map<Value, Optional<Document>> own = new HashMap<>(written);
+    // Each written document may replace one of the committed documents.
+    long limit = Counts.saturatedAdd(wanted, own.size());
+    Stream<Document> found = committed.find(filter, sort, limit);
+    Stream<Document> others =
+        (limit > Integer.MAX_VALUE ? found : found.limit(limit))
+            .filter(one -> !own.containsKey(one.id().orElseThrow()));
+    return own.isEmpty()
+        ? others
+        : Stream.concat(
+                others, own.values().stream().flatMap(Optional::stream).filter(filter::matches))
+            .sorted(ApiBridge.order(sort).comparator());
+  }
+
+  @Override
+  public Stream<Document> findUnordered(Filter filter) {
+    return find(filter, Sort.BY_ID, Long.MAX_VALUE);
+  }
+
+  @Override
+  public long count(Filter filter) {
+    return find(filter, Sort.BY_ID, Long.MAX_VALUE).count();
+  }
+
+  /** Runs the query once, because the commit validates the documents that were read. */
+  @Override
+  public <T> T readConsistently(Supplier<T> query) {
+    return query.get();
+  }
+
+  @Override
+  public boolean hasUncommittedWrites() {
+    return !written.isEmpty();
+  }
+
+  @Override
+  public void recordRead(Value id, Optional<Document> shown) {
+    Optional<Document> stored = written.containsKey(id) ? before.getOrDefault(id, shown) : shown;
+    Optional<Document> first = relied.putIfAbsent(id, stored);
+    hasSeenTwo = hasSeenTwo || (first != null && !first.equals(stored));
+  }
+
+  @Override
+  public Stream<Document> recordReads(Stream<Document> documents) {
+    return documents.peek(one -> recordRead(one.id().orElseThrow(), Optional.of(one)));
+  }
+
+  @Override
+  public void requireWritable() {}
+
+  @Override
+  public DocumentEdit newEdit(Value id, DocumentEdit.Edit edit) {
+    DocumentEdit named = committed.newEdit(id, edit);
+    ids.put(named.name(), id);
+    return named;
+  }
+
+  @Override
+  public CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits) {
+    return edit(edits).thenApply(results -> List.of());
+  }
+
+  @Override
+  public <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call) {
+    return committed.asOneUndoStep(call);
+  }
+
+  @Override
+  public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
+    List<Value> edited =
+        edits.stream().map(one -> Objects.requireNonNull(ids.get(one.name()))).toList();
+    int known = before.size();
+    for (Value id : edited) {
+      if (!written.containsKey(id)) {
+        before.put(id, scope.get(id));
+      }
+    }
+    return transaction.edit(
+        undoManagers.follow(scope, true)
+            ? transaction.recording().track(scope, schema, edits)
+            : edits,
+        before.size() - known,
+        results -> {
+          for (int i = 0; i < edited.size(); i++) {
+            Value id = edited.get(i);
+            written.put(
+                id,
+                Optional.of(results.get(i).after())
+                    .filter(DocumentSnapshot::exists)
+                    .map(after -> Naming.shown(id, after)));
+          }
+        });
+  }
+
+  /** For the lane, where no commit comes between this and the transaction's. */
+  boolean isValid() {
+    scope.requireOpen();
+    return !hasSeenTwo
+        && relied.entrySet().stream()
+            .allMatch(one -> scope.get(one.getKey()).equals(one.getValue()));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a stage takes from a document. Immutable. */
+public interface Expression {
+  /** Returns the value; empty if it is missing. */
+  Optional<Value> of(Value document);
+
+  /** Reads "$path", "$$ROOT", {"$literal": value}, a map or list of expressions, or a constant. */
+  static Expression parse(Value form) {
+    if (form instanceof Value.Text text && text.value().startsWith("$")) {
+      return reference(text.value());
+    }
+    if (form instanceof Value.ListValue list) {
+      List<Expression> items = list.values().stream().map(Expression::parse).toList();
+      return document ->
+          Optional.of(
+              Value.of(items.stream().map(one -> one.of(document).orElse(Value.NULL)).toList()));
+    }
+    if (!PathValues.isObject(form)) {
+      return document -> Optional.of(form);
+    }
+    Map<String, Value> entries = ((Value.MapValue) form).entries();
+    Value literal = entries.get("$literal");
+    if (literal != null && entries.size() == 1) {
+      return document -> Optional.of(literal);
+    }
+    Map<String, Expression> fields = new LinkedHashMap<>();
+    entries.forEach(
+        (name, part) -> {
+          if (name.startsWith("$")) {
+            throw unknown("operator " + name);
+          }
+          fields.put(requireName(name), parse(part));
+        });
+    return map(fields);
+  }
+
+  private static Expression reference(String text) {
+    if (text.equals("$$ROOT")) {
+      return Optional::of;
+    }
+    if (text.startsWith("$$")) {
+      throw unknown("variable " + text);
+    }
+    return path(text.substring(1));
+  }
+
+  private static InvalidQueryException unknown(String what) {
+    return new InvalidQueryException(
+        "unknown "
+            + what
+            + "; an expression is \"$path\", \"$$ROOT\", a constant, {\"$literal\": value}, or a"
+            + " map or list of these");
+  }
+
+  /** Returns the name of a field that a stage makes. */
+  static String requireName(String name) {
+    if (name.isEmpty() || name.startsWith("$") || name.contains(".")) {
+      throw new InvalidQueryException(
+          "the name of a field is not empty, has no dot and no $ at its beginning, got '"
+              + name
+              + "'");
+    }
+    return name;
+  }
+
+  /** Returns the map of those fields that are not missing. */
+  static Expression map(Map<String, Expression> fields) {
+    return document -> {
+      Map<String, Value> values = new LinkedHashMap<>();
+      fields.forEach((name, part) -> part.of(document).ifPresent(one -> values.put(name, one)));
+      return Optional.of(Value.of(values));
+    };
+  }
+
+  /** Through a list a path gives the list of what it finds in each element; numbers are names. */
+  static Expression path(String path) {
+    List<String> parts = FieldPath.parse(path).parts();
+    return document -> below(document, parts, 0);
+  }
+
+  private static Optional<Value> below(Value value, List<String> parts, int depth) {
+    if (depth == parts.size()) {
+      return Optional.of(value);
+    }
+    if (value instanceof Value.ListValue list) {
+      return Optional.of(
+          Value.of(
+              list.values().stream()
+                  .filter(PathValues::isObject)
+                  .flatMap(item -> below(item, parts, depth).stream())
+                  .toList()));
+    }
+    return FieldPath.step(value, parts.get(depth)).flatMap(next -> below(next, parts, depth + 1));
+  }
+}

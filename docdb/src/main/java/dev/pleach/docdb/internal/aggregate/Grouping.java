@@ -1,0 +1,77 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Accumulator;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The stage {@code $group}. It holds a {@link Fold} for each group and field, and no document. */
+public record Grouping(Expression key, List<Accumulator> fields) implements Step {
+  public Grouping {
+    Set<String> names = new HashSet<>(Set.of(Document.ID));
+    for (Accumulator field : fields) {
+      if (!names.add(ApiBridge.field(field))) {
+        throw new InvalidQueryException(
+            "a group has the field '" + ApiBridge.field(field) + "' already; give it another name");
+      }
+    }
+  }
+
+  @Override
+  public Order order() {
+    return fields.stream().anyMatch(one -> ApiBridge.kind(one).needsOrder())
+        ? Order.NEEDED
+        : Order.IGNORED;
+  }
+
+  @Override
+  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    Map<Value, Group> groups = new TreeMap<>(DocumentOrder.INSTANCE);
+    documents.forEachOrdered(
+        document -> {
+          Value id = key.of(document.toValue()).orElse(Value.NULL);
+          groups.computeIfAbsent(id, first -> new Group(first, fields)).add(id, document);
+        });
+    return groups.values().stream().map(Group::result);
+  }
+
+  private static final class Group {
+    private final List<Accumulator> fields;
+    private final List<Fold> folds;
+    private Value id;
+
+    Group(Value id, List<Accumulator> fields) {
+      this.id = id;
+      this.fields = fields;
+      this.folds = fields.stream().map(field -> ApiBridge.kind(field).begin()).toList();
+    }
+
+    void add(Value key, Document document) {
+      if (!key.equals(id) && Fold.STRICT.compare(key, id) < 0) {
+        id = key;
+      }
+      for (int i = 0; i < folds.size(); i++) {
+        folds.get(i).add(ApiBridge.expression(fields.get(i)).of(document.toValue()));
+      }
+    }
+
+    Document result() {
+      Map<String, Value> values = new HashMap<>(Map.of(Document.ID, id));
+      for (int i = 0; i < folds.size(); i++) {
+        values.put(ApiBridge.field(fields.get(i)), folds.get(i).result());
+      }
+      return ApiBridge.mergedDocument((Value.MapValue) Value.of(values));
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.filter.Distinct;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The stage {@code $lookup}. */
+public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as)
+    implements Step {
+  @Override
+  public Order order() {
+    return Order.PASSED;
+  }
+
+  @Override
+  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> all) {
+    Others others = new Others(all.apply(from), foreign);
+    return documents.map(
+        document -> {
+          Set<Document> found = new TreeSet<>(ApiBridge.order(Sort.BY_ID).comparator());
+          keys(document).forEach(key -> found.addAll(others.equalTo(key)));
+          Value list = Value.of(found.stream().<Value>map(Document::toValue).toList());
+          return Reshaping.with(document, as, Optional.of(list));
+        });
+  }
+
+  private List<Value> keys(Document document) {
+    List<Value> keys = Distinct.of(local, Stream.of(document));
+    return keys.isEmpty() ? List.of(Value.NULL) : keys;
+  }
+
+  /** The other collection during one run. For one thread. */
+  private static final class Others {
+    private final Collection collection;
+    private final FieldPath path;
+    private final boolean isById;
+    private final boolean isIndexed;
+    private @Nullable Map<Value, List<Document>> table;
+
+    Others(Collection collection, FieldPath path) {
+      this.collection = collection;
+      this.path = path;
+      this.isById = path.toString().equals(Document.ID);
+      // Each query of a transaction looks through all that it has written.
+      this.isIndexed =
+          !ApiBridge.hasUncommittedWrites(collection)
+              && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
+    }
+
+    List<Document> equalTo(Value key) {
+      if (isById && Ids.isValid(key)) {
+        return collection.findById(key).stream().toList();
+      }
+      if (isById && key.kind() == Value.Kind.NULL) {
+        return List.of();
+      }
+      // An index does not tell maps from each other, nor long texts that begin alike.
+      return isIndexed && !OrderedKey.isCut(OrderedKey.of(key))
+          ? collection.find(Filter.in(path.toString(), key)).toList()
+          : table().getOrDefault(key, List.of());
+    }
+
+    private Map<Value, List<Document>> table() {
+      if (table == null) {
+        Map<Value, List<Document>> made = new TreeMap<>(DocumentOrder.INSTANCE);
+        collection.find().stream()
+            .forEach(
+                document -> {
+                  for (Value key : Condition.elements(PathValues.of(path, document.toValue()))) {
+                    made.computeIfAbsent(key, first -> new ArrayList<>()).add(document);
+                  }
+                });
+        table = made;
+      }
+      return table;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.filter.Projection;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The stage {@code $project}: a projection, and fields that are set in what it leaves. */
+public record Reshaping(Projection projection, Map<FieldPath, Expression> computed)
+    implements Step {
+  public static Reshaping parse(Value.MapValue form) {
+    Map<String, Value> flags = new HashMap<>();
+    Map<FieldPath, Expression> computed = new LinkedHashMap<>();
+    List<Map.Entry<String, Value>> leaves = leaves("", form).toList();
+    FieldPath.requireApart(
+        leaves.stream().map(leaf -> FieldPath.parse(leaf.getKey())).toList(),
+        (one, other) ->
+            new InvalidQueryException(
+                "$project names both '" + one + "' and '" + other + "'; leave one out"));
+    for (Map.Entry<String, Value> leaf : leaves) {
+      Value.Kind kind = leaf.getValue().kind();
+      if (kind == Value.Kind.BOOL || kind == Value.Kind.INT || kind == Value.Kind.FLOAT) {
+        flags.put(leaf.getKey(), leaf.getValue());
+      } else {
+        computed.put(FieldPath.parse(leaf.getKey()), Expression.parse(leaf.getValue()));
+        flags.put(leaf.getKey(), Value.of(true));
+      }
+    }
+    Projection projection =
+        Projection.parse(ApiBridge.mergedDocument((Value.MapValue) Value.of(flags)));
+    return new Reshaping(projection, computed);
+  }
+
+  /** Reads {"a": {"b": 1}} as {"a.b": 1}. */
+  private static Stream<Map.Entry<String, Value>> leaves(String above, Value.MapValue form) {
+    if (form.entries().isEmpty()) {
+      throw new InvalidQueryException("$project takes at least one path, as {\"title\": 1}");
+    }
+    return form.entries().entrySet().stream()
+        .flatMap(
+            entry ->
+                entry.getValue() instanceof Value.MapValue map
+                        && map.entries().keySet().stream().noneMatch(key -> key.startsWith("$"))
+                    ? leaves(above + entry.getKey() + ".", map)
+                    : Stream.of(Map.entry(above + entry.getKey(), entry.getValue())));
+  }
+
+  @Override
+  public Order order() {
+    return Order.PASSED;
+  }
+
+  @Override
+  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    return documents.map(this::of);
+  }
+
+  private Document of(Document document) {
+    Value result = projection.of(document).toValue();
+    for (Map.Entry<FieldPath, Expression> field : computed.entrySet()) {
+      result = set(result, field.getKey().parts(), field.getValue().of(document.toValue()), true);
+    }
+    return ApiBridge.mergedDocument((Value.MapValue) result);
+  }
+
+  /** Returns a document with a value at a path, or none; what is no map on the way becomes one. */
+  static Document with(Document document, FieldPath path, Optional<Value> value) {
+    return ApiBridge.mergedDocument(
+        (Value.MapValue) set(document.toValue(), path.parts(), value, false));
+  }
+
+  private static Value set(Value at, List<String> parts, Optional<Value> value, boolean isInEach) {
+    if (isInEach && at instanceof Value.ListValue list) {
+      return Value.of(list.values().stream().map(item -> set(item, parts, value, true)).toList());
+    }
+    Map<String, Value> fields =
+        new HashMap<>(PathValues.isObject(at) ? ((Value.MapValue) at).entries() : Map.of());
+    String name = parts.get(0);
+    if (parts.size() > 1) {
+      List<String> rest = parts.subList(1, parts.size());
+      fields.put(name, set(fields.getOrDefault(name, Value.NULL), rest, value, isInEach));
+    } else {
+      value.ifPresentOrElse(one -> fields.put(name, one), () -> fields.remove(name));
+    }
+    return Value.of(fields);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Optional;
+
+/** The sum or the mean of the numbers among some values. Nothing is rounded before the end. */
+final class Sum implements Fold {
+  private final boolean isMean;
+  private long count;
+  private BigDecimal exact = BigDecimal.ZERO;
+  private BigDecimal floats = BigDecimal.ZERO;
+  private boolean hasFloat;
+  private boolean hasDecimal;
+
+  Sum(boolean isMean) {
+    this.isMean = isMean;
+  }
+
+  @Override
+  public void add(Optional<Value> value) {
+    value.ifPresent(one -> TypedValue.number(one).ifPresent(number -> add(one.kind(), number)));
+  }
+
+  private void add(Value.Kind kind, BigDecimal number) {
+    count++;
+    if (kind == Value.Kind.FLOAT) {
+      hasFloat = true;
+      floats = floats.add(number);
+    } else {
+      hasDecimal |= kind != Value.Kind.INT;
+      exact = exact.add(number);
+    }
+  }
+
+  @Override
+  public Value result() {
+    if (isMean && count == 0) {
+      return Value.NULL;
+    }
+    if (hasDecimal) {
+      return decimal(finish(hasFloat ? exact.add(printed(floats)) : exact));
+    }
+    if (!isMean && !hasFloat) {
+      return exact.toBigInteger().bitLength() < Long.SIZE
+          ? Value.of(exact.longValueExact())
+          : decimal(exact);
+    }
+    BigDecimal result = finish(exact.add(floats));
+    double nearest = result.doubleValue();
+    return Double.isFinite(nearest) ? TypedValue.real(nearest) : decimal(result);
+  }
+
+  private BigDecimal finish(BigDecimal sum) {
+    return isMean ? sum.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128) : sum;
+  }
+
+  /** Beside decimals the float 0.1 is to count as 0.1, and not with its 55 digits. */
+  private static BigDecimal printed(BigDecimal floats) {
+    double nearest = floats.doubleValue();
+    return Double.isFinite(nearest) ? BigDecimal.valueOf(nearest) : floats;
+  }
+
+  private static Value decimal(BigDecimal number) {
+    return TypedValue.decimal(number.round(MathContext.DECIMAL128));
+  }
+}

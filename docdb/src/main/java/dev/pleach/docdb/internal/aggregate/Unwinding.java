@@ -1,0 +1,56 @@
+package dev.pleach.docdb.internal.aggregate;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The stage {@code $unwind}. Its path goes through maps alone.
+ *
+ * @param keepsEmpty whether documents stay that have null, nothing or an empty list there
+ * @param index where the place of each element is noted; null of what is no element
+ */
+public record Unwinding(FieldPath path, boolean keepsEmpty, Optional<FieldPath> index)
+    implements Step {
+  @Override
+  public Order order() {
+    return Order.PASSED;
+  }
+
+  @Override
+  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    return documents.flatMap(this::of);
+  }
+
+  private Stream<Document> of(Document document) {
+    Value found = document.toValue();
+    for (String part : path.parts()) {
+      found =
+          PathValues.isObject(found) ? FieldPath.step(found, part).orElse(Value.NULL) : Value.NULL;
+    }
+    if (!(found instanceof Value.ListValue list)) {
+      return keepsEmpty || found.kind() != Value.Kind.NULL
+          ? Stream.of(numbered(document, Value.NULL))
+          : Stream.empty();
+    }
+    if (keepsEmpty && list.values().isEmpty()) {
+      return Stream.of(numbered(Reshaping.with(document, path, Optional.empty()), Value.NULL));
+    }
+    return IntStream.range(0, list.values().size())
+        .mapToObj(
+            i ->
+                numbered(
+                    Reshaping.with(document, path, Optional.of(list.values().get(i))),
+                    Value.of((long) i)));
+  }
+
+  private Document numbered(Document document, Value place) {
+    return index.map(at -> Reshaping.with(document, at, Optional.of(place))).orElse(document);
+  }
+}

@@ -1,0 +1,2 @@
+/** Parses and runs the stages of aggregations. */
+package dev.pleach.docdb.internal.aggregate;

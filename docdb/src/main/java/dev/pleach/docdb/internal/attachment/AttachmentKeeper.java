@@ -1,0 +1,231 @@
+package dev.pleach.docdb.internal.attachment;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Attachments;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.CollectionView;
+import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.store.Shown;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.Scheduler;
+import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.UnknownScopeException;
+import dev.pleach.replica.ViewFunction;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the attachments of all documents here, one after the other, on a thread of its own. Those
+ * that a collection names are a view of it, so a start looks at no other documents.
+ */
+public final class AttachmentKeeper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentKeeper.class);
+  private static final String VIEW = "attachments";
+  private static final int VERSION = 1;
+
+  /** After this an attachment that nobody had is asked for again; then after twice as long. */
+  private static final long FIRST_WAIT_MILLIS = 60_000;
+
+  private static final long LONGEST_WAIT_MILLIS = 16 * FIRST_WAIT_MILLIS;
+
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Attachments attachments;
+  private final Scheduler worker;
+  private volatile boolean isClosed;
+
+  /** The scheduled fetch of each attachment, so that closing releases the worker's thread. */
+  private final Map<Digest, Scheduler.Cancellation> scheduled = new HashMap<>();
+
+  /** Attachments that are not here, and the documents that have named them. */
+  private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
+
+  private final BooleanSupplier hasRoom;
+
+  /** The database stays loaded until {@code over}, so that a start knows what is missing. */
+  private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
+
+  /** Makes one that brings nothing here while there is no room. */
+  public AttachmentKeeper(
+      Replica replica,
+      EngineLane lane,
+      Attachments attachments,
+      Scheduler worker,
+      BooleanSupplier hasRoom) {
+    this.replica = replica;
+    this.lane = lane;
+    this.attachments = attachments;
+    this.worker = worker;
+    this.hasRoom = hasRoom;
+  }
+
+  /** Looks after a collection that was joined, from now on. */
+  public void follow(CollectionScope scope, Holdings holdings) {
+    Shown shown = new Shown(scope.naming());
+
+    holdings
+        .during(
+            holdings
+                .subscribe(scope.id(), change -> changed(holdings, shown, change))
+                .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
+                .thenAcceptAsync(view -> wantAll(holdings, view), worker::run))
+        .exceptionally(
+            failure -> {
+              boolean isGone = failure.getCause() instanceof UnknownScopeException;
+              if (!isGone && !isClosed) {
+                LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
+              }
+              return null;
+            });
+  }
+
+  /** Deletes what this has written down of a collection. */
+  public static CompletionStage<Void> forget(CollectionScope scope, Replica replica) {
+    return replica.dropView(scope.id(), VIEW);
+  }
+
+  /** The attachments that documents show: the name of the topmost chunk, and the value. */
+  private record Rows(Shown shown) implements ViewFunction {
+    @Override
+    public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
+      derive(document, state, List::of, rows);
+    }
+
+    @Override
+    public void derive(
+        DocumentId document,
+        DocumentSnapshot state,
+        Supplier<List<Block>> history,
+        ViewFunction.Rows rows) {
+      for (Attachment one : named(state, () -> shown.find(document, state, history))) {
+        rows.put(ApiBridge.chunk(one).bytes(), DagCbor.encode(ApiBridge.toValue(one)));
+      }
+    }
+  }
+
+  private void wantAll(Holdings holdings, CollectionView view) {
+    view.scan(
+        new byte[0],
+        row -> {
+          Attachment.of(DagCbor.decode(row.value(), IndexRow.VALUE_BYTES_MAX).orThrow())
+              .ifPresent(one -> want(holdings, row.document(), one));
+          return true;
+        });
+  }
+
+  private void changed(Holdings holdings, Shown shown, DocumentChange change) {
+    DocumentId document = change.document();
+    Supplier<List<Block>> history = () -> replica.historyOnLane(document);
+    named(change.after(), () -> shown.find(document, change.after(), history))
+        .forEach(one -> want(holdings, document, one));
+  }
+
+  /** Most documents name none, and it takes longer to find out whether one is shown. */
+  private static List<Attachment> named(
+      DocumentSnapshot state, Supplier<Optional<Document>> shown) {
+    List<Attachment> found = new ArrayList<>();
+    forEach(state.toValue(), found::add);
+    return found.isEmpty() || shown.get().isPresent() ? found : List.of();
+  }
+
+  private static void forEach(Value value, Consumer<Attachment> consumer) {
+    if (value instanceof Value.ListValue list) {
+      list.values().forEach(item -> forEach(item, consumer));
+    } else if (value instanceof Value.MapValue map) {
+      Attachment.of(value)
+          .ifPresentOrElse(
+              consumer, () -> map.entries().values().forEach(field -> forEach(field, consumer)));
+    }
+  }
+
+  private void want(Holdings holdings, DocumentId document, Attachment attachment) {
+    Missing first = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
+    first.documents().add(document);
+    Missing known = missing.putIfAbsent(ApiBridge.chunk(attachment), first);
+    var unused = holdings.during((known == null ? first : known).over());
+    if (known == null) {
+      fetchAfter(0, attachment, FIRST_WAIT_MILLIS);
+    } else {
+      known.documents().add(document);
+    }
+  }
+
+  private void wantNoMore(Attachment attachment) {
+    Optional.ofNullable(missing.remove(ApiBridge.chunk(attachment)))
+        .ifPresent(one -> one.over().complete(null));
+  }
+
+  /** What was erased meanwhile, by itself or with its documents, must not come back. */
+  private boolean isWanted(Attachment attachment) {
+    return !ApiBridge.isErased(attachments, attachment)
+        && Optional.ofNullable(missing.get(ApiBridge.chunk(attachment))).stream()
+            .flatMap(one -> one.documents().stream())
+            .anyMatch(one -> !lane.await(() -> replica.heads(one)).isEmpty());
+  }
+
+  /**
+   * Fetches an attachment after a delay.
+   *
+   * @param thenMillis the delay after which it is tried again, if nobody has it
+   */
+  private synchronized void fetchAfter(long millis, Attachment attachment, long thenMillis) {
+    if (!isClosed) {
+      scheduled.put(
+          ApiBridge.chunk(attachment),
+          worker.runAfter(Duration.ofMillis(millis), () -> fetch(attachment, thenMillis)));
+    }
+  }
+
+  private void fetch(Attachment attachment, long waitMillis) {
+    synchronized (this) {
+      scheduled.remove(ApiBridge.chunk(attachment));
+    }
+    try {
+
+      if (!attachments.isHere(attachment) && isWanted(attachment)) {
+        ApiBridge.fetchAhead(attachments, attachment, hasRoom);
+      }
+      wantNoMore(attachment);
+    } catch (IOException e) {
+      LOG.debug("an attachment is fetched later: {}", e.getMessage());
+      long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
+      fetchAfter(waitMillis, attachment, next);
+    } catch (RuntimeException e) {
+      wantNoMore(attachment);
+      if (!isClosed) {
+        LOG.error("an attachment is fetched after the next start", e);
+      }
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    scheduled.values().forEach(Scheduler.Cancellation::cancel);
+    scheduled.clear();
+  }
+}

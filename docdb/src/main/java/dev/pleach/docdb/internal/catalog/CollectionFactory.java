@@ -1,0 +1,51 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.WriteRules;
+import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.WallClock;
+import dev.pleach.replica.Replica;
+import java.util.concurrent.Executor;
+
+/** Creates the collections of all databases of a node. Thread-safe. */
+public final class CollectionFactory {
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Executor events;
+  private final Entropy entropy;
+  private final WallClock clock;
+  private final WriteRules rules;
+  private final Transactions transactions;
+  private final UndoManagers undoManagers;
+
+  public CollectionFactory(
+      Replica replica,
+      EngineLane lane,
+      Executor events,
+      Entropy entropy,
+      WallClock clock,
+      WriteRules rules,
+      Transactions transactions,
+      UndoManagers undoManagers) {
+    this.replica = replica;
+    this.lane = lane;
+    this.events = events;
+    this.entropy = entropy;
+    this.clock = clock;
+    this.rules = rules;
+    this.transactions = transactions;
+    this.undoManagers = undoManagers;
+  }
+
+  /** Creates a collection that is neither joined nor open yet. */
+  LocalCollection create(Holdings holdings, Secrets secrets, String name) {
+    CollectionScope scope = new CollectionScope(replica, lane, holdings, rules, secrets, name);
+    return new LocalCollection(
+        scope, holdings, replica, lane, entropy, clock, events, transactions, undoManagers);
+  }
+}

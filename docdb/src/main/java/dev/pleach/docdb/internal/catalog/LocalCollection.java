@@ -1,0 +1,172 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.access.DirectAccess;
+import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.history.Cursors;
+import dev.pleach.docdb.internal.history.DocumentHistory;
+import dev.pleach.docdb.internal.history.Erasing;
+import dev.pleach.docdb.internal.history.SavedDocuments;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.query.OrderedIds;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.watch.CollectionObservers;
+import dev.pleach.docdb.internal.write.Updates;
+import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.WallClock;
+import dev.pleach.replica.Replica;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A collection on this node: creates, opens and closes the objects that serve the collection. */
+public final class LocalCollection {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalCollection.class);
+  private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
+
+  private final CollectionScope scope;
+  private final Holdings holdings;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Entropy entropy;
+  private final WallClock clock;
+  private final Indexes indexes;
+  private final CollectionSchema schema;
+  private final CollectionObservers observers;
+  private final OrderedIds orderedIds;
+  private final DirectAccess access;
+
+  LocalCollection(
+      CollectionScope scope,
+      Holdings holdings,
+      Replica replica,
+      EngineLane lane,
+      Entropy entropy,
+      WallClock clock,
+      Executor events,
+      Transactions transactions,
+      UndoManagers undoManagers) {
+    this.scope = scope;
+    this.holdings = holdings;
+    this.replica = replica;
+    this.lane = lane;
+    this.entropy = entropy;
+    this.clock = clock;
+    indexes = new Indexes(scope, replica);
+    schema = new CollectionSchema(scope, replica, events);
+    observers = new CollectionObservers(scope, replica, lane, events);
+    orderedIds = new OrderedIds(scope, indexes, clock, entropy);
+    access = new DirectAccess(scope, schema, indexes, replica, transactions, undoManagers);
+  }
+
+  public CollectionScope scope() {
+    return scope;
+  }
+
+  public Indexes indexes() {
+    return indexes;
+  }
+
+  public CollectionSchema schema() {
+    return schema;
+  }
+
+  public CollectionObservers observers() {
+    return observers;
+  }
+
+  public OrderedIds orderedIds() {
+    return orderedIds;
+  }
+
+  public DirectAccess access() {
+    return access;
+  }
+
+  public Writer writer(CollectionAccess target) {
+    return new Writer(scope, target, indexes, schema, entropy);
+  }
+
+  public Updates updates(Writer writer) {
+    return new Updates(writer, indexes, schema, clock);
+  }
+
+  public Erasing erasing() {
+    return new Erasing(scope, access, indexes, replica, lane);
+  }
+
+  public SavedDocuments savedDocuments() {
+    return new SavedDocuments(scope, replica, lane);
+  }
+
+  public DocumentHistory history(Value id) {
+    return new DocumentHistory(scope, replica, id);
+  }
+
+  public Cursors cursors(Value id, FieldPath field) {
+    return new Cursors(scope, replica, id, field);
+  }
+
+  /** Completes with true when enough peers have confirmed the current state of a document. */
+  public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
+    return replica.awaitPeers(document, peers, timeout);
+  }
+
+  /** Joins and opens the collection; completes when queries can find every stored document. */
+  CompletionStage<LocalCollection> open() {
+    CompletionStage<LocalCollection> opened =
+        scope
+            .open(observers::changed)
+            .thenCompose(done -> indexes.open())
+            .thenCompose(done -> schema.open())
+            .thenApply(done -> this);
+    logProgress(opened.toCompletableFuture());
+    return opened;
+  }
+
+  /** Logs the progress of a slow opening, which reads every document to build the view. */
+  private void logProgress(CompletableFuture<?> opening) {
+    replica
+        .scheduler()
+        .runAfter(
+            REPORT_AFTER,
+            () -> {
+              if (!opening.isDone() && !scope.isClosed()) {
+                LOG.info(
+                    "a collection is being laid out, which is done once: {} documents so far",
+                    scope.derivedCount());
+                logProgress(opening);
+              }
+            });
+  }
+
+  /** Closes the collection and deletes its views, indexes and schema, but not its documents. */
+  CompletionStage<Void> forget() {
+    scope.close();
+    observers.notifyGone();
+    holdings.forget(scope.id());
+    return indexes
+        .forget()
+        .thenCompose(done -> schema.forget())
+        .thenCompose(done -> AttachmentKeeper.forget(scope, replica))
+        .thenCompose(done -> scope.dropView());
+  }
+
+  /** Closes the collection without notifying observers. Call this method on the engine thread. */
+  void unload() {
+    scope.close();
+    observers.clear();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.JsonText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the order that {@code $sort} gives the elements of a list. */
+public final class ElementOrder {
+  private ElementOrder() {}
+
+  /** Takes 1, -1, a path with one of these, or a list of such paths. */
+  public static Comparator<Value> parse(Value operand) {
+    if (operand instanceof Value.Int) {
+      return isAscending(operand) ? DocumentOrder.INSTANCE : DocumentOrder.INSTANCE.reversed();
+    }
+    return ApiBridge.order(paths(operand))::compare;
+  }
+
+  /** Takes a path with 1 or -1, or a list of such paths. */
+  public static Sort paths(Value operand) {
+    List<Value> keys = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
+    Sort sort = Sort.BY_ID;
+    for (Value key : keys) {
+      if (!(key instanceof Value.MapValue map) || map.entries().size() != 1) {
+        throw wrong(operand);
+      }
+      Map.Entry<String, Value> entry = map.entries().entrySet().iterator().next();
+      sort =
+          isAscending(entry.getValue())
+              ? sort.thenAscending(entry.getKey())
+              : sort.thenDescending(entry.getKey());
+    }
+    return sort;
+  }
+
+  private static boolean isAscending(Value direction) {
+    if (!direction.equals(Value.of(1L)) && !direction.equals(Value.of(-1L))) {
+      throw wrong(direction);
+    }
+    return direction.equals(Value.of(1L));
+  }
+
+  private static InvalidQueryException wrong(Value operand) {
+    return new InvalidQueryException(
+        "a sort takes 1, -1, {\"path\": 1} or, since the fields of a document have no order of"
+            + " their own, [{\"first\": -1}, {\"second\": 1}]; got "
+            + JsonText.shown(operand));
+  }
+}

@@ -1,0 +1,303 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.text.TextPattern;
+import dev.pleach.docdb.internal.value.Comparison;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.Remainder;
+import dev.pleach.docdb.internal.value.TypeNames;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Reads the document form of a filter. */
+public final class FilterParser {
+  /** What may stand below a path, in the order in which messages list it. */
+  public static final String FIELD_OPERATORS =
+      "$eq $ne $gt $gte $lt $lte $in $nin $exists $type $mod $regex $options $size $all $elemMatch"
+          + " $not";
+
+  /** What may stand beside a path. */
+  public static final String OUTER_OPERATORS = "$and $or $nor $text $comment";
+
+  /** Says something to whoever reads the filter, and asks nothing. */
+  private static final String COMMENT = "$comment";
+
+  private static final Map<String, Comparison> COMPARISONS =
+      Map.of(
+          "$eq", Comparison.EQ,
+          "$gt", Comparison.GT,
+          "$gte", Comparison.GTE,
+          "$lt", Comparison.LT,
+          "$lte", Comparison.LTE);
+
+  /** Operators that compare with values, in which nothing is an operator any more. */
+  private static final Set<String> COMPARING =
+      Set.of("$eq", "$ne", "$gt", "$gte", "$lt", "$lte", "$in", "$nin", "$all");
+
+  private FilterParser() {}
+
+  public static Filter parse(Value.MapValue filter, int depth) {
+    requireDepth(depth);
+    List<Filter> parts = new ArrayList<>();
+    filter
+        .entries()
+        .forEach(
+            (key, operand) -> {
+              if (!key.equals(COMMENT)) {
+                parts.add(part(key, operand, depth));
+              }
+            });
+    return parts.isEmpty() ? Filter.all() : ApiBridge.joinFilters(parts, Condition::and);
+  }
+
+  private static void requireDepth(int depth) {
+    if (depth > Filter.NESTING_MAX) {
+      throw new InvalidQueryException(
+          "a filter nests at most " + Filter.NESTING_MAX + " levels; flatten it");
+    }
+  }
+
+  private static Filter part(String key, Value operand, int depth) {
+    return switch (key) {
+      case "$and" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::and);
+      case "$or" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::or);
+      case "$nor" -> Filter.not(ApiBridge.joinFilters(filters(key, operand, depth), Condition::or));
+      case "$text" -> words(map(key, operand).entries());
+      default -> {
+        if (key.startsWith("$")) {
+          throw new InvalidQueryException(
+              "unknown operator "
+                  + key
+                  + "; at this place there are "
+                  + OUTER_OPERATORS
+                  + " and field paths");
+        }
+        yield ApiBridge.filterAt(key, field(key, operand, depth));
+      }
+    };
+  }
+
+  private static Filter words(Map<String, Value> options) {
+    Value search = options.get("$search");
+    if (search == null || options.size() > 1) {
+      throw new InvalidQueryException(
+          "$text takes {\"$search\": \"words\"} and nothing else, got " + options.keySet());
+    }
+    return Filter.text(text("$search", search));
+  }
+
+  private static List<Filter> filters(String operator, Value operand, int depth) {
+    List<Value> values = list(operator, operand);
+    if (values.isEmpty()) {
+      throw new InvalidQueryException(operator + " takes at least one filter");
+    }
+    return values.stream().map(value -> parse(map(operator, value), depth + 1)).toList();
+  }
+
+  /** Reads what is asked of a field: a value, or a map of operators. */
+  private static Condition.OfField field(String path, Value operand, int depth) {
+    requireDepth(depth);
+    if (!isOperators(path, operand)) {
+      return TextPattern.literal(path, operand)
+          .map(Condition::anyOf)
+          .orElseGet(() -> Condition.compare(Comparison.EQ, Operands.require(path, operand)));
+    }
+    Map<String, Value> operators = ((Value.MapValue) operand).entries();
+    if (operators.containsKey("$options")) {
+      return withOptions(path, new TreeMap<>(operators), depth);
+    }
+    if (operators.size() == 1) {
+      Map.Entry<String, Value> only = operators.entrySet().iterator().next();
+      return operator(path, only.getKey(), only.getValue(), depth);
+    }
+    List<Condition.OfField> conditions = new ArrayList<>();
+    operators.forEach((key, value) -> conditions.add(operator(path, key, value, depth)));
+    return Condition.all(conditions);
+  }
+
+  /** Reads operators of which one, {@code $options}, belongs to another. */
+  private static Condition.OfField withOptions(
+      String path, Map<String, Value> operators, int depth) {
+    Value options = operators.remove("$options");
+    Value pattern = operators.remove("$regex");
+    if (options == null || pattern == null) {
+      throw new InvalidQueryException("at '" + path + "': $options stands beside $regex only");
+    }
+    Condition.OfField regex = regex(path, pattern, text("$options", options));
+    return operators.isEmpty()
+        ? regex
+        : Condition.all(List.of(regex, field(path, Value.of(operators), depth)));
+  }
+
+  private static Condition.OfField regex(String path, Value pattern, String options) {
+    return Condition.anyOf(TextPattern.of(path, text("$regex", pattern), options));
+  }
+
+  private static boolean isOperators(String path, Value operand) {
+    if (!(operand instanceof Value.MapValue map) || map.entries().isEmpty() || TypedValue.is(map)) {
+      return false;
+    }
+    long operators = map.entries().keySet().stream().filter(key -> key.startsWith("$")).count();
+    if (operators > 0 && operators < map.entries().size()) {
+      throw new InvalidQueryException(
+          "at '" + path + "': operators and fields are mixed: " + map.entries().keySet());
+    }
+    return operators > 0;
+  }
+
+  private static Condition.OfField operator(String path, String key, Value operand, int depth) {
+    if (key.equals("$all") && isOfElements(operand)) {
+      return Condition.all(
+          list(key, operand).stream().map(one -> field(path, one, depth + 1)).toList());
+    }
+    if (COMPARING.contains(key)) {
+      Operands.require(path, operand);
+    }
+    Comparison comparison = COMPARISONS.get(key);
+    if (comparison != null) {
+      return Condition.compare(comparison, operand);
+    }
+    return switch (key) {
+      case "$ne" -> Condition.not(Condition.compare(Comparison.EQ, operand));
+      case "$in" -> in(path, list(key, operand));
+      case "$nin" -> Condition.not(in(path, list(key, operand)));
+      case "$exists" -> Condition.exists(truth(key, operand));
+      case "$type" -> Condition.anyOf(TypeNames.test(operand));
+      case "$mod" -> Condition.anyOf(Remainder.test(list(key, operand)));
+      case "$regex" -> regex(path, operand, "");
+      case "$size" -> size(operand);
+      case "$all" -> allOf(list(key, operand));
+      case "$elemMatch" -> element(path, map(key, operand), depth + 1);
+      case "$not" -> Condition.not(negated(path, operand, depth + 1));
+      default -> throw unknown(path, key);
+    };
+  }
+
+  static boolean isOperator(String name) {
+    return List.of(FIELD_OPERATORS.split(" ")).contains(name);
+  }
+
+  static InvalidQueryException unknown(String path, String operator) {
+    return new InvalidQueryException(
+        "at '" + path + "': unknown operator " + operator + "; there are " + FIELD_OPERATORS);
+  }
+
+  /** Reads a list of values, some of which may be patterns. */
+  private static Condition.OfField in(String path, List<Value> operands) {
+    Condition.requireCount(operands);
+    List<Predicate<Value>> patterns =
+        operands.stream().flatMap(one -> TextPattern.literal(path, one).stream()).toList();
+    Condition.OfField values = Condition.in(operands);
+    return patterns.isEmpty()
+        ? values
+        : Condition.search(
+            found ->
+                values.matches(found)
+                    || patterns.stream().anyMatch(one -> Condition.anyOf(one).matches(found)));
+  }
+
+  private static Condition.OfField negated(String path, Value operand, int depth) {
+    if (!isOperators(path, operand) && TextPattern.literal(path, operand).isEmpty()) {
+      throw new InvalidQueryException("at '" + path + "': $not takes a map of operators");
+    }
+    return field(path, operand, depth);
+  }
+
+  private static Condition.OfField size(Value operand) {
+    if (!(operand instanceof Value.Int size) || !size.isInt64() || size.int64() < 0) {
+      throw new InvalidQueryException(
+          "$size takes a whole number from 0, got " + JsonText.shown(operand));
+    }
+    long expected = size.int64();
+    return Condition.list(values -> values.size() == expected);
+  }
+
+  /** True of a list of {@code $elemMatch}es, each of which some element is to answer. */
+  private static boolean isOfElements(Value operand) {
+    return operand instanceof Value.ListValue list
+        && !list.values().isEmpty()
+        && list.values().stream()
+            .allMatch(
+                one ->
+                    one instanceof Value.MapValue map
+                        && map.entries().keySet().equals(Set.of("$elemMatch")));
+  }
+
+  private static Condition.OfField allOf(List<Value> operands) {
+    Condition.requireCount(operands);
+    return operands.isEmpty() ? found -> false : Condition.containsAll(operands);
+  }
+
+  private static Condition.OfField element(String path, Value.MapValue operand, int depth) {
+    Predicate<Value> test = elementTest(path, operand, depth);
+    return Condition.search(Condition.list(values -> values.stream().anyMatch(test)));
+  }
+
+  /**
+   * Reads what is asked of the elements of a list: operators, a filter of maps, or a plain value.
+   */
+  public static Predicate<Value> elementTest(Value operand) {
+    if (operand instanceof Value.MapValue map && !TypedValue.is(map)) {
+      return elementTest("element", map, 1);
+    }
+    Operands.requireElement(operand);
+    return value -> DocumentOrder.equal(value, operand);
+  }
+
+  private static Predicate<Value> elementTest(String path, Value.MapValue operand, int depth) {
+    boolean isLogical = operand.entries().keySet().stream().anyMatch(FilterParser::isLogical);
+    if (!isLogical && isOperators(path, operand)) {
+      Condition.OfField field = field(path, operand, depth);
+      return value -> field.matches(new PathValues(List.of(value), false));
+    }
+    Filter filter = parse(operand, depth);
+    return value -> PathValues.isObject(value) && ApiBridge.condition(filter).matches(value);
+  }
+
+  private static boolean isLogical(String key) {
+    return key.equals("$and") || key.equals("$or") || key.equals("$nor");
+  }
+
+  /** Reads a truth value; a number is true unless it is 0. */
+  private static boolean truth(String operator, Value operand) {
+    if (operand instanceof Value.Bool bool) {
+      return bool.value();
+    }
+    if (operand instanceof Value.Int || operand instanceof Value.Float64) {
+      return !operand.equals(Value.of(0L));
+    }
+    throw new InvalidQueryException(
+        operator + " takes true or false, got " + JsonText.shown(operand));
+  }
+
+  private static String text(String operator, Value operand) {
+    if (operand instanceof Value.Text text) {
+      return text.value();
+    }
+    throw new InvalidQueryException(operator + " takes text, got " + JsonText.shown(operand));
+  }
+
+  public static List<Value> list(String operator, Value operand) {
+    if (operand instanceof Value.ListValue list) {
+      return list.values();
+    }
+    throw new InvalidQueryException(operator + " takes a list, got " + JsonText.shown(operand));
+  }
+
+  private static Value.MapValue map(String operator, Value operand) {
+    if (operand instanceof Value.MapValue map) {
+      return map;
+    }
+    throw new InvalidQueryException(operator + " takes a map, got " + JsonText.shown(operand));
+  }
+}

@@ -1,0 +1,92 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The order that a {@link Sort} describes.
+ *
+ * @param keys the paths to compare, most significant first
+ * @param values compares the values at those paths
+ */
+public record SortOrder(List<Key> keys, Comparator<Value> values) {
+  public record Key(FieldPath path, boolean isAscending) {}
+
+  /** Returns true if keys of rows can be in this order: theirs is by code points. */
+  public boolean isOfKeys() {
+    return keys.isEmpty() || values instanceof DocumentOrder;
+  }
+
+  /** Returns the paths in turn, up to one behind which no others matter. */
+  public List<FieldPath> pathsTo(FieldPath last) {
+    List<FieldPath> paths = new ArrayList<>();
+    for (Key key : keys) {
+      paths.add(key.path());
+      if (key.path().equals(last)) {
+        break;
+      }
+    }
+    return paths;
+  }
+
+  public boolean isById() {
+    return keys.isEmpty();
+  }
+
+  /** Returns true if the least comes first by each path. */
+  public boolean isUp() {
+    return keys.stream().allMatch(Key::isAscending);
+  }
+
+  /** Returns true if the greatest comes first by each path. */
+  public boolean isDown() {
+    return keys.stream().noneMatch(Key::isAscending);
+  }
+
+  /** Returns the whole order, ties broken by the {@code _id}. */
+  public Comparator<Document> comparator() {
+    return (left, right) -> {
+      int order = compare(left, right);
+      return order != 0
+          ? order
+          : DocumentOrder.INSTANCE.compare(
+              left.id().orElse(Value.NULL), right.id().orElse(Value.NULL));
+    };
+  }
+
+  /** Returns the order of two documents; 0 if no path tells them apart. */
+  public int compare(Document left, Document right) {
+    return compare(left.toValue(), right.toValue());
+  }
+
+  /** As {@link #compare(Document, Document)}, of any values. */
+  int compare(Value left, Value right) {
+    for (Key key : keys) {
+      int order = values.compare(sortValue(key, left), sortValue(key, right));
+      if (order != 0) {
+        return key.isAscending() ? order : -order;
+      }
+    }
+    return 0;
+  }
+
+  private Value sortValue(Key key, Value document) {
+    PathValues found = PathValues.of(key.path(), document);
+    List<Value> all = new ArrayList<>();
+    for (Value value : found.values()) {
+      if (value instanceof Value.ListValue list && !list.values().isEmpty()) {
+        all.addAll(list.values());
+      } else {
+        all.add(value);
+      }
+    }
+    return all.stream().min(key.isAscending() ? values : values.reversed()).orElse(Value.NULL);
+  }
+}

@@ -1,0 +1,32 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.docdb.InvalidJsonException;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.mapping.JsonReader;
+import java.io.IOException;
+
+/** Reads a sort in the order in which its paths are written. */
+public final class SortReader {
+  private SortReader() {}
+
+  public static Sort read(JsonReader reader) throws IOException {
+    if (!reader.isObject()) {
+      throw new InvalidJsonException("a sort is a JSON object of paths with 1 or -1");
+    }
+    Sort sort = Sort.BY_ID;
+    while (reader.next()) {
+      String path = reader.name();
+      sort = direction(reader, path) > 0 ? sort.thenAscending(path) : sort.thenDescending(path);
+    }
+    return sort;
+  }
+
+  private static int direction(JsonReader reader, String path) throws IOException {
+    boolean isInt = reader.next() && reader.isInteger();
+    String text = reader.text();
+    if (!isInt || !(text.equals("1") || text.equals("-1"))) {
+      throw new InvalidJsonException("at '" + path + "': a direction is 1 or -1, got " + text);
+    }
+    return Integer.parseInt(text);
+  }
+}

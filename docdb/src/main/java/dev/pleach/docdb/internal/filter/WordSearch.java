@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.filter;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.text.Words;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The condition of {@link Filter#text}.
+ *
+ * @param wanted all of them must be there
+ * @param unwanted none of them may be
+ * @param paths where texts are; none for all fields but the {@code _id}
+ */
+public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath> paths)
+    implements Condition {
+  public static final int CHARS_MAX = 1_024;
+
+  /** Words that follow each other in one text; the last may be the beginning of one. */
+  public record Term(List<String> words, boolean isPrefix) {
+    boolean isIn(List<List<String>> texts) {
+      for (List<String> text : texts) {
+        for (int at = 0; at + words.size() <= text.size(); at++) {
+          if (isAt(text, at)) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
+    private boolean isAt(List<String> text, int at) {
+      for (int i = 0; i < words.size(); i++) {
+        String there = text.get(at + i);
+        boolean isOpen = isPrefix && i == words.size() - 1;
+        if (isOpen ? !there.startsWith(words.get(i)) : !there.equals(words.get(i))) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  /** Reads what somebody has typed. Nothing but its length is wrong: an open quote ends with it. */
+  public static WordSearch parse(String search) {
+    if (search.length() > CHARS_MAX) {
+      throw new InvalidQueryException(
+          "a search has at most " + CHARS_MAX + " characters, got " + search.length());
+    }
+    List<Term> wanted = new ArrayList<>();
+    List<Term> unwanted = new ArrayList<>();
+    int start = 0;
+    boolean isQuoted = false;
+    for (int at = 0; at <= search.length(); at++) {
+      isQuoted ^= at < search.length() && search.charAt(at) == '"';
+      if (at == search.length() || (!isQuoted && isSpace(search.charAt(at)))) {
+        String typed = search.substring(start, at);
+        Term term = new Term(Words.of(typed), typed.endsWith("*") || typed.endsWith("*\""));
+        if (!term.words().isEmpty()) {
+          (typed.startsWith("-") ? unwanted : wanted).add(term);
+        }
+        start = at + 1;
+      }
+    }
+    return new WordSearch(List.copyOf(wanted), List.copyOf(unwanted), List.of());
+  }
+
+  /** Chinese and Japanese keyboards have a space of their own. */
+  private static boolean isSpace(char typed) {
+    return typed <= ' ' || typed == '\u00a0' || typed == '\u3000';
+  }
+
+  @Override
+  public Condition searching(List<FieldPath> others) {
+    return new WordSearch(wanted, unwanted, others);
+  }
+
+  @Override
+  public boolean matches(Value root) {
+    if (wanted.isEmpty()) {
+      return false;
+    }
+    List<List<String>> texts = texts(root, paths);
+    return wanted.stream().allMatch(term -> term.isIn(texts))
+        && unwanted.stream().noneMatch(term -> term.isIn(texts));
+  }
+
+  @Override
+  public List<WordSearch> wordSearches() {
+    return List.of(this);
+  }
+
+  /** Returns the words of each text at some paths, and in the lists and maps there. */
+  public static List<List<String>> texts(Value document, List<FieldPath> paths) {
+    List<List<String>> texts = new ArrayList<>();
+    if (paths.isEmpty() && document instanceof Value.MapValue map) {
+      map.entries()
+          .forEach(
+              (field, value) -> {
+                if (!field.equals(Document.ID)) {
+                  gather(value, texts);
+                }
+              });
+    }
+    for (FieldPath path : paths) {
+      PathValues.of(path, document).values().forEach(value -> gather(value, texts));
+    }
+    return texts;
+  }
+
+  private static void gather(Value value, List<List<String>> texts) {
+    if (value instanceof Value.Text text) {
+      texts.add(Words.of(text.value()));
+    } else if (value instanceof Value.ListValue list) {
+      list.values().forEach(item -> gather(item, texts));
+    } else if (PathValues.isObject(value)) {
+      ((Value.MapValue) value).entries().values().forEach(item -> gather(item, texts));
+    }
+  }
+}

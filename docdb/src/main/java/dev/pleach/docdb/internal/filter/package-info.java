@@ -1,0 +1,2 @@
+/** Parses and evaluates filters, sort orders and projections on single documents. */
+package dev.pleach.docdb.internal.filter;

@@ -1,0 +1,76 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.Path;
+import dev.pleach.crdt.TextCursor;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/**
+ * Cursors in one text of a document. They are asked of an editor, which changes nothing: letters
+ * have names only where documents are merged.
+ */
+public final class Cursors {
+  private final Replica replica;
+  private final DocumentName document;
+  private final FieldPath field;
+  private final Path path;
+
+  public Cursors(CollectionScope scope, Replica replica, Value id, FieldPath field) {
+    this.replica = replica;
+    this.document = scope.naming().first(id);
+    this.field = field;
+    this.path = new Path(field.parts());
+  }
+
+  public CompletionStage<String> at(int index) {
+    return ask(
+        (editor, found) -> {
+          String text =
+              found.orElseThrow(
+                  () -> new InvalidQueryException("at '" + field + "' there is no text"));
+          if (index < 0 || index > text.length()) {
+            throw new InvalidQueryException(
+                "a cursor at " + index + " of '" + field + "', which has " + text.length());
+          }
+          return editor.cursor(path, text.codePointCount(0, index)).toString();
+        });
+  }
+
+  public CompletionStage<OptionalInt> indexOf(String cursor) {
+    TextCursor wanted = TextCursor.parse(cursor);
+    return ask(
+        (editor, found) -> {
+          OptionalInt index = editor.indexOf(path, wanted);
+          return index.isPresent() && found.isPresent()
+              ? OptionalInt.of(found.get().offsetByCodePoints(0, index.getAsInt()))
+              : OptionalInt.empty();
+        });
+  }
+
+  private <T> CompletionStage<T> ask(BiFunction<DocumentEditor, Optional<String>, T> question) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    DocumentEdit edit =
+        new DocumentEdit(
+            document,
+            (editor, now) -> {
+              Optional<String> text =
+                  now.get(path)
+                      .filter(Value.Text.class::isInstance)
+                      .map(value -> ((Value.Text) value).value());
+              answer.complete(question.apply(editor, text));
+            });
+    return replica.edit(List.of(edit)).thenCompose(done -> answer);
+  }
+}

@@ -1,0 +1,235 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.crdt.DocumentCrdt;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.DocumentState;
+import dev.pleach.crdt.EventGraph;
+import dev.pleach.crdt.Path;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Conflict;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.FieldChange;
+import dev.pleach.docdb.FieldRevision;
+import dev.pleach.docdb.Revision;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.replica.Replica;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The commits of one document and what it was at them. */
+public final class DocumentHistory {
+  private final Replica replica;
+  private final CollectionScope scope;
+  private final Value id;
+  private final DocumentId document;
+
+  public DocumentHistory(CollectionScope scope, Replica replica, Value id) {
+    this.replica = replica;
+    this.scope = scope;
+    this.id = id;
+    this.document = scope.naming().name(id).documentId();
+  }
+
+  public CompletionStage<List<Revision>> history() {
+    return read().thenApply(Past::revisions);
+  }
+
+  /** Returns all that questions about the past need, which any thread can then answer. */
+  public CompletionStage<Past> read() {
+    return replica
+        .history(document)
+        .thenCompose(
+            blocks ->
+                replica
+                    .hidden(document)
+                    .thenCompose(
+                        hidden ->
+                            replica
+                                .uncounted(document)
+                                .thenCombine(
+                                    names(blocks),
+                                    (uncounted, names) ->
+                                        new Past(blocks, hidden, uncounted, names))));
+  }
+
+  private CompletionStage<Map<AuthorId, String>> names(List<Block> blocks) {
+    scope.requireOpen(); // asking for the members of a database that was left would join it again
+    Optional<DatabaseId> closed = scope.membership().closedDatabase();
+    return closed.isEmpty()
+        ? CompletableFuture.completedFuture(Map.of())
+        : replica
+            .members(closed.get())
+            .thenCompose(members -> MemberNames.ofAuthors(members, blocks));
+  }
+
+  /** The history as it was read. */
+  public final class Past {
+    private final List<Block> blocks;
+    private final Set<Cid> hidden;
+    private final Set<Cid> uncounted;
+    private final Map<AuthorId, String> names;
+
+    Past(List<Block> blocks, Set<Cid> hidden, Set<Cid> uncounted, Map<AuthorId, String> names) {
+      this.blocks = blocks;
+      this.hidden = hidden;
+      this.uncounted = uncounted;
+      this.names = names;
+    }
+
+    List<Revision> revisions() {
+      return toRevisions(blocks, uncounted, names);
+    }
+
+    public List<FieldChange> diff(Frontier from, Frontier to) {
+      return FieldChange.between(
+          replay(below(blocks, from), hidden).orElse(Document.EMPTY),
+          replay(below(blocks, to), hidden).orElse(Document.EMPTY));
+    }
+
+    /** One state takes the blocks in, one after the other. */
+    public List<FieldRevision> of(FieldPath field) {
+      Path path = new Path(field.parts());
+      List<Revision> revisions = revisions();
+      List<FieldRevision> found = new ArrayList<>();
+      EventGraph<Payload> graph = new EventGraph<>();
+      DocumentState state = DocumentCrdt.MAP.empty();
+      Optional<Value> shown = Optional.empty();
+      for (int i = 0; i < blocks.size(); i++) {
+        Block block = blocks.get(i);
+        graph.append(block, Payload.of(block), !hidden.contains(block.cid()));
+        Optional<Value> value = DocumentCrdt.MAP.advance(state, graph, i).get(path);
+        if (!value.equals(shown)) {
+          found.add(new FieldRevision(revisions.get(i), value));
+          shown = value;
+        }
+      }
+      return found;
+    }
+  }
+
+  public CompletionStage<Frontier> heads() {
+    return replica.heads(document);
+  }
+
+  public CompletionStage<List<Value>> conflicts(FieldPath path) {
+    return replica
+        .read(document)
+        .thenApply(state -> state.map(s -> s.conflicts(new Path(path.parts()))).orElse(List.of()));
+  }
+
+  /** Returns all conflicts of the document; its {@code _id} has none that matters. */
+  public CompletionStage<List<Conflict>> conflicts() {
+    return replica
+        .read(document)
+        .thenApply(
+            state ->
+                state.map(DocumentSnapshot::conflicts).orElse(Map.of()).entrySet().stream()
+                    .filter(one -> !one.getKey().steps().get(0).equals(Document.ID))
+                    .map(one -> new Conflict(id, one.getKey().toString(), one.getValue()))
+                    .toList());
+  }
+
+  public CompletionStage<List<Document>> spans(FieldPath path) {
+    return replica
+        .read(document)
+        .thenApply(
+            state ->
+                state.flatMap(s -> s.spans(new Path(path.parts()))).orElse(List.of()).stream()
+                    .map(span -> ApiBridge.mergedDocument((Value.MapValue) span))
+                    .toList());
+  }
+
+  public CompletionStage<Optional<Document>> at(Frontier heads) {
+    return replica
+        .history(document)
+        .thenCombine(
+            replica.hidden(document), (blocks, hidden) -> replay(below(blocks, heads), hidden));
+  }
+
+  /** Returns what a document showed before it was deleted. */
+  CompletionStage<Optional<Document>> last() {
+    return replica.history(document).thenCombine(replica.hidden(document), this::last);
+  }
+
+  private Optional<Document> last(List<Block> blocks, Set<Cid> hidden) {
+    Optional<Document> shown = Optional.empty();
+    for (int end = blocks.size(); end > 0 && shown.isEmpty(); end--) {
+      shown = replay(blocks.subList(0, end), hidden);
+    }
+    return shown;
+  }
+
+  /** Returns the heads and all they stand on, still in topological order. */
+  private static List<Block> below(List<Block> blocks, Frontier heads) {
+    Set<Cid> wanted = new HashSet<>(heads.heads());
+    List<Block> kept = new ArrayList<>();
+    for (int i = blocks.size() - 1; i >= 0; i--) {
+      Block block = blocks.get(i);
+      if (wanted.remove(block.cid())) {
+        wanted.addAll(block.links());
+        kept.add(block);
+      }
+    }
+    if (!wanted.isEmpty()) {
+      throw new IllegalArgumentException("no commit of this document here: " + wanted);
+    }
+    Collections.reverse(kept);
+    return kept;
+  }
+
+  private Optional<Document> replay(List<Block> blocks, Set<Cid> hidden) {
+    EventGraph<Payload> graph = new EventGraph<>();
+    blocks.forEach(block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
+    DocumentSnapshot then = DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
+    return then.exists() ? Optional.of(Naming.shown(id, then)) : Optional.empty();
+  }
+
+  /** The commits of a document's blocks, which come in topological order. */
+  private static List<Revision> toRevisions(
+      List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
+    Map<Cid, Long> times = new HashMap<>();
+    List<Revision> revisions = new ArrayList<>(blocks.size());
+    for (Block block : blocks) {
+      long time = Payload.of(block).time().orElse(0);
+      for (Cid parent : block.links()) {
+        time = Math.max(time, times.getOrDefault(parent, 0L));
+      }
+      times.put(block.cid(), time);
+      String member = names.getOrDefault(block.author(), "");
+      revisions.add(toRevision(block, !uncounted.contains(block.cid()), time, member));
+    }
+    return revisions;
+  }
+
+  private static Revision toRevision(Block block, boolean counts, long time, String member) {
+    return new Revision(
+        block.cid(),
+        block.author(),
+        block.seq(),
+        block.height(),
+        block.opCount(),
+        block.links(),
+        counts,
+        time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
+        member);
+  }
+}

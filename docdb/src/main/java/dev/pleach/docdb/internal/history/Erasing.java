@@ -1,0 +1,135 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.replica.Changes;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Position;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the documents of a collection that are to be erased. For any thread but the engine's. */
+public final class Erasing {
+  private static final Path ID_PATH = Path.of(Document.ID);
+  private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
+
+  private final CollectionScope scope;
+  private final CollectionAccess access;
+  private final Indexes indexes;
+  private final Replica replica;
+  private final EngineLane lane;
+
+  public Erasing(
+      CollectionScope scope,
+      CollectionAccess access,
+      Indexes indexes,
+      Replica replica,
+      EngineLane lane) {
+    scope.requireOpen();
+    this.scope = scope;
+    this.access = access;
+    this.indexes = indexes;
+    this.replica = replica;
+    this.lane = lane;
+  }
+
+  /** Returns how many of the documents were here. */
+  public long erase(List<Value> ids) {
+    List<DocumentName> names = ids.stream().map(Ids::require).map(scope.naming()::first).toList();
+    return lane.await(
+        () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
+  }
+
+  public long erase(Filter filter) {
+    List<Value> ids = new ArrayList<>(access.ids(indexes.bound(filter)));
+    ids.addAll(deleted(filter));
+    return erase(ids);
+  }
+
+  /** Returns the {@code _id}s of the documents that matched before they were deleted. */
+  public List<Value> deleted(Filter filter) {
+    Value only = ApiBridge.condition(filter).equalities().get(ID_FIELD);
+    Stream<Value> deleted =
+        only == null
+            ? deleted().stream()
+            : Stream.of(only).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty());
+    return deleted
+        .filter(
+            id ->
+                lane.await(new DocumentHistory(scope, replica, id)::last)
+                    .filter(indexes.bound(filter)::matches)
+                    .isPresent())
+        .toList();
+  }
+
+  /** Documents that have a row are not merged. */
+  private List<Value> deleted() {
+    Set<Long> shown = new HashSet<>();
+    scope
+        .requireOpen()
+        .scan(
+            new byte[0],
+            row -> {
+              shown.add(row.document().prefix64());
+              return true;
+            });
+    Set<Value> ids = new LinkedHashSet<>();
+    for (Changes page = changes(Position.START);
+        !page.documents().isEmpty();
+        page = changes(page.next())) {
+      page.documents().stream()
+          .filter(document -> !shown.contains(document.prefix64()))
+          .forEach(document -> idIfDeleted(document).ifPresent(ids::add));
+    }
+    return List.copyOf(ids);
+  }
+
+  private Changes changes(Position after) {
+    return lane.await(() -> replica.changes(scope.id(), after, Changes.DOCUMENTS_MAX));
+  }
+
+  private Optional<Value> idIfDeleted(DocumentId document) {
+    return scope
+        .snapshot(document)
+        .filter(state -> !state.exists())
+        .flatMap(
+            state ->
+                scope.naming().inHistory(document, lane.await(() -> replica.history(document))));
+  }
+
+  public long forgetHistory(Filter filter) {
+    List<DocumentEdit> documents =
+        access.ids(indexes.bound(filter)).stream().map(this::named).toList();
+    return lane.await(
+        () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
+  }
+
+  /** The {@code _id} may stand in the history alone. */
+  private DocumentEdit named(Value id) {
+    return access.newEdit(
+        id,
+        (editor, state) -> {
+          if (!state.get(ID_PATH).equals(Optional.of(id))) {
+            editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
+          }
+        });
+  }
+}

@@ -1,0 +1,50 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.member.Member;
+import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.replica.MembersHandle;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What members are called; the empty text where this device cannot read it. */
+public final class MemberNames {
+  private MemberNames() {}
+
+  /** The name by who invited it, or else that of its first device. */
+  public static CompletionStage<String> of(MembersHandle members, Member member) {
+    return members
+        .nameOf(member)
+        .thenCompose(
+            name ->
+                name.orElse("").isEmpty() && !member.devices().isEmpty()
+                    ? members.nameOf(member.devices().get(0))
+                    : CompletableFuture.completedFuture(name))
+        .thenApply(name -> name.orElse(""));
+  }
+
+  /** The names of the members whose devices have written these blocks. */
+  static CompletionStage<Map<AuthorId, String>> ofAuthors(
+      MembersHandle members, List<Block> blocks) {
+    Map<AuthorId, String> names = new ConcurrentHashMap<>();
+    List<AuthorId> authors = blocks.stream().map(Block::author).distinct().toList();
+    return members
+        .state()
+        .thenCompose(
+            state ->
+                Sequentially.run(
+                    authors,
+                    author ->
+                        state
+                            .memberId(author)
+                            .flatMap(state::member)
+                            .map(member -> of(members, member))
+                            .orElseGet(() -> CompletableFuture.completedFuture(""))
+                            .thenAccept(name -> names.put(author, name))))
+        .thenApply(all -> names);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.pleach.docdb.internal.history;
+
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.Decoded;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.replica.Archives;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.StoreImport;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Documents of a collection as bytes: an archive of one document, with what another device needs to
+ * judge and show it. That is the member log of a closed database, and the erasure list if the
+ * document has another name than at first. For any thread but the engine's.
+ */
+public final class SavedDocuments {
+  private final CollectionScope scope;
+  private final Replica replica;
+  private final EngineLane lane;
+
+  public SavedDocuments(CollectionScope scope, Replica replica, EngineLane lane) {
+    this.scope = scope;
+    this.replica = replica;
+    this.lane = lane;
+    lane.requireOutside();
+    scope.requireOpen();
+  }
+
+  private Optional<DocumentName> memberLog() {
+    return scope
+        .membership()
+        .closedDatabase()
+        .map(id -> ScopeMembership.memberLog(id).memberLogName());
+  }
+
+  private DocumentName erasureList() {
+    return ScopeMembership.erasureListName(scope.erasureList());
+  }
+
+  public byte[] save(Value id) {
+    DocumentName name = scope.naming().name(id);
+    if (lane.await(() -> replica.heads(name.documentId())).isEmpty()) {
+      throw new IllegalArgumentException(
+          "'"
+              + scope.name()
+              + "' has no document "
+              + Document.of(Document.ID, id).toJson()
+              + " to save");
+    }
+    List<DocumentName> names = new ArrayList<>(List.of(name));
+    memberLog().ifPresent(names::add);
+    if (!name.equals(scope.naming().first(id))) {
+      names.add(erasureList());
+    }
+    return new Archives(replica).save(names);
+  }
+
+  public boolean merge(byte[] given) {
+    byte[] bytes = given.clone();
+    List<DocumentName> names = new ArrayList<>(accepted(Archives.documents(bytes)));
+    memberLog().ifPresent(names::remove);
+    names.remove(erasureList());
+    if (names.isEmpty() || !names.stream().allMatch(name -> name.scope().equals(scope.id()))) {
+      throw ApiBridge.newInvalidArchiveException(
+          "the bytes are no document of '"
+              + scope.name()
+              + "' in this database: merge them into the collection that saved them, on a device"
+              + " that has joined its database (the same name in another database is another"
+              + " collection); a backup is for Pleach.restore");
+    }
+    try {
+      StoreImport.Report report =
+          accepted(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
+      lane.await(replica.erasures()::obeyed);
+      return report.added() > 0;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static <T> T accepted(Decoded<T> decoded) {
+    if (decoded.refusal().isPresent()) {
+      throw ApiBridge.newInvalidArchiveException(
+          "the bytes are damaged, or no saved document ("
+              + decoded.refusal().get()
+              + "): save it again, and pass the bytes on unchanged, as Base64 where text is needed");
+    }
+    return decoded.orThrow();
+  }
+}

@@ -1,0 +1,2 @@
+/** Reads the history of documents, and exports, restores and erases documents. */
+package dev.pleach.docdb.internal.history;

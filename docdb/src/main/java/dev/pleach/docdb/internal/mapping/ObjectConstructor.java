@@ -1,0 +1,135 @@
+package dev.pleach.docdb.internal.mapping;
+
+import dev.pleach.docdb.InvalidDocumentException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The constructor by which objects of a program's class are made.
+ *
+ * @param parameters the fields that it takes, in order
+ * @param withDefaults what Kotlin compiles beside a constructor that has default values: it takes
+ *     the same, then an int for each 32 parameters with a bit for each one that is left out, then a
+ *     null. The bit of a parameter without a default is ignored
+ * @param isGuessed whether the parameters have no names, and were taken for the first fields
+ */
+record ObjectConstructor(
+    Constructor<?> constructor,
+    List<Field> parameters,
+    Optional<Constructor<?>> withDefaults,
+    boolean isGuessed) {
+  private static final String MARKER = "DefaultConstructorMarker";
+
+  /** Returns the canonical constructor of a record. */
+  static ObjectConstructor ofRecord(Class<?> type, Map<String, Field> fields) {
+    List<Field> parameters = RecordFields.inOrder(type, fields);
+    try {
+      Constructor<?> canonical =
+          type.getDeclaredConstructor(
+              parameters.stream().map(Field::getType).toArray(Class<?>[]::new));
+      return new ObjectConstructor(canonical, parameters, Optional.empty(), false);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException("a record without its constructor", e);
+    }
+  }
+
+  /**
+   * Returns the first that a class has of these: a constructor of fields with default values, that
+   * without parameters, the longest constructor of fields.
+   */
+  static Optional<ObjectConstructor> ofClass(Class<?> type, Map<String, Field> fields) {
+    return Arrays.stream(type.getDeclaredConstructors())
+        .filter(one -> !one.isSynthetic())
+        .flatMap(one -> taking(one, fields).stream())
+        .max(
+            Comparator.comparing((ObjectConstructor one) -> one.withDefaults.isPresent())
+                .thenComparing(one -> one.parameters.isEmpty())
+                .thenComparing(one -> one.parameters.size()));
+  }
+
+  private static Optional<ObjectConstructor> taking(
+      Constructor<?> constructor, Map<String, Field> fields) {
+    List<Field> declared = List.copyOf(fields.values());
+    List<Field> taken = new ArrayList<>();
+    boolean isGuessed = false;
+    for (Parameter parameter : constructor.getParameters()) {
+      isGuessed = !parameter.isNamePresent();
+      Field next = taken.size() < declared.size() ? declared.get(taken.size()) : null;
+      Field field = isGuessed ? next : fields.get(parameter.getName());
+      if (field == null || field.getType() != parameter.getType()) {
+        return Optional.empty();
+      }
+      taken.add(field);
+    }
+    return Optional.of(
+        new ObjectConstructor(constructor, taken, withDefaults(constructor), isGuessed));
+  }
+
+  private static Optional<Constructor<?>> withDefaults(Constructor<?> constructor) {
+    List<Class<?>> wanted = new ArrayList<>(List.of(constructor.getParameterTypes()));
+    for (int i = 0; i < constructor.getParameterCount(); i += Integer.SIZE) {
+      wanted.add(int.class);
+    }
+    for (Constructor<?> other : constructor.getDeclaringClass().getDeclaredConstructors()) {
+      List<Class<?>> types = List.of(other.getParameterTypes());
+      if (!wanted.isEmpty()
+          && types.size() == wanted.size() + 1
+          && types.subList(0, wanted.size()).equals(wanted)
+          && types.get(wanted.size()).getSimpleName().equals(MARKER)) {
+        return Optional.of(other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  void open() {
+    constructor.setAccessible(true);
+    withDefaults.ifPresent(other -> other.setAccessible(true));
+  }
+
+  /**
+   * Makes an object.
+   *
+   * @param missing the parameters that take their default values, if they have any
+   * @throws InvalidDocumentException if the constructor throws
+   */
+  Object make(List<@Nullable Object> arguments, BitSet missing) {
+    if (withDefaults.isEmpty() || missing.isEmpty()) {
+      return call(constructor, arguments, arguments);
+    }
+    List<@Nullable Object> all = new ArrayList<>(arguments);
+    for (int from = 0; from < arguments.size(); from += Integer.SIZE) {
+      long[] bits = missing.get(from, from + Integer.SIZE).toLongArray();
+      all.add(bits.length == 0 ? 0 : (int) bits[0]);
+    }
+    all.add(null);
+    return call(withDefaults.get(), all, arguments);
+  }
+
+  private static Object call(
+      Constructor<?> constructor, List<@Nullable Object> all, List<@Nullable Object> shown) {
+    try {
+      return constructor.newInstance(all.toArray());
+    } catch (InvocationTargetException e) {
+      throw new InvalidDocumentException(
+          "the constructor of "
+              + constructor.getName()
+              + " refuses "
+              + shown
+              + ": "
+              + e.getCause());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("a constructor that was made accessible", e);
+    }
+  }
+}

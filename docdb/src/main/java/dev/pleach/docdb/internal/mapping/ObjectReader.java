@@ -1,0 +1,279 @@
+package dev.pleach.docdb.internal.mapping;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Attachment;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.lang.reflect.Array;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes Java objects of values, by the types that the fields of a program's classes have: all that
+ * {@link Document} takes. What is missing or null is 0 or false for a primitive, an empty {@link
+ * Optional}, collection or map, else null.
+ */
+public final class ObjectReader {
+  private static final Map<Class<?>, Function<Value, Optional<?>>> SCALARS = new HashMap<>();
+
+  static {
+    scalar(String.class, v -> v instanceof Value.Text text ? text.value() : null);
+    scalar(Boolean.class, v -> v instanceof Value.Bool bool ? bool.value() : null);
+    scalar(Character.class, ObjectReader::character);
+    scalar(Byte.class, v -> whole(v, 8) ? int64(v).byteValue() : null);
+    scalar(Short.class, v -> whole(v, 16) ? int64(v).shortValue() : null);
+    scalar(Integer.class, v -> whole(v, 32) ? int64(v).intValue() : null);
+    scalar(Long.class, v -> whole(v, 64) ? int64(v) : null);
+    SCALARS.put(Double.class, v -> TypedValue.number(v).map(BigDecimal::doubleValue));
+    SCALARS.put(Float.class, v -> TypedValue.number(v).map(BigDecimal::floatValue));
+    SCALARS.put(BigDecimal.class, TypedValue::printedNumber);
+    SCALARS.put(BigInteger.class, ObjectReader::bigInteger);
+    SCALARS.put(Instant.class, TypedValue::instant);
+    SCALARS.put(Date.class, v -> TypedValue.instant(v).map(Date::from));
+    SCALARS.put(
+        LocalDate.class,
+        v -> TypedValue.instant(v).map(at -> at.atOffset(ZoneOffset.UTC).toLocalDate()));
+    SCALARS.put(
+        LocalDateTime.class,
+        v -> TypedValue.instant(v).map(at -> LocalDateTime.ofInstant(at, ZoneOffset.UTC)));
+    scalar(LocalTime.class, ObjectReader::time);
+    SCALARS.put(UUID.class, TypedValue::uuid);
+    SCALARS.put(Attachment.class, Attachment::of);
+    scalar(byte[].class, v -> v instanceof Value.ByteString bytes ? bytes.bytes() : null);
+    scalar(Cid.class, v -> v instanceof Value.Link link ? link.cid() : null);
+    scalar(
+        Document.class,
+        v -> PathValues.isObject(v) ? ApiBridge.mergedDocument((Value.MapValue) v) : null);
+    scalar(Value.class, v -> v);
+    scalar(Object.class, v -> v);
+  }
+
+  private final List<Converter<?, ?>> converters;
+
+  /** Makes a reader that takes for each type the first converter that it has. */
+  public ObjectReader(List<Converter<?, ?>> converters) {
+    this.converters = converters;
+  }
+
+  private static @Nullable Object time(Value value) {
+    try {
+      return value instanceof Value.Text text ? LocalTime.parse(text.value()) : null;
+    } catch (DateTimeException none) {
+      return null;
+    }
+  }
+
+  private static void scalar(Class<?> type, Function<Value, @Nullable Object> reader) {
+    SCALARS.put(type, value -> Optional.ofNullable(reader.apply(value)));
+  }
+
+  private static boolean whole(Value value, int bits) {
+    return value instanceof Value.Int whole && whole.big().bitLength() < bits;
+  }
+
+  private static Long int64(Value value) {
+    return ((Value.Int) value).int64();
+  }
+
+  private static @Nullable Object character(Value value) {
+    return value instanceof Value.Text text && text.value().length() == 1
+        ? text.value().charAt(0)
+        : null;
+  }
+
+  private static Optional<BigInteger> bigInteger(Value value) {
+    return TypedValue.number(value)
+        .filter(number -> number.signum() == 0 || number.stripTrailingZeros().scale() <= 0)
+        .map(BigDecimal::toBigInteger);
+  }
+
+  /**
+   * Returns the object of a type that a value stands for.
+   *
+   * @param path where the value stands, for messages
+   * @throws InvalidDocumentException if it is of another type
+   */
+  public @Nullable Object read(Type type, Value value, String path) {
+    Class<?> raw = raw(type, path);
+    for (Converter<?, ?> converter : converters) {
+      if (converter.type() == boxed(raw) && value.kind() != Value.Kind.NULL) {
+        Object stored = readStored(converter.stored(), value, path);
+        return converter.read(Objects.requireNonNull(stored), path);
+      }
+    }
+    return readStored(type, value, path);
+  }
+
+  private @Nullable Object readStored(Type type, Value value, String path) {
+    Class<?> raw = raw(type, path);
+    if (raw == Optional.class) {
+      return Optional.ofNullable(read(argument(type, 0), value, path));
+    }
+    if (value.kind() == Value.Kind.NULL) {
+      return absent(raw);
+    }
+    if (Collection.class.isAssignableFrom(raw)) {
+      Collection<Object> items = emptyCollection(raw, path);
+      readAll(argument(type, 0), value, path, items);
+      return items;
+    }
+    if (raw == Map.class) {
+      return readMap(argument(type, 1), value, path);
+    }
+    Function<Value, Optional<?>> scalar = SCALARS.get(boxed(raw));
+    if (scalar != null) {
+      return scalar.apply(value).orElseThrow(() -> wrong(raw, value, path));
+    }
+    return raw.isArray() ? readArray(raw, value, path) : readObject(raw, value, path);
+  }
+
+  private static InvalidDocumentException wrong(Class<?> wanted, Value value, String path) {
+    return new InvalidDocumentException(
+        "at '"
+            + path
+            + "': "
+            + JsonText.shown(value)
+            + " is no "
+            + wanted.getSimpleName()
+            + "; give the field the type Value, or leave such documents out by $type in a filter");
+  }
+
+  private static Class<?> raw(Type type, String path) {
+    if (type instanceof Class<?> plain) {
+      return plain;
+    }
+    if (type instanceof ParameterizedType of) {
+      return (Class<?>) of.getRawType();
+    }
+    if (type instanceof WildcardType any) {
+      return raw(any.getUpperBounds()[0], path);
+    }
+    throw unsupported(type, path);
+  }
+
+  private static InvalidDocumentException unsupported(Type type, String path) {
+    return new InvalidDocumentException(
+        "at '"
+            + path
+            + "': nothing can be read into a "
+            + type.getTypeName()
+            + "; name a converter in a Mapping");
+  }
+
+  /** What stands between the brackets of a generic type; any value if nothing does. */
+  private static Type argument(Type type, int index) {
+    return type instanceof ParameterizedType of ? of.getActualTypeArguments()[index] : Object.class;
+  }
+
+  private static Class<?> boxed(Class<?> type) {
+    return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0).getClass() : type;
+  }
+
+  private static @Nullable Object absent(Class<?> type) {
+    if (type.isPrimitive()) {
+      return Array.get(Array.newInstance(type, 1), 0);
+    }
+    if (type == Value.class) {
+      return Value.NULL;
+    }
+    if (type == Map.class) {
+      return new LinkedHashMap<>();
+    }
+    return Collection.class.isAssignableFrom(type) ? emptyCollection(type, "") : null;
+  }
+
+  private static Collection<Object> emptyCollection(Class<?> type, String path) {
+    if (type.isAssignableFrom(ArrayList.class)) {
+      return new ArrayList<>();
+    }
+    if (type.isAssignableFrom(LinkedHashSet.class)) {
+      return new LinkedHashSet<>();
+    }
+    throw unsupported(type, path);
+  }
+
+  private void readAll(Type item, Value value, String path, Collection<@Nullable Object> target) {
+    if (!(value instanceof Value.ListValue list)) {
+      throw wrong(List.class, value, path);
+    }
+    for (int i = 0; i < list.values().size(); i++) {
+      target.add(read(item, list.values().get(i), path + "." + i));
+    }
+  }
+
+  private Object readArray(Class<?> type, Value value, String path) {
+    List<@Nullable Object> items = new ArrayList<>();
+    readAll(type.getComponentType(), value, path, items);
+    Object array = Array.newInstance(type.getComponentType(), items.size());
+    for (int i = 0; i < items.size(); i++) {
+      Array.set(array, i, items.get(i));
+    }
+    return array;
+  }
+
+  private Object readMap(Type item, Value value, String path) {
+    if (!PathValues.isObject(value)) {
+      throw wrong(Map.class, value, path);
+    }
+    Map<String, @Nullable Object> map = new LinkedHashMap<>();
+    ((Value.MapValue) value)
+        .entries()
+        .forEach((key, one) -> map.put(key, read(item, one, path + "." + key)));
+    return map;
+  }
+
+  private Object readObject(Class<?> type, Value value, String path) {
+    if (type.isEnum()) {
+      return Arrays.stream(type.getEnumConstants())
+          .filter(constant -> Value.of(((Enum<?>) constant).name()).equals(value))
+          .findFirst()
+          .orElseThrow(() -> wrong(type, value, path));
+    }
+    if (!ObjectType.isMadeOfFields(type)) {
+      throw unsupported(type, path);
+    }
+    if (!PathValues.isObject(value)) {
+      throw wrong(type, value, path);
+    }
+    return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
+  }
+
+  /** The {@code _id} of a tree's node is the field {@code id}, as that of a document is. */
+  private static Map<String, Value> withId(Map<String, Value> fields) {
+    if (!(fields.get(Document.ID) instanceof Value.Text id)
+        || !(fields.get("children") instanceof Value.ListValue)) {
+      return fields;
+    }
+    Map<String, Value> node = new HashMap<>(fields);
+    node.put("id", id);
+    return node;
+  }
+}

@@ -1,0 +1,2 @@
+/** Converts JSON text and Java objects to values and documents, and back. */
+package dev.pleach.docdb.internal.mapping;

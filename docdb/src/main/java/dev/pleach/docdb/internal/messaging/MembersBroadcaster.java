@@ -1,0 +1,116 @@
+package dev.pleach.docdb.internal.messaging;
+
+import dev.pleach.port.Broadcaster;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Scheduler;
+import dev.pleach.port.Topic;
+import dev.pleach.replica.MembersHandle;
+import dev.pleach.replica.SealedBroadcaster;
+import dev.pleach.replica.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Messages among those who read a closed database now: the secret changes with the key of its
+ * contents. Whoever has not heard of the new one is heard for some seconds more. For any number of
+ * threads.
+ */
+public final class MembersBroadcaster implements Broadcaster {
+  /** How long the former secret holds. */
+  private static final Duration CHANGING = Duration.ofSeconds(10);
+
+  private final Scheduler scheduler;
+  private final Entropy entropy;
+  private final MembersHandle members;
+  private final Broadcaster open;
+  private final PeerId self;
+  private final List<Listening> listening = new ArrayList<>();
+  private byte[] secret = {};
+  private Optional<Broadcaster> sealed = Optional.empty();
+
+  MembersBroadcaster(
+      Scheduler scheduler, Entropy entropy, MembersHandle members, Broadcaster open, PeerId self) {
+    this.scheduler = scheduler;
+    this.entropy = entropy;
+    this.members = members;
+    this.open = open;
+    this.self = self;
+  }
+
+  /** One subscription of the application. */
+  private final class Listening implements Subscription {
+    private final Topic topic;
+    private final Listener listener;
+    private Optional<Subscription> now = Optional.empty();
+
+    Listening(Topic topic, Listener listener) {
+      this.topic = topic;
+      this.listener = listener;
+    }
+
+    void begin() {
+      now = sealed.map(one -> one.subscribe(topic, listener));
+    }
+
+    @Override
+    public void close() {
+      synchronized (MembersBroadcaster.this) {
+        listening.remove(this);
+        now.ifPresent(Subscription::close);
+      }
+    }
+  }
+
+  private synchronized void change(byte[] current) {
+    if (Arrays.equals(secret, current)) {
+      return;
+    }
+    secret = current.clone();
+    sealed = Optional.of(new SealedBroadcaster(open, self, current, entropy));
+    List<Subscription> former = new ArrayList<>();
+    for (Listening one : listening) {
+      one.now.ifPresent(former::add);
+      one.begin();
+    }
+    if (!former.isEmpty()) {
+      scheduler.runAfter(CHANGING, () -> former.forEach(Subscription::close));
+    }
+  }
+
+  @Override
+  public synchronized Subscription subscribe(Topic topic, Listener listener) {
+    Listening one = new Listening(topic, listener);
+    listening.add(one);
+    one.begin();
+    return one;
+  }
+
+  /**
+   * Nobody hears it while this device cannot read the database, and nobody whom a call has taken
+   * out that returned before.
+   */
+  @Override
+  public void publish(Topic topic, byte[] message) {
+    var unused = update().thenAccept(done -> publishNow(topic, message));
+  }
+
+  private synchronized void publishNow(Topic topic, byte[] message) {
+    sealed.ifPresent(one -> one.publish(topic, message));
+  }
+
+  /** Takes up the secret that readers have now. */
+  public CompletionStage<Boolean> update() {
+    return members
+        .messages()
+        .thenApply(
+            current -> {
+              current.ifPresent(this::change);
+              return current.isPresent();
+            });
+  }
+}

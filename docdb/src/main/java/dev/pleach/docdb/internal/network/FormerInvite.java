@@ -1,0 +1,58 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.Invite;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.Topic;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The links that {@code pleach demo --web} printed earlier: {@code
+ * pleach://join?database=…&topic=…&signal=…&peer=…}, the last two any number of times.
+ */
+public final class FormerInvite {
+  private static final String START = "pleach://join?";
+  private static final int CHARS_MAX = 4_096;
+
+  private FormerInvite() {}
+
+  public static boolean isOne(String text) {
+    return text.strip().startsWith(START);
+  }
+
+  public static Invite parse(String text) {
+    String link = text.strip();
+    if (link.length() > CHARS_MAX) {
+      throw new IllegalArgumentException("an invite has at most " + CHARS_MAX + " characters");
+    }
+    Map<String, List<String>> fields = new HashMap<>();
+    for (String pair : link.substring(START.length()).split("&")) {
+      int equals = pair.indexOf('=');
+      if (equals > 0) {
+        fields
+            .computeIfAbsent(pair.substring(0, equals), name -> new ArrayList<>())
+            .add(URLDecoder.decode(pair.substring(equals + 1), StandardCharsets.UTF_8));
+      }
+    }
+    return new Invite(
+        DatabaseId.parse(one(fields, "database")),
+        fields.getOrDefault("peer", List.of()).stream().map(PeerAddress::new).toList(),
+        fields.getOrDefault("signal", List.of()),
+        Optional.of(new Topic(one(fields, "topic"))));
+  }
+
+  private static String one(Map<String, List<String>> fields, String name) {
+    List<String> values = fields.getOrDefault(name, List.of());
+    if (values.size() != 1) {
+      throw new IllegalArgumentException(
+          "an invite names one " + name + "; is the link whole? A shell wants quotes around it");
+    }
+    return values.get(0);
+  }
+}

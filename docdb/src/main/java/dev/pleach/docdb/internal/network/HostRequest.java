@@ -1,0 +1,159 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Database;
+import dev.pleach.docdb.HostedUser;
+import dev.pleach.docdb.Invite;
+import dev.pleach.docdb.InviteTerms;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.Requests;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Asks a node to host a database. In DAG-CBOR it is the list of {@code "host"}, the token and the
+ * link of an invite; the answer is the list of the reason of a refusal alone, or of the user's
+ * name, databases, bytes, limit of bytes, and whether the user is full.
+ */
+public record HostRequest(String token, Invite invite) {
+  private static final Value KIND = Value.of("host");
+  private static final int TOKEN_BYTES_MAX = 700;
+  private static final int FIELDS = 5;
+
+  /** Asks the node at an address, and keeps it up to date from then on. */
+  public static HostedUser send(
+      Replica replica,
+      EngineLane lane,
+      Database database,
+      PeerAddress node,
+      String token,
+      Duration timeout) {
+    int length = token.getBytes(StandardCharsets.UTF_8).length;
+    if (length > TOKEN_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
+    }
+
+    PeerId peer = lane.await(() -> replica.connect(node));
+    byte[] request = new HostRequest(token, invite(database, peer)).bytes();
+    HostedUser user =
+        lane.await(() -> replica.requests().ask(peer, request, timeout))
+            .map(answer -> user(node, answer))
+            .orElseThrow(
+                () ->
+                    ApiBridge.newNotHostedException(
+                        node
+                            + " has not answered in "
+                            + timeout.toSeconds()
+                            + " s: it hosts for nobody (--host-for), or the connection has ended"));
+    lane.await(() -> replica.addReplicator(node));
+    Set<PeerAddress> hosts = new HashSet<>(hosts(replica, lane, database.id()));
+    if (hosts.add(node)) {
+      lane.await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
+    }
+    return user;
+  }
+
+  /** Returns the nodes that have agreed to host a database, when this device asked them. */
+  public static Set<PeerAddress> hosts(Replica replica, EngineLane lane, DatabaseId database) {
+    String record = Records.hosts(database);
+    return Records.hosts(record, lane.await(() -> replica.state(record)));
+  }
+
+  /** Of a closed database the node becomes a relay, unless it is a member. */
+  private static Invite invite(Database database, PeerId node) {
+    Invite plain = new Invite(database.id(), List.of());
+    boolean needsNone =
+        !database.isClosed()
+            || database.members().list().stream()
+                .filter(member -> member.role().isPresent())
+                .flatMap(member -> member.devices().stream())
+                .anyMatch(device -> device.peer().equals(node) && !device.isOut());
+    return needsNone
+        ? plain
+        : plain.withSecret(
+            database
+                .members()
+                .invite(InviteTerms.of(Role.RELAY).withName("host"))
+                .secret()
+                .orElseThrow());
+  }
+
+  byte[] bytes() {
+    return DagCbor.encode(Value.of(List.of(KIND, Value.of(token), Value.of(invite.link()))));
+  }
+
+  /** Reads a stranger's bytes. */
+  static Optional<HostRequest> read(byte[] bytes) {
+    List<Value> items = items(bytes);
+    try {
+      return items.size() >= 3
+              && items.get(0).equals(KIND)
+              && items.get(1) instanceof Value.Text token
+              && items.get(2) instanceof Value.Text link
+          ? Optional.of(new HostRequest(token.value(), Invite.parse(link.value())))
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<Value> items(byte[] bytes) {
+    return DagCbor.decode(bytes, Requests.BYTES_MAX).value().orElse(Value.NULL)
+            instanceof Value.ListValue list
+        ? list.values()
+        : List.of();
+  }
+
+  static byte[] refusal(String reason) {
+    return DagCbor.encode(Value.of(List.of(Value.of(reason))));
+  }
+
+  static byte[] answer(HostedUser user) {
+    return DagCbor.encode(
+        Value.of(
+            List.of(
+                Value.of(user.name()),
+                Value.of(user.databases()),
+                Value.of(user.bytes()),
+                Value.of(user.bytesMax()),
+                Value.of(user.isFull()))));
+  }
+
+  private static HostedUser user(PeerAddress node, byte[] answer) {
+    List<Value> items = items(answer);
+    String text =
+        !items.isEmpty() && items.get(0) instanceof Value.Text first ? first.value() : "?";
+    if (items.size() >= FIELDS
+        && items.get(1) instanceof Value.Int databases
+        && items.get(2) instanceof Value.Int bytes
+        && items.get(3) instanceof Value.Int bytesMax
+        && items.get(4) instanceof Value.Bool isFull) {
+      return new HostedUser(
+          text,
+          (int) databases.big().longValue(),
+          bytes.big().longValue(),
+          bytesMax.big().longValue(),
+          isFull.value());
+    }
+    throw ApiBridge.newNotHostedException(node + " refuses: " + text.replaceAll("\\p{Cntrl}", " "));
+  }
+
+  /** Says nothing of the token. */
+  @Override
+  public String toString() {
+    return "HostRequest";
+  }
+}

@@ -1,0 +1,248 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Multibase;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.member.InviteSecret;
+import dev.pleach.docdb.Invite;
+import dev.pleach.port.PeerAddress;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.Topic;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/** The letters of an {@link Invite}, laid out in docs/spec/invites.md. */
+public final class InviteLetters {
+  private static final String PREFIX = "pleach";
+  private static final String ADDRESS = "1";
+
+  /** Longest text that is looked at, line breaks and all. */
+  private static final int CHARS_MAX = 4_096;
+
+  /** Formats: of an open database, of a closed one, and of one with the secret behind its id. */
+  private static final int OPEN = 1;
+
+  private static final int CLOSED = 2;
+  private static final int CLOSED_SECRET = 3;
+  private static final int HEAD_BYTES = 1 + 32;
+  private static final int SUM_BYTES = 4;
+
+  // What begins an entry.
+  private static final char PEER = 1;
+  private static final char SIGNAL = 2;
+  private static final char TOPIC = 3;
+
+  // What stands for more than itself inside one.
+  private static final int NEW_ID = 4;
+  private static final int KNOWN_ID = 5;
+  private static final int FIRST_WORD = 0x10;
+  private static final List<String> WORDS =
+      List.of(
+          "/ip4/192.168.",
+          "/ip4/",
+          "/ip6/",
+          "/dns/",
+          "/dns4/",
+          "/dns6/",
+          "/tcp/",
+          "/p2p-circuit",
+          "/wss",
+          "/ws",
+          "/tls/ws",
+          "wss://",
+          "ws://");
+
+  private static final String ID_WORD = "/p2p/";
+  private static final Pattern SHORTENED =
+      Pattern.compile(
+          ID_WORD
+              + "(12D3KooW[1-9A-HJ-NP-Za-km-z]{44})(?![1-9A-Za-z])|"
+              + WORDS.stream().map(Pattern::quote).collect(Collectors.joining("|")));
+
+  private static final Pattern ENTRY = Pattern.compile("([\1-\3])([^\1-\3]+)");
+
+  /** What programs put into a link on its way: escapes, line breaks, brackets, quote marks. */
+  private static final Pattern NOISE = Pattern.compile("%[0-9A-Fa-f]{2}|[^A-Za-z0-9]");
+
+  /** What stands before a link, such as the JSON in which the shell prints it. */
+  private static final Pattern LEAD =
+      Pattern.compile("^.*?(?=" + PREFIX + "[:1])", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+  private InviteLetters() {}
+
+  // ---- writing
+
+  public static String write(Invite invite) {
+    StringBuilder entries = new StringBuilder();
+    invite.peers().forEach(peer -> entries.append(PEER).append(plain(peer.text())));
+    invite.signals().forEach(signal -> entries.append(SIGNAL).append(plain(signal)));
+    invite.topic().ifPresent(topic -> entries.append(TOPIC).append(plain(topic.text())));
+    byte[] packed = pack(entries.toString());
+    byte[] secret = invite.secret().map(InviteSecret::bytes).orElse(new byte[0]);
+    int format = secret.length > 0 ? CLOSED_SECRET : invite.database().isClosed() ? CLOSED : OPEN;
+    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + secret.length + packed.length + SUM_BYTES);
+    bytes.put((byte) format).put(invite.database().bytes()).put(secret).put(packed);
+    bytes.putInt(sum(bytes.array()));
+    String letters = Multibase.base32(bytes.array());
+    if (letters.length() > Multibase.TEXT_CHARS_MAX) {
+      throw new IllegalArgumentException(
+          "the addresses are too long for an invite: name fewer than " + invite.peers().size());
+    }
+    return PREFIX + ":" + letters;
+  }
+
+  private static String plain(String text) {
+    if (text.isEmpty() || text.chars().anyMatch(c -> c < ' ')) {
+      throw new IllegalArgumentException("an invite holds no empty text and no control characters");
+    }
+    return text;
+  }
+
+  private static byte[] pack(String text) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    List<String> ids = new ArrayList<>();
+    Matcher next = SHORTENED.matcher(text);
+    int done = 0;
+    while (next.find()) {
+      out.writeBytes(utf8(text.substring(done, next.start())));
+      done = next.end();
+      String id = next.group(1);
+      if (id == null) {
+        out.write(FIRST_WORD + WORDS.indexOf(next.group()));
+      } else if (ids.contains(id)) {
+        out.write(KNOWN_ID);
+        out.write(ids.indexOf(id));
+      } else {
+        Optional<PeerId> peer = peer(id);
+        ids.addAll(peer.stream().map(PeerId::toString).toList());
+        out.write(peer.isPresent() ? NEW_ID : ID_WORD.charAt(0));
+        out.writeBytes(
+            peer.map(known -> known.key().bytes())
+                .orElseGet(() -> utf8(next.group().substring(1))));
+      }
+    }
+    out.writeBytes(utf8(text.substring(done)));
+    return out.toByteArray();
+  }
+
+  private static Optional<PeerId> peer(String id) {
+    try {
+      return Optional.of(PeerId.parse(id));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty(); // only looks like one, and goes as text
+    }
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * The CRC-32 of all but the last four bytes. Written there with its low byte first it tells every
+   * change within four neighbouring bytes, so any one letter, and any two that have changed places.
+   */
+  private static int sum(byte[] bytes) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes, 0, bytes.length - SUM_BYTES);
+    return Integer.reverseBytes((int) crc.getValue());
+  }
+
+  // ---- reading
+
+  public static Invite read(String text) {
+    if (text.length() > CHARS_MAX) {
+      throw new IllegalArgumentException(
+          "an invite has at most " + CHARS_MAX + " characters, got " + text.length());
+    }
+    String link = LEAD.matcher(text).replaceFirst("");
+    String letters = NOISE.matcher(link).replaceAll("").toLowerCase(Locale.ROOT);
+    String rest = letters.startsWith(PREFIX) ? letters.substring(PREFIX.length()) : letters;
+    if (rest.startsWith(ADDRESS)) {
+      return new Invite(DatabaseId.parse(PREFIX + rest), List.of());
+    }
+    byte[] bytes = bytes(rest);
+    if (bytes.length < HEAD_BYTES + SUM_BYTES
+        || sum(bytes) != ByteBuffer.wrap(bytes).getInt(bytes.length - SUM_BYTES)) {
+      throw damaged();
+    }
+    if (bytes[0] < OPEN || bytes[0] > CLOSED_SECRET) {
+      throw new IllegalArgumentException(
+          "this invite was made by a later version of Pleach: update this device");
+    }
+    byte[] id = Arrays.copyOfRange(bytes, 1, HEAD_BYTES);
+    int head = HEAD_BYTES + (bytes[0] == CLOSED_SECRET ? InviteSecret.BYTES : 0);
+    if (bytes.length < head + SUM_BYTES) {
+      throw damaged();
+    }
+    Invite read =
+        entries(
+            bytes[0] == OPEN ? DatabaseId.of(id) : DatabaseId.closed(id),
+            unpack(ByteBuffer.wrap(bytes, head, bytes.length - head - SUM_BYTES)));
+    return bytes[0] == CLOSED_SECRET
+        ? read.withSecret(InviteSecret.of(Arrays.copyOfRange(bytes, HEAD_BYTES, head)))
+        : read;
+  }
+
+  private static byte[] bytes(String letters) {
+    try {
+      return Multibase.parseBase32(letters);
+    } catch (IllegalArgumentException e) {
+      throw damaged();
+    }
+  }
+
+  private static IllegalArgumentException damaged() {
+    return new IllegalArgumentException(
+        "this is no whole invite (pleach:…): a letter is changed or missing. Copy the link again, to"
+            + " its last letter, or let the other device make a new one: pleach client database"
+            + " share, or invite if the database is closed");
+  }
+
+  private static Invite entries(DatabaseId database, String text) {
+    List<PeerAddress> peers = new ArrayList<>();
+    List<String> signals = new ArrayList<>();
+    Optional<Topic> topic = Optional.empty();
+    Matcher entry = ENTRY.matcher(text);
+    while (entry.find()) {
+      String value = entry.group(2);
+      switch (entry.group(1).charAt(0)) {
+        case PEER -> peers.add(new PeerAddress(value));
+        case SIGNAL -> signals.add(value);
+        default -> topic = Optional.of(new Topic(value));
+      }
+    }
+    return new Invite(database, peers, signals, topic);
+  }
+
+  private static String unpack(ByteBuffer in) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    List<String> ids = new ArrayList<>();
+    while (in.hasRemaining()) {
+      int next = in.get();
+      if (next == NEW_ID && in.remaining() >= 32) {
+        byte[] key = new byte[32];
+        in.get(key);
+        ids.add(ID_WORD + new PeerId(PublicKey.of(key)));
+        out.writeBytes(utf8(ids.get(ids.size() - 1)));
+      } else if (next == KNOWN_ID && in.hasRemaining()) {
+        int number = in.get() & 0xff;
+        out.writeBytes(utf8(number < ids.size() ? ids.get(number) : ""));
+      } else if (next >= FIRST_WORD && next < FIRST_WORD + WORDS.size()) {
+        out.writeBytes(utf8(WORDS.get(next - FIRST_WORD)));
+      } else {
+        out.write(next);
+      }
+    }
+    return out.toString(StandardCharsets.UTF_8);
+  }
+}

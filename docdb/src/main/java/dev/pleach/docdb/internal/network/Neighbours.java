@@ -1,0 +1,45 @@
+package dev.pleach.docdb.internal.network;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.Digest;
+import dev.pleach.port.Topic;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ReplicationPool;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Keeps a node near the peers of its databases, one topic for each. For many threads. */
+public final class Neighbours {
+  /** Databases whose peers are looked for; of further ones those are synced that are connected. */
+  static final int DATABASES_MAX = 64;
+
+  private final Replica replica;
+  private final Map<DatabaseId, ReplicationPool> pools = new HashMap<>();
+
+  public Neighbours(Replica replica) {
+    this.replica = replica;
+  }
+
+  public synchronized void join(DatabaseId database) {
+    if (pools.size() < DATABASES_MAX) {
+      pools.computeIfAbsent(database, id -> replica.meet(topic(id)));
+    }
+  }
+
+  public synchronized void leave(DatabaseId database) {
+    ReplicationPool pool = pools.remove(database);
+    if (pool != null) {
+      pool.close();
+    }
+  }
+
+  /** Returns what only those can name who know the database. */
+  private static Topic topic(DatabaseId database) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.writeBytes("pleach peers 1".getBytes(StandardCharsets.US_ASCII));
+    bytes.writeBytes(database.bytes());
+    return new Topic(Digest.sha256(bytes.toByteArray()).hex());
+  }
+}

@@ -1,0 +1,169 @@
+package dev.pleach.docdb.internal.query;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Index;
+import dev.pleach.docdb.internal.filter.Condition;
+import dev.pleach.docdb.internal.store.CollectionView;
+import dev.pleach.docdb.internal.store.Documents;
+import dev.pleach.docdb.internal.store.RowValue;
+import dev.pleach.docdb.internal.store.Shown;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.ViewOfView;
+import dev.pleach.replica.ViewRow;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The rows of an index. Their values are {@link RowValue}s: short documents lie in the index
+ * themselves, since looking up each would take most of the time of a query. Their keys, after a
+ * byte:
+ *
+ * <ul>
+ *   <li>{@link #SINGLE}: the {@link OrderedKey} parts of the values at the paths, then that of the
+ *       {@code _id}. One row for each document that has one value at each path; nothing counts as
+ *       null.
+ *   <li>{@link #SEVERAL}: the part of one value at the first path, then the {@code _id}. For
+ *       documents with lists, a row for each different element.
+ *   <li>{@link #MANY}: the part of the {@code _id} alone, for documents with more elements than
+ *       {@value #ELEMENTS_MAX}: every query looks at these.
+ * </ul>
+ *
+ * <p>Those of a text index are as {@link WordIndex} says.
+ */
+final class IndexRows implements ViewOfView {
+  static final byte SINGLE = 1;
+  static final byte SEVERAL = 2;
+  static final byte MANY = 3;
+
+  static final int VERSION = 1;
+  static final int ELEMENTS_MAX = 1_000;
+  private static final int VALUE_BYTES_MAX = 1_024;
+
+  private final Shown shown;
+  private final Index index;
+  private final AtomicLong derived = new AtomicLong();
+  private volatile boolean hasLists;
+
+  IndexRows(Shown shown, Index index) {
+    this.shown = shown;
+    this.index = index;
+  }
+
+  /** Returns how many documents were taken in. */
+  long derived() {
+    return derived.get();
+  }
+
+  /** Returns true if there may be rows of documents with lists: so no query looks in vain. */
+  boolean hasLists() {
+    return hasLists;
+  }
+
+  /** Looks whether there were any before this start; where nobody can tell there may be. */
+  void look(CollectionView view) {
+    try {
+      view.scan(
+          new byte[] {SEVERAL},
+          row -> {
+            hasLists = true;
+            return false;
+          });
+    } catch (CorruptDataException e) {
+      hasLists = true;
+    }
+  }
+
+  @Override
+  public void derive(DocumentId document, DocumentSnapshot state, Rows rows) {
+    derive(document, state, List::of, rows);
+  }
+
+  @Override
+  public void derive(
+      DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
+    derived.incrementAndGet();
+    shown.of(document, state, history).ifPresent(found -> put(found, rows));
+  }
+
+  @Override
+  public String source() {
+    return Documents.VIEW;
+  }
+
+  @Override
+  public boolean deriveFrom(ViewRow source, Rows rows) {
+    Optional<Shown.One> found = Shown.inRow(source.value());
+    if (found.isPresent()) {
+      derived.incrementAndGet();
+      put(found.get(), rows);
+    }
+    return found.isPresent();
+  }
+
+  private void put(Shown.One found, Rows rows) {
+    if (index.isText()) {
+      byte[] id = found.value().upTo(0);
+      WordIndex.keys(index, found.document().toValue()).forEach(key -> rows.put(key, id));
+      return;
+    }
+    byte[] value = found.value().upTo(VALUE_BYTES_MAX);
+    for (byte[] key : keys(found.document().toValue(), OrderedKey.of(found.id()))) {
+      rows.put(key, value);
+    }
+  }
+
+  private List<byte[]> keys(Value document, byte[] id) {
+    List<PathValues> found =
+        ApiBridge.fieldPaths(index).stream().map(path -> PathValues.of(path, document)).toList();
+    if (found.stream().allMatch(IndexRows::isSingle)) {
+      List<byte[]> parts = new ArrayList<>();
+      found.forEach(one -> parts.add(OrderedKey.of(value(one))));
+      parts.add(id);
+      return List.of(key(SINGLE, parts));
+    }
+    hasLists = true;
+    Set<Value> elements = Condition.elements(found.get(0));
+    return elements.size() > ELEMENTS_MAX
+        ? List.of(key(MANY, List.of(id)))
+        : elements.stream().map(one -> key(SEVERAL, List.of(OrderedKey.of(one), id))).toList();
+  }
+
+  private static boolean isSingle(PathValues found) {
+    return found.values().isEmpty()
+        || (found.values().size() == 1
+            && !found.isLacking()
+            && found.values().get(0).kind() != Value.Kind.LIST);
+  }
+
+  private static Value value(PathValues found) {
+    return found.values().isEmpty() ? Value.NULL : found.values().get(0);
+  }
+
+  /** What stands behind a part that is cut would not be in order, and is left out. */
+  private static byte[] key(byte kind, List<byte[]> parts) {
+    ByteArrayOutputStream key = new ByteArrayOutputStream();
+    key.write(kind);
+    for (byte[] part : parts) {
+      if (!OrderedKey.hasRoom(key.size())) {
+        key.writeBytes(OrderedKey.cut(part));
+        break;
+      }
+      key.writeBytes(part);
+      if (OrderedKey.isCut(part)) {
+        break;
+      }
+    }
+    return key.toByteArray();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.pleach.docdb.internal.query;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Index;
+import dev.pleach.docdb.IndexStatus;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.CollectionView;
+import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.RowCursor;
+import dev.pleach.docdb.internal.store.RowValue;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The indexes of a collection on this node, each a view of its own. They are made in the
+ * background; queries use those that are ready. For any thread.
+ */
+public final class Indexes {
+  private static final Logger LOG = LoggerFactory.getLogger(Indexes.class);
+
+  private static final String TEXT = "$text";
+
+  private final CollectionScope scope;
+  private final Replica replica;
+  private final Map<String, Own> all = new ConcurrentSkipListMap<>();
+
+  public Indexes(CollectionScope scope, Replica replica) {
+    this.scope = scope;
+    this.replica = replica;
+  }
+
+  private record Own(Index index, IndexRows rows, CompletableFuture<CollectionView> view) {
+    Optional<CollectionView> ready() {
+      return view.isCompletedExceptionally()
+          ? Optional.empty()
+          : Optional.ofNullable(view.getNow(null));
+    }
+  }
+
+  /** Takes up what was created before this start; it catches up in the background. */
+  public CompletionStage<Void> open() {
+    return stored().thenAccept(known -> known.forEach(this::begin));
+  }
+
+  private CompletionStage<List<Index>> stored() {
+    return stored(record(false))
+        .thenCompose(
+            plain ->
+                stored(record(true))
+                    .thenApply(text -> Stream.concat(plain.stream(), text.stream()).toList()));
+  }
+
+  private CompletionStage<List<Index>> stored(String record) {
+    return replica
+        .state(record)
+        .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
+  }
+
+  /** Returns whether there are any, also where they are not open. */
+  public CompletionStage<Boolean> areThere() {
+    return stored().thenApply(indexes -> !indexes.isEmpty());
+  }
+
+  private String record(boolean isText) {
+    return isText ? Records.words(scope.id()) : Records.indexes(scope.id());
+  }
+
+  /** The one text index has a name that no path has. */
+  private static String name(Index index) {
+    return index.isText() ? TEXT : index.toString();
+  }
+
+  private Own begin(Index index) {
+    return all.computeIfAbsent(
+        name(index),
+        name -> {
+          IndexRows rows = new IndexRows(scope.shown(), index);
+          CompletableFuture<CollectionView> view =
+              scope
+                  .openView(viewOf(index), IndexRows.VERSION, rows)
+                  .thenApply(
+                      opened -> {
+                        rows.look(opened);
+                        return opened;
+                      })
+                  .toCompletableFuture();
+          var unused =
+              view.whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      LOG.debug("the index on {} is not made", index, failure);
+                    }
+                  });
+          return new Own(index, rows, view);
+        });
+  }
+
+  private static String viewOf(Index index) {
+    Value paths = Value.of(index.paths().stream().map(Value::of).toList());
+    return (index.isText() ? "words/" : "index/") + Digest.sha256(DagCbor.encode(paths)).hex();
+  }
+
+  /** Creates an index, durably; completes once it is ready. */
+  public CompletionStage<Void> create(Index index) {
+    scope.requireOpen();
+    Own own = begin(index);
+    if (index.isText() && !own.index().equals(index)) {
+      throw new InvalidQueryException(
+          "a collection has one text index, and there is that on "
+              + own.index()
+              + "; drop it first");
+    }
+    return store(index.isText()).thenCompose(done -> own.view()).thenAccept(ready -> {});
+  }
+
+  /** Deletes an index; completes with false if there is none. */
+  public CompletionStage<Boolean> drop(Index index) {
+    scope.requireOpen();
+    Own own = all.get(name(index));
+    return own == null
+            || (index.isText() && !own.index().equals(index))
+            || !all.remove(name(index), own)
+        ? CompletableFuture.completedFuture(false)
+        : store(index.isText())
+            .thenCompose(done -> replica.dropView(scope.id(), viewOf(index)))
+            .thenApply(done -> true);
+  }
+
+  private CompletionStage<Void> store(boolean isText) {
+    List<Index> now =
+        all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
+    return replica.putState(Records.indexes(record(isText), now));
+  }
+
+  /** Deletes all, also those that were never opened since the start. */
+  public CompletionStage<Void> forget() {
+    return stored()
+        .thenCompose(
+            known -> {
+              all.clear();
+              List<CompletableFuture<Void>> gone = new ArrayList<>();
+              for (Index index : known) {
+                gone.add(replica.dropView(scope.id(), viewOf(index)).toCompletableFuture());
+              }
+              gone.add(store(false).toCompletableFuture());
+              gone.add(store(true).toCompletableFuture());
+              return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new));
+            });
+  }
+
+  public CompletionStage<List<IndexStatus>> status() {
+    return replica
+        .documentCount(scope.id())
+        .thenApply(
+            count ->
+                all.values().stream()
+                    .map(
+                        own ->
+                            new IndexStatus(
+                                own.index(),
+                                own.ready().isPresent(),
+                                Math.min(count, own.rows().derived()),
+                                count))
+                    .toList());
+  }
+
+  /** Returns a filter whose searches for words look where the text index does, ready or not. */
+  public Filter bound(Filter filter) {
+    Own text = all.get(TEXT);
+    return text == null ? filter : ApiBridge.searching(filter, ApiBridge.fieldPaths(text.index()));
+  }
+
+  /** Returns the text index, if it is ready and of these paths. */
+  Optional<WordIndex> words(List<FieldPath> paths) {
+    return Optional.ofNullable(all.get(TEXT))
+        .filter(own -> ApiBridge.fieldPaths(own.index()).equals(paths))
+        .flatMap(own -> own.ready().map(view -> new WordIndex(own.index(), view)));
+  }
+
+  /** Returns the ways by those that are ready. */
+  List<AccessPath> ways(Map<FieldPath, List<List<KeyRange>>> wanted) {
+    List<AccessPath> ways = new ArrayList<>();
+    for (Own own : all.values()) {
+      own.ready()
+          .filter(view -> !own.index().isText())
+          .map(view -> new RowCursor.Rows(view, 1, row -> RowValue.read(row.value(), scope::get)))
+          .ifPresent(
+              rows -> ways.add(AccessPath.by(own.index(), rows, wanted, own.rows().hasLists())));
+    }
+    return ways;
+  }
+}

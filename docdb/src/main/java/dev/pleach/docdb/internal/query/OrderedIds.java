@@ -1,0 +1,68 @@
+package dev.pleach.docdb.internal.query;
+
+import dev.pleach.dag.Hex;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.port.Entropy;
+import dev.pleach.port.WallClock;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Makes ids that sort in the order in which they were made: {@code t-}, a hybrid logical clock as
+ * 16 hexadecimal digits, {@code -}, and 16 random ones. The clock counts 4,096 to the millisecond
+ * since 1970, and is moved beyond the greatest such id of the collection. For any thread.
+ */
+public final class OrderedIds {
+  private static final String PREFIX = "t-";
+  private static final int DIGITS = 2 * Long.BYTES;
+  private static final int COUNTER_BITS = 12;
+
+  /** The year 10889. Ids beyond it move no clock, so that none can be made to overflow. */
+  private static final long MILLIS_MAX = (1L << 48) - 1;
+
+  /** The clock of the last one: it may not be inserted yet. */
+  private final AtomicLong last = new AtomicLong();
+
+  private final CollectionScope scope;
+  private final Indexes indexes;
+  private final WallClock wallClock;
+  private final Entropy entropy;
+
+  public OrderedIds(CollectionScope scope, Indexes indexes, WallClock wallClock, Entropy entropy) {
+    this.scope = scope;
+    this.indexes = indexes;
+    this.wallClock = wallClock;
+    this.entropy = entropy;
+  }
+
+  public String next() {
+    long now = Math.max(0, Math.min(MILLIS_MAX, wallClock.millis())) << COUNTER_BITS;
+    long least = Math.max(now, greatest() + 1);
+    long clock = last.updateAndGet(before -> Math.max(before + 1, least));
+    byte[] random = new byte[Long.BYTES];
+    entropy.fill(random);
+    return PREFIX
+        + Hex.format(ByteBuffer.allocate(Long.BYTES).putLong(clock).array())
+        + "-"
+        + Hex.format(random);
+  }
+
+  private long greatest() {
+    Filter range = Filter.and(Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"));
+    return Query.in(scope, indexes, range, Sort.descending(Document.ID), 1)
+        .run()
+        .map(document -> ((Value.Text) document.id().orElseThrow()).value())
+        .filter(OrderedIds::isOne)
+        .map(id -> Long.parseLong(id.substring(PREFIX.length(), PREFIX.length() + DIGITS), 16))
+        .findFirst()
+        .orElse(0L);
+  }
+
+  private static boolean isOne(String id) {
+    return id.matches("t-[0-9a-f]{16}-[0-9a-f]{16}");
+  }
+}

@@ -1,0 +1,224 @@
+package dev.pleach.docdb.internal.schema;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Misfit;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.CollectionView;
+import dev.pleach.docdb.internal.store.EditHooks;
+import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.RowCursor;
+import dev.pleach.docdb.internal.store.RowValue;
+import dev.pleach.docdb.internal.store.Shown;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.port.IndexRow;
+import dev.pleach.port.StateRecord;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ViewFunction;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The schema that this node asks of what it writes into a collection. Which documents do not fit it
+ * is a view of its own, so that listing them reads no others. For any thread.
+ */
+public final class CollectionSchema {
+  private static final String VIEW = "misfits";
+  private static final int VERSION = 1;
+  private static final String REASON = "reason";
+
+  private final CollectionScope scope;
+  private final Replica replica;
+  private final Executor events;
+  private CompletionStage<Void> lastChange = CompletableFuture.completedFuture(null);
+  private volatile Optional<Own> own = Optional.empty();
+
+  public CollectionSchema(CollectionScope scope, Replica replica, Executor events) {
+    this.scope = scope;
+    this.replica = replica;
+    this.events = events;
+  }
+
+  /** The source is as it was set; the schema is that without its version. */
+  private record Own(
+      Document source, DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
+
+  private String record() {
+    return Records.schema(scope.id());
+  }
+
+  /** Takes up the schema that was set before this start. */
+  public CompletionStage<Void> open() {
+    return replica
+        .state(record())
+        .thenAccept(
+            stored ->
+                stored
+                    .map(bytes -> Records.schema(record(), bytes))
+                    .map(SchemaVersion::ofStored)
+                    .ifPresent(source -> begin(source, read(source))));
+  }
+
+  private static DocumentSchema read(Document source) {
+    return new DocumentSchema(source.without(SchemaVersion.KEYWORD).toValue());
+  }
+
+  private void begin(Document source, DocumentSchema schema) {
+    own =
+        Optional.of(
+            new Own(
+                source,
+                schema,
+                scope.openView(VIEW, version(schema), new Rows(schema, scope.shown()))));
+  }
+
+  /** The rows follow from the schema, so another one is another version of the view. */
+  private static int version(DocumentSchema schema) {
+    byte[] hash = Digest.sha256(DagCbor.encode(schema.source())).bytes();
+    return ByteBuffer.wrap(hash).getInt() + VERSION;
+  }
+
+  public Document source() {
+    scope.requireOpen();
+    return own.map(Own::source).orElse(Document.EMPTY);
+  }
+
+  /** Returns the version of this node's schema; 0 if it has none. */
+  public int version() {
+    return own.map(current -> SchemaVersion.of(current.source())).orElse(0);
+  }
+
+  /** Returns the schema version that the peers of the collection share. */
+  public SchemaVersion sharedVersion() {
+    return new SchemaVersion(scope, this, replica, events);
+  }
+
+  /** Sets the schema, durably; the empty one asks nothing. */
+  public synchronized CompletionStage<Void> set(Document source) {
+    scope.requireOpen();
+    DocumentSchema schema = read(source);
+    int version = SchemaVersion.of(source);
+    StateRecord stored = Records.schema(record(), SchemaVersion.toStored(source));
+    // One after the other, or the schema that is stored last might not be the one that counts.
+    lastChange =
+        lastChange
+            .exceptionally(failure -> null)
+            .thenCompose(
+                done ->
+                    source.equals(source())
+                        ? CompletableFuture.completedFuture(null)
+                        : change(source, schema, stored))
+            .thenCompose(
+                done ->
+                    version == 0
+                        ? CompletableFuture.completedFuture(null)
+                        : sharedVersion().announce(version));
+    return lastChange;
+  }
+
+  private CompletionStage<Void> change(Document source, DocumentSchema schema, StateRecord stored) {
+    return replica
+        .putState(stored)
+        .thenCompose(done -> replica.dropView(scope.id(), VIEW))
+        .thenAccept(
+            done -> {
+              if (source.isEmpty()) {
+                own = Optional.empty();
+              } else {
+                begin(source, schema);
+              }
+            });
+  }
+
+  public CompletionStage<Void> forget() {
+    own = Optional.empty();
+    return replica
+        .dropView(scope.id(), VIEW)
+        .thenCompose(done -> replica.putState(StateRecord.delete(record())));
+  }
+
+  // ---------------------------------------------------------------- misfits
+
+  /** The documents that do not fit, each under its {@code _id}, with the reason. */
+  private record Rows(DocumentSchema schema, Shown shown) implements ViewFunction {
+    @Override
+    public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
+      derive(document, state, List::of, rows);
+    }
+
+    @Override
+    public void derive(
+        DocumentId document,
+        DocumentSnapshot state,
+        Supplier<List<Block>> history,
+        ViewFunction.Rows rows) {
+      shown.of(document, state, history).ifPresent(found -> put(found, rows));
+    }
+
+    private void put(Shown.One found, ViewFunction.Rows rows) {
+      List<Fault> faults = schema.faults(found.document().toValue());
+      if (!faults.isEmpty()) {
+        Document row = Document.of(Document.ID, found.id(), REASON, Fault.tell(faults));
+        rows.put(OrderedKey.of(found.id()), new RowValue(row).upTo(IndexRow.VALUE_BYTES_MAX));
+      }
+    }
+  }
+
+  /** Completes once all documents were looked at. */
+  public CompletionStage<Stream<Misfit>> misfits() {
+    scope.requireOpen();
+    return own.map(current -> current.misfits().thenApply(CollectionSchema::misfits))
+        .orElseGet(() -> CompletableFuture.completedFuture(Stream.of()));
+  }
+
+  private static Stream<Misfit> misfits(CollectionView view) {
+    RowCursor.Rows rows =
+        new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
+    return Query.stream(
+            RowCursor.up(rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))
+        .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
+  }
+
+  /** Returns the edits of a non-empty request, which fails if its result violates the schema. */
+  public List<DocumentEdit> validated(List<DocumentEdit> edits) {
+    if (own.isEmpty()) {
+      return edits;
+    }
+    SchemaValidation validation = new SchemaValidation();
+    return EditHooks.afterAll(
+        edits.stream().map(edit -> track(validation, edit)).toList(), validation::validate);
+  }
+
+  /** Adds an edit to a validation, if the collection has a schema. */
+  public DocumentEdit track(SchemaValidation validation, DocumentEdit edit) {
+    return own.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
+  }
+
+  /** Returns a replacement with those fields that a schema with a version does not name. */
+  public Document withUnknown(Document old, Document replacement) {
+    return version() == 0
+        ? replacement
+        : new UnknownFields(source().toValue()).carry(old, replacement);
+  }
+
+  /** Requires that a new document fits. */
+  public void require(Document inserted) {
+    own.ifPresent(
+        current -> current.schema().require(scope.name(), Optional::empty, inserted.toValue()));
+  }
+}

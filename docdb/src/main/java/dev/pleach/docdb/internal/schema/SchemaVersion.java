@@ -1,0 +1,188 @@
+package dev.pleach.docdb.internal.schema;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.replica.NotAllowedException;
+import dev.pleach.replica.Replica;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The greatest version of a collection's schema that any program has set. It stands in a document
+ * of the collection's scope whose name is made of no {@code _id}: so all who get the collection get
+ * it, and no release shows it. For any thread.
+ */
+public final class SchemaVersion {
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaVersion.class);
+
+  static final String KEYWORD = "version";
+
+  /** In the store it is a note, so that earlier releases still open the collection. */
+  private static final String STORED_KEYWORD = "x-pleach-version";
+
+  private static final Path FIELD = Path.of("$version");
+
+  private final CollectionScope scope;
+  private final CollectionSchema schema;
+  private final Replica replica;
+  private final Executor events;
+  private final DocumentName name;
+  private final DocumentId document;
+
+  SchemaVersion(CollectionScope scope, CollectionSchema schema, Replica replica, Executor events) {
+    this.scope = scope;
+    this.schema = schema;
+    this.replica = replica;
+    this.events = events;
+    this.name = scope.naming().first(Value.NULL);
+    this.document = scope.naming().current(name).documentId();
+  }
+
+  /**
+   * Returns the version of a schema, 0 if it has none.
+   *
+   * @throws InvalidQueryException if it is no version
+   */
+  static int of(Document schema) {
+    Value given = schema.fields().get(KEYWORD);
+    if (given != null && number(given) == 0) {
+      throw new InvalidQueryException(
+          "the version of a schema is a whole number from 1 to "
+              + Integer.MAX_VALUE
+              + ", got "
+              + JsonText.shown(given));
+    }
+    return given == null ? 0 : number(given);
+  }
+
+  static Document toStored(Document schema) {
+    return renamed(schema, KEYWORD, STORED_KEYWORD);
+  }
+
+  static Document ofStored(Document schema) {
+    return renamed(schema, STORED_KEYWORD, KEYWORD);
+  }
+
+  private static Document renamed(Document schema, String from, String to) {
+    Value version = schema.fields().get(from);
+    return version == null ? schema : schema.without(from).with(to, version);
+  }
+
+  private static int number(Value value) {
+    boolean isVersion =
+        value instanceof Value.Int whole
+            && whole.isInt64()
+            && whole.int64() > 0
+            && whole.int64() <= Integer.MAX_VALUE;
+    return isVersion ? (int) ((Value.Int) value).int64() : 0;
+  }
+
+  /** Of versions that were written concurrently the greatest counts, whichever shows. */
+  private static int in(DocumentSnapshot state) {
+    int greatest = 0;
+    for (Value value : state.conflicts(FIELD)) {
+      greatest = Math.max(greatest, number(value));
+    }
+    return greatest;
+  }
+
+  private static int in(Optional<DocumentSnapshot> state) {
+    return state.map(SchemaVersion::in).orElse(0);
+  }
+
+  /** Tells peers of a version, unless they know as great a one or this device may not write. */
+  CompletionStage<Void> announce(int version) {
+    return replica
+        .read(document)
+        .thenCompose(
+            state ->
+                in(state) >= version ? CompletableFuture.completedFuture(null) : write(version));
+  }
+
+  private CompletionStage<Void> write(int version) {
+    return replica
+        .edit(
+            name,
+            (editor, now) -> {
+              if (in(now) < version) {
+                editor.set(FIELD, Value.of((long) version));
+              }
+            })
+        .handle(
+            (done, failure) -> {
+              if (failure == null || Tasks.unwrapped(failure) instanceof NotAllowedException) {
+                return null;
+              }
+              throw Tasks.unwrapped(failure);
+            });
+  }
+
+  public int newest() {
+    int own = of(schema.source());
+    return Math.max(own, in(scope.snapshot(document)));
+  }
+
+  /** Subscribes before it reads, so no version is missed; one that comes twice is told once. */
+  public CompletionStage<Watch> watch(IntConsumer listener) {
+    scope.requireOpen();
+    Telling telling = new Telling(listener);
+    return replica
+        .subscribe(
+            scope.id(),
+            change -> {
+              if (change.document().equals(document)) {
+                telling.heard(in(change.after()));
+              }
+            })
+        .thenCombine(
+            replica.read(document),
+            (subscription, state) -> {
+              telling.heard(in(state));
+              return () -> {
+                telling.isClosed = true;
+                subscription.close();
+              };
+            });
+  }
+
+  private final class Telling {
+    private final IntConsumer listener;
+    private int told;
+    private volatile boolean isClosed;
+
+    Telling(IntConsumer listener) {
+      this.listener = listener;
+    }
+
+    synchronized void heard(int version) {
+      if (version > Math.max(told, schema.version())) {
+        told = version;
+        events.execute(() -> tell(version));
+      }
+    }
+
+    private void tell(int version) {
+      try {
+        if (!isClosed) {
+          listener.accept(version);
+        }
+      } catch (RuntimeException e) {
+        LOG.error("a listener for newer schemas failed", e);
+      }
+    }
+  }
+}

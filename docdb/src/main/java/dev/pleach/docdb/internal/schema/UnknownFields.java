@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.schema;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.update.ElementIds;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Carries the fields that a schema does not name from a document into its replacement: they are
+ * another program's. It follows {@code properties}, {@code items} and {@code $ref}; an object of
+ * which these say nothing is known whole.
+ *
+ * @param root the schema
+ */
+record UnknownFields(Value root) {
+  Document carry(Document old, Document replacement) {
+    return ApiBridge.mergedDocument(
+        (Value.MapValue) carry(root, old.toValue(), replacement.toValue()));
+  }
+
+  private Value carry(Value schema, Value old, Value given) {
+    Optional<Value> properties = keyword(schema, "properties");
+    if (properties.isPresent() && PathValues.isObject(old) && PathValues.isObject(given)) {
+      Map<String, Value> fields = new HashMap<>(((Value.MapValue) given).entries());
+      ((Value.MapValue) old)
+          .entries()
+          .forEach(
+              (name, value) -> {
+                Optional<Value> own = FieldPath.step(properties.get(), name);
+                Value next = fields.get(name);
+                if (own.isEmpty() && next == null) {
+                  fields.put(name, value);
+                } else if (own.isPresent() && next != null) {
+                  fields.put(name, carry(own.get(), value, next));
+                }
+              });
+      return Value.of(fields);
+    }
+    Optional<Value> items = keyword(schema, "items");
+    return items.isPresent()
+            && old instanceof Value.ListValue before
+            && given instanceof Value.ListValue after
+        ? carryAll(items.get(), before.values(), after.values())
+        : given;
+  }
+
+  /**
+   * An element is the one that has its id, or else its known fields; failing that, in a list of the
+   * same length, the one in its place.
+   */
+  private Value carryAll(Value schema, List<Value> old, List<Value> given) {
+    Map<Value, List<Integer>> places = new HashMap<>();
+    for (int i = old.size() - 1; i >= 0; i--) {
+      places.computeIfAbsent(identity(schema, old.get(i)), any -> new ArrayList<>()).add(i);
+    }
+    List<Value> all = new ArrayList<>(given);
+    boolean[] isTaken = new boolean[old.size()];
+    List<Integer> unpaired = new ArrayList<>();
+    for (int i = 0; i < given.size(); i++) {
+      List<Integer> same = places.getOrDefault(identity(schema, given.get(i)), List.of());
+      if (same.isEmpty()) {
+        unpaired.add(i);
+      } else {
+        int from = same.remove(same.size() - 1);
+        isTaken[from] = true;
+        all.set(i, carry(schema, old.get(from), given.get(i)));
+      }
+    }
+    for (int i : unpaired) {
+      if (old.size() == given.size() && !isTaken[i] && ElementIds.of(given.get(i)).isEmpty()) {
+        all.set(i, carry(schema, old.get(i), given.get(i)));
+      }
+    }
+    return Value.of(all);
+  }
+
+  private Value identity(Value schema, Value element) {
+    return ElementIds.of(element).orElseGet(() -> known(schema, element));
+  }
+
+  private Value known(Value schema, Value value) {
+    Optional<Value> properties = keyword(schema, "properties");
+    if (properties.isPresent() && PathValues.isObject(value)) {
+      Map<String, Value> fields = new HashMap<>();
+      ((Value.MapValue) value)
+          .entries()
+          .forEach(
+              (name, inner) ->
+                  FieldPath.step(properties.get(), name)
+                      .ifPresent(own -> fields.put(name, known(own, inner))));
+      return Value.of(fields);
+    }
+    Optional<Value> items = keyword(schema, "items");
+    return items.isPresent() && value instanceof Value.ListValue list
+        ? Value.of(list.values().stream().map(one -> known(items.get(), one)).toList())
+        : value;
+  }
+
+  private Optional<Value> keyword(Value schema, String name) {
+    return FieldPath.step(schema, name)
+        .or(() -> referred(schema).flatMap(other -> FieldPath.step(other, name)));
+  }
+
+  private Optional<Value> referred(Value schema) {
+    if (!(FieldPath.step(schema, "$ref").orElse(Value.NULL) instanceof Value.Text reference)) {
+      return Optional.empty();
+    }
+    String pointer = reference.value();
+    Optional<Value> at = Optional.of(root);
+    for (int from = pointer.indexOf('/'); from >= 0; ) {
+      int to = pointer.indexOf('/', from + 1);
+      String part = pointer.substring(from + 1, to < 0 ? pointer.length() : to);
+      at = at.flatMap(value -> FieldPath.step(value, part));
+      from = to;
+    }
+    return at;
+  }
+}

@@ -1,0 +1,167 @@
+package dev.pleach.docdb.internal.store;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.UnknownCollectionException;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.replica.DocumentListener;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
+import dev.pleach.replica.ViewFunction;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scope of one collection, or of the catalogue: its membership and the view of its documents.
+ */
+public final class CollectionScope {
+
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Holdings holdings;
+  private final WriteRules rules;
+  private final String name;
+  private final ScopeMembership membership;
+  private final Naming naming;
+  private final ScopeId list;
+  private final Shown shown;
+  private final Documents documents;
+  private volatile @Nullable CollectionView view;
+  private volatile boolean closed;
+
+  public CollectionScope(
+      Replica replica,
+      EngineLane lane,
+      Holdings holdings,
+      WriteRules rules,
+      Secrets secrets,
+      String name) {
+    this.replica = replica;
+    this.lane = lane;
+    this.holdings = holdings;
+    this.rules = rules;
+    this.name = name;
+    membership = secrets.membership(name);
+    naming = new Naming(secrets.documents(name), membership.scopeId(), replica.erasures());
+    list = secrets.membership("").scopeId();
+    shown = new Shown(naming);
+    documents = new Documents(shown, naming, id -> snapshot(replica, lane, id));
+  }
+
+  public String name() {
+    return name;
+  }
+
+  public Naming naming() {
+    return naming;
+  }
+
+  public ScopeMembership membership() {
+    return membership;
+  }
+
+  public ScopeId id() {
+    return membership.scopeId();
+  }
+
+  /** Returns the scope in whose list erasures are written: the catalogue's, which all have. */
+  public ScopeId erasureList() {
+    return list;
+  }
+
+  /** Returns the documents in the order of their {@code _id}, for reading by any thread. */
+  public RowCursor.Rows rows() {
+    return documents.rows(requireOpen());
+  }
+
+  /** Returns the document with an {@code _id}; for any thread. */
+  public Optional<Document> get(Value id) {
+    return documents.get(requireOpen(), id);
+  }
+
+  /**
+   * Returns the view of the documents.
+   *
+   * @throws UnknownCollectionException if the collection was dropped
+   */
+  public CollectionView requireOpen() {
+    CollectionView opened = view;
+    if (closed || opened == null) {
+      throw ApiBridge.newUnknownCollectionException(name);
+    }
+    return opened;
+  }
+
+  /** Returns true once the collection is dropped. */
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** Opens a view of the documents; completes once it has caught up. */
+  public CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
+    return holdings
+        .openView(id(), view, rules.viewVersion(membership, version), function)
+        .thenApply(opened -> new CollectionView(lane, opened));
+  }
+
+  /** Joins the scope, so that its documents are synced; the view is not needed for that. */
+  public CompletionStage<ScopeId> join() {
+    CompletionStage<ScopeId> joined = holdings.join(membership);
+    return rules
+        .of(membership, name)
+        .map(
+            rule -> joined.thenCompose(scope -> replica.rule(scope, rule).thenApply(done -> scope)))
+        .orElse(joined);
+  }
+
+  public CompletionStage<Void> leave() {
+    return replica.leave(id());
+  }
+
+  /** Joins the scope and opens the view of the documents, then subscribes a listener. */
+  public CompletionStage<Void> open(DocumentListener listener) {
+    return join()
+        .thenCompose(scope -> openView(Documents.VIEW, Documents.VERSION, documents))
+        .thenCompose(
+            opened -> {
+              view = opened;
+              return holdings.subscribe(id(), listener);
+            });
+  }
+
+  /** Returns how many documents were added to the view since the start. */
+  public long derivedCount() {
+    return documents.derived();
+  }
+
+  public Shown shown() {
+    return shown;
+  }
+
+  /** Returns the merged state of a document. The call blocks, except on the engine thread. */
+  public Optional<DocumentSnapshot> snapshot(DocumentId document) {
+    return snapshot(replica, lane, document);
+  }
+
+  private static Optional<DocumentSnapshot> snapshot(
+      Replica replica, EngineLane lane, DocumentId document) {
+    return lane.isCurrent()
+        ? replica.readOnLane(document)
+        : lane.await(() -> replica.read(document));
+  }
+
+  /** Makes all further reads and writes fail. */
+  public void close() {
+    closed = true;
+  }
+
+  /** Deletes the view of the documents. */
+  public CompletionStage<Void> dropView() {
+    return replica.dropView(id(), Documents.VIEW);
+  }
+}

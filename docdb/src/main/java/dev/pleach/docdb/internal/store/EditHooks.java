@@ -1,0 +1,72 @@
+package dev.pleach.docdb.internal.store;
+
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Attaches code to an edit that runs on the engine thread before or after the edit is applied. */
+public final class EditHooks {
+  private static final DocumentEdit.Edit NOTHING = (editor, state) -> {};
+
+  private EditHooks() {}
+
+  private record Wrapper(DocumentEdit.Edit before, DocumentEdit.Edit edit, DocumentEdit.Edit after)
+      implements DocumentEdit.EditWithHook {
+    @Override
+    public void apply(DocumentEditor editor, DocumentSnapshot current) {
+      before.apply(editor, current);
+      edit.apply(editor, current);
+    }
+
+    @Override
+    public void afterApply(DocumentEditor editor, DocumentSnapshot result) {
+      if (edit instanceof DocumentEdit.EditWithHook inner) {
+        inner.afterApply(editor, result);
+      }
+      after.apply(editor, result);
+    }
+  }
+
+  /** Returns an edit with two hooks, which must not write. Hooks that the edit has are kept. */
+  public static DocumentEdit around(
+      DocumentEdit edit, DocumentEdit.Edit before, DocumentEdit.Edit after) {
+    return new DocumentEdit(edit.name(), new Wrapper(before, edit.edit(), after));
+  }
+
+  /** Returns an edit with a hook that runs after the hooks that the edit already has. */
+  public static DocumentEdit after(DocumentEdit edit, DocumentEdit.Edit after) {
+    return around(edit, NOTHING, after);
+  }
+
+  /** Returns the edits, of which the last one runs a task after its hooks. */
+  public static List<DocumentEdit> afterAll(List<DocumentEdit> edits, Runnable task) {
+    List<DocumentEdit> result = new ArrayList<>(edits);
+    int last = result.size() - 1;
+    result.set(last, after(result.get(last), (editor, state) -> task.run()));
+    return result;
+  }
+
+  /**
+   * Adds edits to a transaction of the replica, and returns one result for each edit. The commit of
+   * a transaction runs no hooks, so each hook becomes a separate step of the transaction.
+   */
+  public static CompletionStage<List<EditResult>> addTo(
+      dev.pleach.replica.Transaction transaction, List<DocumentEdit> edits) {
+    List<DocumentEdit> steps = new ArrayList<>();
+    List<Integer> positions = new ArrayList<>();
+    for (DocumentEdit edit : edits) {
+      positions.add(steps.size());
+      if (edit.edit() instanceof DocumentEdit.EditWithHook hooked) {
+        steps.add(new DocumentEdit(edit.name(), hooked::apply));
+        steps.add(new DocumentEdit(edit.name(), hooked::afterApply));
+      } else {
+        steps.add(edit);
+      }
+    }
+    return transaction.edit(steps).thenApply(all -> positions.stream().map(all::get).toList());
+  }
+}

@@ -1,0 +1,111 @@
+package dev.pleach.docdb.internal.store;
+
+import dev.pleach.crdt.ContainerRef;
+import dev.pleach.crdt.ContainerType;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.Op;
+import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.Path;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.ScopeSecret;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.codec.DagCbor;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.replica.Erasures;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The two directions between a document's {@code _id} and its id on the wire, which is a keyed hash
+ * of it. Backwards there is only one test: does the hash agree? So the {@code _id} of a document is
+ * not what its field says, which anybody may have written, but the one value ever written there
+ * whose hash is the document's. After an erasure the {@code _id} has another name, and documents
+ * under all others show nothing. For any thread.
+ */
+public final class Naming {
+  private static final Path ID_PATH = Path.of(Document.ID);
+  private static final Set<ContainerRef> ID_CONTAINERS =
+      Set.of(
+          ContainerRef.ROOT.child(Document.ID, ContainerType.REGISTER),
+          ContainerRef.ROOT.child(Document.ID, ContainerType.NUMBER));
+
+  private final ScopeSecret secret;
+  private final ScopeId scope;
+  private final Erasures erasures;
+
+  public Naming(ScopeSecret secret, ScopeId scope, Erasures erasures) {
+    this.erasures = erasures;
+    this.secret = secret;
+    this.scope = scope;
+  }
+
+  /** Returns the name that holds the document now. */
+  public DocumentName name(Value id) {
+    return current(first(id));
+  }
+
+  public DocumentName current(DocumentName first) {
+    return erasures.current(first);
+  }
+
+  /** Returns the name before any erasure, which edits are given: the engine follows from there. */
+  public DocumentName first(Value id) {
+    return new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
+  }
+
+  /** Finds the {@code _id} in what is merged. */
+  Optional<Value> inState(DocumentId document, DocumentSnapshot state) {
+    Optional<Value> shown = state.get(ID_PATH);
+    return shown.isPresent() && isOf(document, shown.get())
+        ? shown
+        : find(document, state.conflicts(ID_PATH).stream());
+  }
+
+  /** Returns the document of a state, or empty if the state has no document or no valid id. */
+  public Optional<Document> document(DocumentName first, DocumentSnapshot state) {
+    return state.exists()
+        ? inState(current(first).documentId(), state).map(id -> shown(id, state))
+        : Optional.empty();
+  }
+
+  /** Returns the {@code _id} that a document had, whose name has passed to another one. */
+  public static Optional<Value> ofErased(DocumentSnapshot state) {
+    return state.get(ID_PATH).filter(Ids::isValid);
+  }
+
+  /** Finds the {@code _id} in what was ever written. */
+  public Optional<Value> inHistory(DocumentId document, Collection<Block> blocks) {
+    return find(
+        document,
+        blocks.stream()
+            .flatMap(block -> Payload.of(block).ops().stream())
+            .filter(Naming::setsId)
+            .map(op -> op.values().get(0)));
+  }
+
+  private static boolean setsId(Op op) {
+    return op.kind() == OpKind.SET && ID_CONTAINERS.contains(op.container());
+  }
+
+  private Optional<Value> find(DocumentId document, Stream<Value> candidates) {
+    return candidates.filter(id -> isOf(document, id)).findFirst();
+  }
+
+  private boolean isOf(DocumentId document, Value id) {
+    return Ids.isValid(id) && name(id).documentId().equals(document);
+  }
+
+  /** Returns a document as it is shown: what is merged, under its true {@code _id}. */
+  public static Document shown(Value id, DocumentSnapshot state) {
+    Document merged = ApiBridge.mergedDocument((Value.MapValue) state.toValue());
+    return merged.id().equals(Optional.of(id)) ? merged : merged.with(Document.ID, id);
+  }
+}

@@ -1,0 +1,95 @@
+package dev.pleach.docdb.internal.store;
+
+import dev.pleach.crdt.ContainerRef;
+import dev.pleach.crdt.Op;
+import dev.pleach.crdt.OpKind;
+import dev.pleach.crdt.Payload;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.Value;
+import dev.pleach.dag.member.Role;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.WriteRule;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.MemberRule;
+import dev.pleach.replica.ScopeMembership;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Applies the application's {@link WriteRule}, if there is one, to the collections of a node. */
+public final class WriteRules {
+  private final Optional<WriteRule> configured;
+  private final Entropy entropy;
+
+  public WriteRules(Optional<WriteRule> configured, Entropy entropy) {
+    this.configured = configured;
+    this.entropy = entropy;
+  }
+
+  private Optional<WriteRule> applicableTo(ScopeMembership membership) {
+    return configured.filter(rule -> membership.closedDatabase().isPresent());
+  }
+
+  /** Returns the rule that the replica enforces in a collection. */
+  Optional<MemberRule> of(ScopeMembership membership, String collection) {
+    return applicableTo(membership)
+        .map(
+            rule ->
+                (member, role, payload) ->
+                    rule.allows(write(ApiBridge.memberId(member), role, collection, payload)));
+  }
+
+  /**
+   * Returns the version under which a view is stored. The rows of a view depend on the rule, so the
+   * result includes the version of the rule. If the rule has no version, a random result forces a
+   * rebuild.
+   */
+  int viewVersion(ScopeMembership membership, int version) {
+    Optional<WriteRule> rule = applicableTo(membership);
+    if (rule.isEmpty()) {
+      return version;
+    }
+    OptionalInt ruleVersion = rule.get().version();
+    byte[] bytes = new byte[Integer.BYTES];
+    if (ruleVersion.isPresent()) {
+      byte[] both =
+          ByteBuffer.allocate(2 * Integer.BYTES)
+              .putInt(version)
+              .putInt(ruleVersion.getAsInt())
+              .array();
+      bytes = Digest.sha256(both).bytes();
+    } else {
+      entropy.fill(bytes);
+    }
+    return ByteBuffer.wrap(bytes).getInt();
+  }
+
+  private static WriteRule.Write write(
+      String member, Role role, String collection, Payload written) {
+    Set<String> fields = new TreeSet<>();
+    boolean isDelete = false;
+    for (Op op : written.ops()) {
+      field(op).ifPresent(fields::add);
+      isDelete |= op.kind() == OpKind.CLEAR && op.container().parent().isEmpty();
+    }
+    return new WriteRule.Write(member, role, collection, fields, isDelete);
+  }
+
+  /** A field is removed by an op of the document itself, and written by one of its own. */
+  private static Optional<String> field(Op op) {
+    ContainerRef at = op.container();
+    if (at.parent().isEmpty()) {
+      return op.kind() == OpKind.REMOVE ? text(op.values().get(0)) : Optional.empty();
+    }
+    while (at.parent().orElseThrow().parent().isPresent()) {
+      at = at.parent().orElseThrow();
+    }
+    return at.key().flatMap(WriteRules::text);
+  }
+
+  private static Optional<String> text(Value key) {
+    return key instanceof Value.Text text ? Optional.of(text.value()) : Optional.empty();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.pleach.docdb.internal.undo;
+
+import dev.pleach.crdt.Reversible;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.EditHooks;
+import dev.pleach.replica.DocumentEdit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Notes what the edits of one commit do, so that it can be undone. It is filled on the lane, and
+ * read once the commit is durable.
+ */
+public final class Recording {
+  private final List<UndoStep.Part> parts = new ArrayList<>();
+
+  /** Returns edits that add their changes to this recording. */
+  public List<DocumentEdit> track(
+      CollectionScope scope, CollectionSchema schema, List<DocumentEdit> edits) {
+    return edits.stream().map(edit -> track(scope, schema, edit)).toList();
+  }
+
+  private DocumentEdit track(CollectionScope scope, CollectionSchema schema, DocumentEdit edit) {
+    Reversible.Start[] start = new Reversible.Start[1];
+    return EditHooks.around(
+        edit,
+        (editor, before) -> start[0] = Reversible.start(editor),
+        (editor, after) -> add(scope, schema, edit.name(), start[0].end(editor)));
+  }
+
+  /** Returns an edit that undoes a part, and adds its own change to this recording. */
+  public DocumentEdit undo(UndoStep.Part part, Reversible.Copies copies) {
+    Reversible.Start[] start = new Reversible.Start[1];
+    return EditHooks.after(
+        new DocumentEdit(
+            part.first(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
+        (editor, after) -> add(part.scope(), part.schema(), part.first(), start[0].end(editor)));
+  }
+
+  private void add(
+      CollectionScope scope,
+      CollectionSchema schema,
+      DocumentName first,
+      Optional<Reversible> change) {
+    change.ifPresent(
+        made ->
+            parts.add(
+                new UndoStep.Part(scope, schema, first, scope.naming().current(first), made)));
+  }
+
+  /** Forgets what a transaction has tried: its commit makes all edits anew. */
+  public void clear() {
+    parts.clear();
+  }
+
+  public List<UndoStep.Part> parts() {
+    return List.copyOf(parts);
+  }
+}

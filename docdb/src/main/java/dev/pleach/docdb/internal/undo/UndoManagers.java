@@ -1,0 +1,67 @@
+package dev.pleach.docdb.internal.undo;
+
+import dev.pleach.docdb.internal.store.CollectionScope;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/** The open undo managers of a node, which are told what it writes. For any thread. */
+public final class UndoManagers {
+  private final List<Listener> open = new CopyOnWriteArrayList<>();
+
+  /** The part of an undo manager that follows writes. Any thread may call. */
+  public interface Listener {
+    /** Returns true if a collection belongs to the database of the manager. */
+    boolean isOfDatabase(CollectionScope scope);
+
+    /** Returns true if the manager records the writes to a collection. */
+    boolean follows(CollectionScope scope);
+
+    /** Receives the changes of one durable commit. */
+    void written(List<UndoStep.Part> parts, boolean isTransaction);
+
+    /** Starts a call whose commits form one step. */
+    void callBegins();
+
+    /** Ends a call that {@link #callBegins} started. */
+    void callEnds();
+  }
+
+  public void add(Listener manager) {
+    open.add(manager);
+  }
+
+  public void remove(Listener manager) {
+    open.remove(manager);
+  }
+
+  /**
+   * True if a write is to be noted: a transaction may yet go on to a collection that is followed.
+   */
+  public boolean follow(CollectionScope scope, boolean isTransaction) {
+    return !open.isEmpty()
+        && open.stream()
+            .anyMatch(one -> isTransaction ? one.isOfDatabase(scope) : one.follows(scope));
+  }
+
+  /** Tells of one commit, which is durable. */
+  public void written(List<UndoStep.Part> parts, boolean isTransaction) {
+    if (!parts.isEmpty()) {
+      open.forEach(manager -> manager.written(parts, isTransaction));
+    }
+  }
+
+  /** Makes one step of the commits of a call. */
+  public <T> CompletionStage<T> asOneStep(
+      CollectionScope scope, Supplier<CompletionStage<T>> call) {
+    List<Listener> told = open.stream().filter(manager -> manager.follows(scope)).toList();
+    told.forEach(Listener::callBegins);
+    try {
+      return call.get().whenComplete((done, failure) -> told.forEach(Listener::callEnds));
+    } catch (RuntimeException e) {
+      told.forEach(Listener::callEnds);
+      throw e;
+    }
+  }
+}

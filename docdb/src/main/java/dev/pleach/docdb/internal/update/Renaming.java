@@ -1,0 +1,66 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.dag.Value;
+import dev.pleach.dag.block.Block;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.Map;
+import java.util.Objects;
+
+/** Puts a value under another name, with the marks of the texts in it. */
+final class Renaming {
+  /** Longer texts may not fit into one block: it takes four bytes for a unit at most. */
+  private static final int LONG = Block.PAYLOAD_BYTES_MAX / 8;
+
+  private Renaming() {}
+
+  static void move(UpdateTarget from, UpdateTarget to, Value value) {
+    requireNoTree(from, value);
+    from.unset();
+    if (value instanceof Value.Text text && text.value().length() > LONG) {
+      to.set(Value.of("")); // what does not fit into one block is typed
+      to.insertText(0, text.value(), Map.of());
+    } else {
+      to.set(value);
+    }
+    mark(from, to, value);
+  }
+
+  /** As a value a tree would be a plain list, in which two who move nodes double them. */
+  private static void requireNoTree(UpdateTarget place, Value value) {
+    if (place.isTree()) {
+      throw place.wrong(
+          "a tree cannot take another name; make one there, with $addNode, and $unset this one");
+    }
+    forEachPart(value, (step, part) -> requireNoTree(place.child(step), part));
+  }
+
+  private static void mark(UpdateTarget from, UpdateTarget to, Value value) {
+    if (value instanceof Value.Text) {
+      int index = 0;
+      for (Value span : from.spans()) {
+        Map<String, Value> parts = ((Value.MapValue) span).entries();
+        String text = ((Value.Text) Objects.requireNonNull(parts.get("insert"))).value();
+        int count = text.codePointCount(0, text.length());
+        if (parts.get("attributes") instanceof Value.MapValue marks) {
+          to.markText(index, count, marks.entries());
+        }
+        index += count;
+      }
+    }
+    forEachPart(value, (step, part) -> mark(from.child(step), to.child(step), part));
+  }
+
+  private interface Visitor {
+    void visit(String step, Value part);
+  }
+
+  private static void forEachPart(Value value, Visitor visitor) {
+    if (PathValues.isObject(value)) {
+      ((Value.MapValue) value).entries().forEach(visitor::visit);
+    } else if (value instanceof Value.ListValue list) {
+      for (int i = 0; i < list.values().size(); i++) {
+        visitor.visit(Integer.toString(i), list.values().get(i));
+      }
+    }
+  }
+}

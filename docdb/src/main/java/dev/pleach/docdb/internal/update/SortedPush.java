@@ -1,0 +1,126 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.dag.Value;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Adds values to a list that is then put in order. Elements that are in order already stay where
+ * they are, the others are moved: so each is still there once when others move it too, with what
+ * they write to it. In a list that is in order nothing moves, and what is added goes to its place.
+ */
+public final class SortedPush {
+  /** An element as it is to be. {@code from} is its place before, or -1 if it is added. */
+  private record Element(Value value, int from) {
+    boolean isAdded() {
+      return from < 0;
+    }
+  }
+
+  private final UpdateTarget place;
+  private final List<Value> there;
+
+  SortedPush(UpdateTarget place) {
+    this.place = place;
+    this.there = place.list("$push");
+  }
+
+  /**
+   * Changes the list.
+   *
+   * @param at where the values would stand if all elements were equal
+   * @param slice how many elements stay, the first or, if it is negative, the last
+   */
+  void add(List<Value> added, int at, Comparator<Value> order, long slice) {
+    List<Element> all = new ArrayList<>();
+    for (int i = 0; i < there.size(); i++) {
+      all.add(new Element(there.get(i), i));
+    }
+    all.addAll(at, added.stream().map(value -> new Element(value, -1)).toList());
+    all.sort(Comparator.comparing(Element::value, order));
+    List<Element> wanted = cut(all, slice);
+    List<Integer> kept =
+        wanted.stream().filter(element -> !element.isAdded()).map(Element::from).toList();
+    removeAllBut(new HashSet<>(kept));
+    move(kept);
+    insert(wanted);
+  }
+
+  private static List<Element> cut(List<Element> all, long slice) {
+    int size = all.size();
+    return slice < 0
+        ? all.subList((int) Math.max(0, size + slice), size)
+        : all.subList(0, (int) Math.min(size, slice));
+  }
+
+  private void removeAllBut(Set<Integer> kept) {
+    for (int i = there.size() - 1; i >= 0; i--) {
+      if (!kept.contains(i)) {
+        place.remove(i, 1);
+      }
+    }
+  }
+
+  /** Puts elements into an order; each that moves goes behind the one that it is to follow. */
+  private void move(List<Integer> wanted) {
+    Set<Integer> resting = longestRising(wanted);
+    List<Integer> now = new ArrayList<>(wanted);
+    Collections.sort(now);
+    for (int i = 0; i < wanted.size(); i++) {
+      if (!resting.contains(wanted.get(i))) {
+        int from = now.indexOf(wanted.get(i));
+        now.remove(from);
+        int to = i == 0 ? 0 : now.indexOf(wanted.get(i - 1)) + 1;
+        now.add(to, wanted.get(i));
+        place.move(from, to);
+      }
+    }
+  }
+
+  /** Returns as many numbers as can be of those that rise through the list: they need not move. */
+  public static Set<Integer> longestRising(List<Integer> numbers) {
+    List<Integer> ends = new ArrayList<>(); // the least number that ends a run of each length
+    int[] length = new int[numbers.size()];
+    for (int i = 0; i < numbers.size(); i++) {
+      int at = -1 - Collections.binarySearch(ends, numbers.get(i));
+      if (at == ends.size()) {
+        ends.add(numbers.get(i));
+      } else {
+        ends.set(at, numbers.get(i));
+      }
+      length[i] = at + 1;
+    }
+    Set<Integer> rising = new HashSet<>();
+    int left = ends.size();
+    int next = Integer.MAX_VALUE;
+    for (int i = numbers.size() - 1; i >= 0 && left > 0; i--) {
+      if (length[i] == left && numbers.get(i) < next) {
+        next = numbers.get(i);
+        rising.add(next);
+        left--;
+      }
+    }
+    return rising;
+  }
+
+  private void insert(List<Element> wanted) {
+    List<Value> together = new ArrayList<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      if (wanted.get(i).isAdded()) {
+        together.add(wanted.get(i).value());
+      }
+      boolean isLast = i + 1 == wanted.size() || !wanted.get(i + 1).isAdded();
+      if (!together.isEmpty() && isLast) {
+        place.insert(i + 1 - together.size(), together);
+        together = new ArrayList<>();
+      }
+    }
+    if (wanted.isEmpty() && there.isEmpty()) {
+      place.push(List.of()); // makes the list, unless it is there
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.value.JsonText;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One step through a text with marks, as Quill's Delta has them.
+ *
+ * @param action what is done
+ * @param length in UTF-16 units; of what is inserted, 0
+ * @param text what is inserted
+ * @param marks those of what is inserted; those that are changed on what is passed over
+ */
+record SpanEdit(Action action, int length, String text, Map<String, Value> marks) {
+  enum Action {
+    RETAIN,
+    INSERT,
+    DELETE
+  }
+
+  private static final Set<String> NAMES = Set.of("retain", "insert", "delete", "attributes");
+
+  static SpanEdit parse(Value edit) {
+    if (edit instanceof Value.MapValue map && NAMES.containsAll(map.entries().keySet())) {
+      Map<String, Value> parts = map.entries();
+      boolean isMarked = parts.containsKey("attributes");
+      Map<String, Value> marks = marks(parts);
+      if (parts.size() == (isMarked ? 2 : 1)) {
+        if (parts.get("insert") instanceof Value.Text text) {
+          return new SpanEdit(Action.INSERT, 0, text.value(), marks);
+        }
+        if (parts.containsKey("retain")) {
+          return new SpanEdit(Action.RETAIN, length(parts.get("retain")), "", marks);
+        }
+        if (parts.containsKey("delete") && !isMarked) {
+          return new SpanEdit(Action.DELETE, length(parts.get("delete")), "", marks);
+        }
+      }
+    }
+    throw wrong(edit);
+  }
+
+  private static Map<String, Value> marks(Map<String, Value> parts) {
+    Value marks = parts.getOrDefault("attributes", Value.of(Map.of()));
+    if (marks instanceof Value.MapValue map) {
+      return map.entries();
+    }
+    throw wrong(marks);
+  }
+
+  private static int length(Value value) {
+    if (value instanceof Value.Int number
+        && number.isInt64()
+        && number.int64() >= 0
+        && number.int64() <= Integer.MAX_VALUE) {
+      return (int) number.int64();
+    }
+    throw wrong(value);
+  }
+
+  private static InvalidQueryException wrong(Value edit) {
+    return new InvalidQueryException(
+        "an edit of a text is {\"retain\": count}, {\"insert\": text} or {\"delete\": count}, the"
+            + " first two also with \"attributes\": {name: value}; got "
+            + JsonText.shown(edit));
+  }
+
+  /** Makes the edits on the text that is there; beyond its end there is nothing to pass over. */
+  static void apply(List<SpanEdit> edits, UpdateTarget place, String text) {
+    int from = 0; // in the text as it was, in units
+    int index = 0; // in the text as it becomes, in code points
+    for (SpanEdit edit : edits) {
+      int to = (int) Math.min(text.length(), (long) from + edit.length);
+      TextOperators.requireWhole(place, text, to);
+      int count = text.codePointCount(from, to);
+      switch (edit.action) {
+        case INSERT -> {
+          if (!edit.text.isEmpty()) {
+            place.insertText(index, edit.text, edit.marks);
+            index += edit.text.codePointCount(0, edit.text.length());
+          }
+        }
+        case RETAIN -> {
+          if (count > 0) {
+            place.markText(index, count, edit.marks);
+            index += count;
+          }
+        }
+        case DELETE -> {
+          if (count > 0) {
+            place.deleteText(index, count);
+          }
+        }
+      }
+      from = to;
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.crdt.Alignment;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.TextChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The difference of two texts: that by words ({@link Alignment}), each replaced piece without what
+ * it has in common with its replacement. Words, since single letters that happen to be equal would
+ * mix what several people write.
+ */
+public final class TextDifference {
+  private TextDifference() {}
+
+  /** Returns the changes from the end of the text to its beginning. */
+  public static List<TextChange> between(String before, String after) {
+    if (before.equals(after)) {
+      return List.of();
+    }
+    List<String> left = Alignment.words(before);
+    List<String> right = Alignment.words(after);
+    int[] partners = Alignment.partners(left, right);
+    List<TextChange> changes = new ArrayList<>();
+    int at = before.length();
+    int leftEnd = left.size();
+    int rightEnd = right.size();
+    for (int i = left.size() - 1; i >= -1; i--) {
+      if (i < 0 || partners[i] >= 0) {
+        int partner = i < 0 ? -1 : partners[i];
+        if (i + 1 < leftEnd || partner + 1 < rightEnd) {
+          String deleted = String.join("", left.subList(i + 1, leftEnd));
+          at -= deleted.length();
+          changes.add(trimmed(at, deleted, String.join("", right.subList(partner + 1, rightEnd))));
+        }
+        at -= i < 0 ? 0 : left.get(i).length();
+        leftEnd = i;
+        rightEnd = partner;
+      }
+    }
+    return changes;
+  }
+
+  /** Leaves out what the two have in common at either end; pairs of surrogates stay whole. */
+  private static TextChange trimmed(int at, String deleted, String inserted) {
+    int shorter = Math.min(deleted.length(), inserted.length());
+    int first = 0;
+    while (first < shorter && deleted.charAt(first) == inserted.charAt(first)) {
+      first++;
+    }
+    if (first > 0 && Character.isHighSurrogate(deleted.charAt(first - 1))) {
+      first--;
+    }
+    int left = deleted.length();
+    int right = inserted.length();
+    while (left > first
+        && right > first
+        && deleted.charAt(left - 1) == inserted.charAt(right - 1)) {
+      left--;
+      right--;
+    }
+    if (left < deleted.length() && Character.isLowSurrogate(deleted.charAt(left))) {
+      left++;
+      right++;
+    }
+    return new TextChange(
+        at + first, deleted.substring(first, left), inserted.substring(first, right));
+  }
+
+  /**
+   * Returns changes of a text as they are to be made where others have changed the same text
+   * meanwhile: what either inserted is kept, and what either deleted is gone. A change that others
+   * have made as well is not made again.
+   */
+  public static List<TextChange> beside(List<TextChange> others, List<TextChange> changes) {
+    List<TextChange> moved = new ArrayList<>();
+    for (TextChange change : changes) {
+      if (others.contains(change)) {
+        continue;
+      }
+      int end = ApiBridge.end(change);
+      for (TextChange other : others) {
+        if (other.at() < end && ApiBridge.end(other) >= change.at()) {
+          deleteRest(change, Math.max(ApiBridge.end(other), change.at()), end, others, moved);
+          end = Math.max(other.at(), change.at());
+        }
+      }
+      deleteRest(change, change.at(), end, others, moved);
+      if (!change.inserted().isEmpty()) {
+        int at = TextChange.follow(change.at(), others);
+        moved.add(new TextChange(at, "", change.inserted()));
+      }
+    }
+    return moved;
+  }
+
+  private static void deleteRest(
+      TextChange change, int from, int to, List<TextChange> others, List<TextChange> moved) {
+    if (from < to) {
+      int grown =
+          others.stream()
+              .filter(other -> ApiBridge.end(other) <= from)
+              .mapToInt(other -> ApiBridge.growth(other))
+              .sum();
+      String rest = change.deleted().substring(from - change.at(), to - change.at());
+      moved.add(new TextChange(from + grown, rest, ""));
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.crdt.TreePlace;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.filter.FilterParser;
+import dev.pleach.docdb.internal.value.JsonText;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** The update operators on trees. Nodes are changed and deleted by their paths, as fields are. */
+public final class TreeOperators {
+  private static final String NODE = "$node";
+  private static final String CHILDREN = "children";
+
+  private TreeOperators() {}
+
+  private record Added(String id, Value.MapValue fields, TreePlace place) {}
+
+  /** Returns the document form of what an operator takes. */
+  public static Value operand(Value node, TreePlace place) {
+    Map<String, Value> operand = new HashMap<>(Map.of(NODE, node));
+    place.node().ifPresent(other -> operand.put(name(place.side()), Value.of(other)));
+    return Value.of(operand);
+  }
+
+  private static String name(TreePlace.Side side) {
+    return "$" + side.name().toLowerCase(Locale.ROOT);
+  }
+
+  static UpdateAction addNode(Value operand) {
+    Map<String, Value> parts = parts("$addNode", operand);
+    List<Added> added = new ArrayList<>();
+    add(parts.getOrDefault(NODE, Value.NULL), place("$addNode", parts), added);
+    return place -> added.forEach(one -> place.addNode(one.id(), one.fields(), one.place()));
+  }
+
+  private static void add(Value node, TreePlace place, List<Added> added) {
+    if (!(node instanceof Value.MapValue map)) {
+      throw new InvalidQueryException("a node is a map of fields, got " + JsonText.shown(node));
+    }
+    Map<String, Value> fields = new HashMap<>(map.entries());
+    String id = requireId(Optional.ofNullable(fields.remove(Document.ID)));
+    Value children = fields.remove(CHILDREN);
+    Value.MapValue stored = (Value.MapValue) Value.of(fields);
+    Stored.requireValue(stored);
+    added.add(new Added(id, stored, place));
+    if (children != null) {
+      FilterParser.list(CHILDREN, children).forEach(child -> add(child, TreePlace.into(id), added));
+    }
+  }
+
+  /** An id stands in paths, so it is what the name of a field may be. */
+  static String requireId(Optional<Value> id) {
+    if (id.isPresent()
+        && id.get() instanceof Value.Text text
+        && !text.value().isEmpty()
+        && !text.value().startsWith("$")
+        && text.value().indexOf('.') < 0) {
+      return text.value();
+    }
+    throw new InvalidQueryException(
+        "a node needs an _id, text without dots that no other node has, got "
+            + id.map(JsonText::shown).orElse("none"));
+  }
+
+  static UpdateAction moveNode(Value operand) {
+    Map<String, Value> parts = parts("$moveNode", operand);
+    String id = requireId(Optional.of(parts.getOrDefault(NODE, Value.NULL)));
+    TreePlace to = place("$moveNode", parts);
+    return place -> place.moveNode(id, to);
+  }
+
+  private static Map<String, Value> parts(String operator, Value operand) {
+    if (operand instanceof Value.MapValue map && map.entries().containsKey(NODE)) {
+      return map.entries();
+    }
+    throw wrong(operator, operand);
+  }
+
+  /** Reads where the node goes: to the end of the top unless another one is named. */
+  private static TreePlace place(String operator, Map<String, Value> parts) {
+    if (parts.size() == 1) {
+      return TreePlace.top();
+    }
+    for (TreePlace.Side side : TreePlace.Side.values()) {
+      if (parts.size() == 2 && parts.get(name(side)) instanceof Value.Text other) {
+        return new TreePlace(side, Optional.of(other.value()));
+      }
+    }
+    throw wrong(operator, Value.of(parts));
+  }
+
+  private static InvalidQueryException wrong(String operator, Value operand) {
+    return new InvalidQueryException(
+        operator
+            + " takes {\"$node\": ...} and one of $into, $before, $after with the _id of another"
+            + " node, got "
+            + JsonText.shown(operand));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.crdt.ValueOrder;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.TypedValue;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** The update operators on single values. */
+final class UpdateOperators {
+  private UpdateOperators() {}
+
+  static UpdateAction set(Value operand) {
+    Stored.requireValue(operand);
+    return place -> place.set(operand);
+  }
+
+  static UpdateAction inc(Value operand) {
+    requireNumber("$inc", operand);
+    return place -> {
+      requireNumberAt(place, "$inc");
+      place.increment(operand);
+    };
+  }
+
+  static UpdateAction mul(Value operand) {
+    requireNumber("$mul", operand);
+    return place -> {
+      requireNumberAt(place, "$mul");
+      place.set(place.current().map(value -> product(place, value, operand)).orElse(ZERO));
+    };
+  }
+
+  private static final Value ZERO = Value.of(0L);
+
+  private static Value product(UpdateTarget place, Value left, Value right) {
+    if (left instanceof Value.Int l && right instanceof Value.Int r) {
+      BigInteger product = l.big().multiply(r.big());
+      if (product.bitLength() > 63) {
+        throw place.wrong("$mul passes 64 bits: " + product);
+      }
+      return Value.of(product.longValue());
+    }
+    double product = decimal(left).multiply(decimal(right)).doubleValue();
+    if (!Double.isFinite(product)) {
+      throw place.wrong("$mul passes the range of numbers");
+    }
+    return Values.of(product);
+  }
+
+  private static BigDecimal decimal(Value number) {
+    return number instanceof Value.Int whole
+        ? new BigDecimal(whole.big())
+        : new BigDecimal(((Value.Float64) number).value());
+  }
+
+  /**
+   * Keeps the lesser (-1) or the greater (1) of what is here and the operand. Merging may order two
+   * values of different types the other way round, and would not show a bound then.
+   */
+  static UpdateAction bound(Value operand, int direction) {
+    Stored.requireValue(operand);
+    return place -> {
+      Optional<Value> current = place.current();
+      if (passes(DocumentOrder.INSTANCE, operand, current, direction)) {
+        if (passes(ValueOrder.INSTANCE, operand, current, direction)) {
+          place.setBound(operand, direction);
+        } else {
+          place.set(operand);
+        }
+      }
+    };
+  }
+
+  private static boolean passes(
+      Comparator<Value> order, Value operand, Optional<Value> current, int direction) {
+    return current.isEmpty() || order.compare(operand, current.get()) * direction > 0;
+  }
+
+  static UpdateAction rename(Value operand) {
+    if (!(operand instanceof Value.Text text)) {
+      throw new InvalidQueryException(
+          "$rename takes the new path as text, got " + JsonText.shown(operand));
+    }
+    FieldPath target = UpdateParser.storedPath(text.value());
+    return place -> {
+      Optional<Value> value = place.current();
+      value.ifPresent(any -> Renaming.move(place, place.at(target), any));
+    };
+  }
+
+  private static boolean isNumber(Value value) {
+    return value.kind() == Value.Kind.INT || value.kind() == Value.Kind.FLOAT;
+  }
+
+  private static void requireNumber(String operator, Value operand) {
+    if (!isNumber(operand)) {
+      throw new InvalidQueryException(
+          operator + " takes a number, got " + JsonText.shown(operand) + remedy(operand));
+    }
+  }
+
+  private static void requireNumberAt(UpdateTarget place, String operator) {
+    place
+        .current()
+        .filter(value -> !isNumber(value))
+        .ifPresent(
+            value -> {
+              throw place.wrong(
+                  operator + " needs a number, there is " + JsonText.shown(value) + remedy(value));
+            });
+  }
+
+  private static String remedy(Value value) {
+    return TypedValue.type(value) == TypedValue.Type.DECIMAL
+        ? "; a decimal is not added to or multiplied here: $set the result, or count in whole cents"
+        : "";
+  }
+}

@@ -1,0 +1,109 @@
+package dev.pleach.docdb.internal.update;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.JsonText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Reads the document form of an update. */
+public final class UpdateParser {
+  /**
+   * The operators by name, in the order in which messages list them. A new one is added here, to
+   * OperatorPairsTest and to docs/spec/documents.md.
+   */
+  private static final Map<String, Function<Value, UpdateAction>> OPERATORS = new LinkedHashMap<>();
+
+  static {
+    OPERATORS.put("$set", UpdateOperators::set);
+    OPERATORS.put("$setOnInsert", UpdateOperators::set);
+    OPERATORS.put("$unset", operand -> UpdateTarget::unset);
+    OPERATORS.put("$inc", UpdateOperators::inc);
+    OPERATORS.put("$mul", UpdateOperators::mul);
+    OPERATORS.put("$min", operand -> UpdateOperators.bound(operand, -1));
+    OPERATORS.put("$max", operand -> UpdateOperators.bound(operand, 1));
+    OPERATORS.put("$currentDate", CurrentDate::parse);
+    OPERATORS.put("$rename", UpdateOperators::rename);
+    OPERATORS.put("$editText", TextOperators::edit);
+    OPERATORS.put("$push", ListOperators::push);
+    OPERATORS.put("$addToSet", ListOperators::addToSet);
+    OPERATORS.put("$move", ListOperators::move);
+    OPERATORS.put("$addNode", TreeOperators::addNode);
+    OPERATORS.put("$moveNode", TreeOperators::moveNode);
+    OPERATORS.put("$pop", ListOperators::pop);
+    OPERATORS.put("$pull", ListOperators::pull);
+    OPERATORS.put("$pullAll", ListOperators::pullAll);
+  }
+
+  private UpdateParser() {}
+
+  public static Update parse(Document update) {
+    if (update.isEmpty()) {
+      throw new InvalidQueryException("an update without operators; there are " + names());
+    }
+    List<UpdateStep> steps = new ArrayList<>();
+    update.fields().forEach((operator, operand) -> steps.addAll(steps(operator, operand)));
+    return ApiBridge.newUpdate(steps);
+  }
+
+  private static List<UpdateStep> steps(String operator, Value operand) {
+    Function<Value, UpdateAction> factory = factory(operator);
+    if (!(operand instanceof Value.MapValue map)) {
+      throw new InvalidQueryException(
+          operator + " takes a map of paths, got " + JsonText.shown(operand));
+    }
+    List<UpdateStep> steps = new ArrayList<>();
+    for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
+      FieldPath path = storedPath(entry.getKey());
+      UpdateAction action = factory.apply(entry.getValue());
+      steps.add(new UpdateStep(path, action, operator.equals("$setOnInsert")));
+      if (operator.equals("$rename")) {
+        // Nothing is done at the target by itself; it stands here so that no other step touches it.
+        FieldPath target = storedPath(((Value.Text) entry.getValue()).value());
+        requireNoPositions(path);
+        requireNoPositions(target);
+        steps.add(new UpdateStep(target, place -> {}, false));
+      }
+    }
+    return steps;
+  }
+
+  public static FieldPath storedPath(String text) {
+    FieldPath path = FieldPath.parseUpdated(text);
+    if (path.first().equals(Document.ID)) {
+      throw new InvalidQueryException(
+          "an update cannot touch _id; insert under another _id and delete this document");
+    }
+    return path;
+  }
+
+  private static void requireNoPositions(FieldPath path) {
+    if (path.hasPositions()) {
+      throw new InvalidQueryException("$rename takes fields, not elements of lists as " + path);
+    }
+  }
+
+  private static Function<Value, UpdateAction> factory(String operator) {
+    Function<Value, UpdateAction> factory = OPERATORS.get(operator);
+    if (factory == null) {
+      throw new InvalidQueryException(
+          operator.startsWith("$")
+              ? "unknown update operator " + operator + "; there are " + names()
+              : "field '"
+                  + operator
+                  + "' outside an operator; write {\"$set\": {...}}, or replace the document");
+    }
+    return factory;
+  }
+
+  public static String names() {
+    return String.join(" ", OPERATORS.keySet());
+  }
+}

@@ -1,0 +1,217 @@
+package dev.pleach.docdb.internal.watch;
+
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.ChangeListener;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.ResultListener;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Watch;
+import dev.pleach.docdb.WatchStart;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.RowCursor;
+import dev.pleach.docdb.internal.value.KeyRange;
+import dev.pleach.docdb.internal.value.OrderedKey;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.DocumentChange;
+import dev.pleach.replica.Replica;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
+
+/** Notifies watches and other observers of the changes in one collection. Thread-safe. */
+public final class CollectionObservers {
+  private final List<Observation> observations = new CopyOnWriteArrayList<>();
+  private final CollectionScope scope;
+  private final Replica replica;
+  private final EngineLane lane;
+  private final Executor events;
+
+  public CollectionObservers(
+      CollectionScope scope, Replica replica, EngineLane lane, Executor events) {
+    this.scope = scope;
+    this.replica = replica;
+    this.lane = lane;
+    this.events = events;
+  }
+
+  /** Notifies the observers that the collection was dropped or erased. */
+  public void notifyGone() {
+    observations.forEach(Observation::gone);
+  }
+
+  /** Removes all observers without notifying them. */
+  public void clear() {
+    observations.clear();
+  }
+
+  public boolean isObserved() {
+    return !observations.isEmpty();
+  }
+
+  /** Receives a change from the replica, on the engine thread. */
+  public void changed(DocumentChange change) {
+    if (observations.isEmpty()) {
+      return;
+    }
+    DocumentId document = change.document();
+    if (change.heads().isEmpty()) {
+      erased(change);
+      return;
+    }
+    Optional<Document> after = shown(document, change.after());
+    if (!change.added().isEmpty()) {
+      tell(shown(document, change.before()), after, change.isLocal());
+      return;
+    }
+    // Other blocks count than did. What was shown stands in the view until the view has followed;
+    // nobody should hear of the change before that.
+    Optional<Document> before =
+        after
+            .flatMap(Document::id)
+            .or(() -> scope.naming().inHistory(document, replica.historyOnLane(document)))
+            .flatMap(scope::get);
+    replica.scheduler().run(() -> tell(before, after, false));
+  }
+
+  /** If another document stands in its place, the change to that one is told instead. */
+  private void erased(DocumentChange change) {
+    Naming.ofErased(change.before())
+        .filter(id -> scope.get(id).isEmpty())
+        .map(id -> Naming.shown(id, change.before()))
+        .ifPresent(before -> tell(Optional.of(before), Optional.empty(), change.isLocal()));
+  }
+
+  private Optional<Document> shown(DocumentId document, DocumentSnapshot state) {
+    return scope.shown().find(document, state, () -> replica.historyOnLane(document));
+  }
+
+  private void tell(Optional<Document> before, Optional<Document> after, boolean isLocal) {
+    if (!before.equals(after)) {
+      Value id = after.or(() -> before).flatMap(Document::id).orElseThrow();
+      observations.forEach(one -> one.changed(id, before, after, isLocal));
+    }
+  }
+
+  /** Begins to show changes, on the lane, between two commits. */
+  private Observation observe(Observation.Observer observer) {
+    Observation observation = new Observation(observer);
+    observations.add(observation);
+    return observation;
+  }
+
+  /**
+   * Shows an observer all documents there are, and then each change. Completes when all were shown.
+   */
+  public CompletionStage<Observation> observeAll(Observation.Observer observer) {
+    return observe(List.of(OrderedKey.ANY), observer);
+  }
+
+  /** Ends an observation. */
+  public void end(Observation observation) {
+    observations.remove(observation);
+  }
+
+  /** As {@link #observeAll}, but of the documents there are it shows those in some ranges alone. */
+  public CompletionStage<Observation> observe(
+      List<KeyRange> ranges, Observation.Observer observer) {
+    CompletableFuture<Observation> done = new CompletableFuture<>();
+    lane.call(
+            () -> {
+              Observation observation = observe(observer);
+              showNext(
+                  observation,
+                  RowCursor.up(scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
+                  done);
+              return observation;
+            })
+        .exceptionally(
+            failure -> {
+              done.completeExceptionally(failure);
+              return null;
+            });
+    return done;
+  }
+
+  private void showNext(
+      Observation observation, RowCursor walk, CompletableFuture<Observation> done) {
+    try {
+      List<Document> next = walk.nextPage();
+      observation.show(next);
+      if (walk.isOver()) { // in this task: a commit before the next would be neither read nor told
+        observation.show(List.of());
+        done.complete(observation);
+      } else {
+        replica.scheduler().run(() -> showNext(observation, walk, done));
+      }
+    } catch (CorruptDataException e) {
+      scope
+          .requireOpen()
+          .whole()
+          .whenComplete(
+              (whole, failure) -> {
+                if (failure == null) {
+                  replica.scheduler().run(() -> showNext(observation, walk, done));
+                } else {
+                  end(observation, done, failure);
+                }
+              });
+    } catch (RuntimeException e) {
+      end(observation, done, e);
+    }
+  }
+
+  private void end(
+      Observation observation, CompletableFuture<Observation> done, Throwable failure) {
+    observations.remove(observation);
+    done.completeExceptionally(failure);
+  }
+
+  /** Begins a watch between two commits. */
+  public CompletionStage<Watch> watch(Filter filter, WatchStart start, ChangeListener listener) {
+    scope.requireOpen();
+    Watcher watcher = new Watcher(filter, listener, events);
+    CompletionStage<Observation> begun =
+        start == WatchStart.EXISTING
+            ? observeAll(watcher::changed)
+            : lane.call(
+                () -> {
+                  Observation observation = observe(watcher::changed);
+                  observation.show(List.of());
+                  return observation;
+                });
+    return begun.thenApply(
+        observation ->
+            () -> {
+              watcher.close();
+              observations.remove(observation);
+            });
+  }
+
+  /**
+   * Begins a watch of the result of a query.
+   *
+   * @param query returns the given number of matching documents, in order and without projection
+   */
+  public Watch watchResult(
+      Filter filter,
+      LongFunction<List<Document>> query,
+      ResultWindow window,
+      ResultListener listener) {
+    scope.requireOpen();
+    LiveResult live =
+        new LiveResult(
+            scope.name(), this, replica.scheduler(), events, filter, query, window, listener);
+    live.begin();
+    return live;
+  }
+}

@@ -1,0 +1,2 @@
+/** Delivers changes and live query results to listeners. */
+package dev.pleach.docdb.internal.watch;

@@ -1,0 +1,140 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InsertManyResult;
+import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.Mapping;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UpdateResult;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.update.Difference;
+import dev.pleach.docdb.internal.update.Stored;
+import dev.pleach.docdb.internal.update.TreeDifference;
+import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.PathValues;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes objects into a collection. What a class does not know of a document is found on the
+ * engine's lane, where the edit is made, so nothing can come between.
+ *
+ * @param <T> the class
+ */
+public final class ObjectWrites<T> {
+  private final Writer writer;
+  private final CollectionSchema schema;
+  private final Mapping<T> mapping;
+
+  public ObjectWrites(Writer writer, CollectionSchema schema, Mapping<T> mapping) {
+    this.writer = writer;
+    this.schema = schema;
+    this.mapping = mapping;
+  }
+
+  public CompletionStage<InsertManyResult> insert(List<T> objects) {
+    return writer.insert(objects.stream().map(this::toReadable).toList(), this::writeNew);
+  }
+
+  private Document toReadable(T object) {
+    Document document = ApiBridge.toWritten(mapping, object);
+    T unused = mapping.toObject(document);
+    return document;
+  }
+
+  private void writeNew(DocumentEditor editor, DocumentSnapshot now, Document document) {
+    Document plain = document;
+    for (String tree : ApiBridge.trees(mapping)) {
+      plain = plain.without(tree);
+    }
+    Writer.write(editor, plain);
+    UpdateTarget root = new UpdateTarget(editor, now, plain.toValue());
+    for (String tree : Set.copyOf(ApiBridge.trees(mapping))) {
+      Optional<Value> nodes = Optional.ofNullable(document.fields().get(tree));
+      TreeDifference.write(root.child(tree), Optional.empty(), nodes, Optional.empty());
+    }
+  }
+
+  public CompletionStage<UpdateResult> update(T seen, T changed) {
+    Document before = mapping.toDocument(seen);
+    Document after = toWritten(changed);
+    if (!id(before).equals(id(after))) {
+      throw new InvalidDocumentException(
+          "an _id never changes, got "
+              + JsonText.shown(id(before))
+              + " and "
+              + JsonText.shown(id(after))
+              + "; insert the object under its new id and delete the old one");
+    }
+    Set<String> sets = ApiBridge.sets(mapping, changed);
+    return change(
+        id(after),
+        (editor, now, stored) -> {
+          Document known =
+              hasList(before.toValue()) && !stored.equals(before)
+                  ? ApiBridge.known(mapping, stored).orElse(stored)
+                  : stored;
+          new Difference(before, after, sets, ApiBridge.trees(mapping))
+              .write(editor, now, stored, known);
+        });
+  }
+
+  /** Only lists and trees are searched for what was seen. */
+  private static boolean hasList(Value value) {
+    return value instanceof Value.ListValue
+        || (PathValues.isObject(value)
+            && ((Value.MapValue) value)
+                .entries().values().stream().anyMatch(ObjectWrites::hasList));
+  }
+
+  public CompletionStage<UpdateResult> replace(T object) {
+    Document given = toWritten(object);
+    Set<String> sets = ApiBridge.sets(mapping, object);
+    return change(
+        id(given),
+        (editor, now, stored) -> {
+          Document known = ApiBridge.known(mapping, stored).orElseGet(() -> ours(stored, given));
+          Document after =
+              ApiBridge.isOfDocuments(mapping) ? schema.withUnknown(known, given) : given;
+          new Difference(known, after, sets, ApiBridge.trees(mapping))
+              .write(editor, now, stored, known);
+        });
+  }
+
+  /** Returns the fields of a misfit that an object takes the place of. */
+  private Document ours(Document misfit, Document given) {
+    Document ours = misfit;
+    for (String field : misfit.fields().keySet()) {
+      boolean isOurs = ApiBridge.hasField(mapping, field) || given.fields().containsKey(field);
+      ours = isOurs ? ours : ours.without(field);
+    }
+    return ours;
+  }
+
+  private Document toWritten(T object) {
+    Document document = ApiBridge.toWritten(mapping, object);
+    Stored.requireDocument(document);
+    return document;
+  }
+
+  private CompletionStage<UpdateResult> change(Value id, Writer.Change change) {
+    return writer
+        .changeOne(Filter.eq(Document.ID, id), Sort.BY_ID, change)
+        .thenApply(Writer.Touched::updated);
+  }
+
+  private static Value id(Document document) {
+    return document
+        .id()
+        .orElseThrow(
+            () -> new InvalidDocumentException("an object without an id; insert it, or read it"));
+  }
+}

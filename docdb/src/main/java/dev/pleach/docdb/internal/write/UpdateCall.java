@@ -1,0 +1,36 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.internal.update.Positions;
+import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.port.WallClock;
+import java.time.Instant;
+
+/** An update with all that one call says besides: which documents, which elements, and when. */
+public final class UpdateCall implements Writer.Change {
+  private final Update update;
+  private final Positions positions;
+  private final Instant time;
+
+  public UpdateCall(Update update, Filter filter, UpdateOptions options, WallClock clock) {
+    this.update = update;
+    this.positions = Positions.of(filter, options.arrayFilters(), ApiBridge.positionNames(update));
+    this.time = Instant.ofEpochMilli(clock.millis());
+  }
+
+  @Override
+  public void apply(DocumentEditor editor, DocumentSnapshot now, Document seen) {
+    ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), false, positions, time);
+  }
+
+  /** As {@link #apply}, on a document that is being inserted. */
+  void applyToNew(DocumentEditor editor, DocumentSnapshot now, Document seen) {
+    ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), true, positions, time);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Collection;
+import dev.pleach.docdb.Document;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * One write of a {@link BulkWrite}.
+ *
+ * @param step performs the write alone
+ * @param inserted the document, if the write is an insert
+ * @param named the change, if the write selects one document by its id
+ */
+public record WriteOperation(Step step, Optional<Document> inserted, Optional<Named> named) {
+  /** Makes a write and adds what it did to the outcome of all. */
+  public interface Step {
+    CompletionStage<Void> on(Collection collection, BulkWrite.Outcome outcome, int index);
+  }
+
+  /** A write of the one document whose {@code _id} it names; such ones can share a commit. */
+  public record Named(Value id, Function<Updates, Writer.Target> target, boolean isDeletion) {}
+}

@@ -1,0 +1,439 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
+import dev.pleach.crdt.EditException;
+import dev.pleach.crdt.Path;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.DeleteResult;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.DuplicateIdException;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.InsertManyResult;
+import dev.pleach.docdb.InvalidDocumentException;
+import dev.pleach.docdb.InvalidQueryException;
+import dev.pleach.docdb.Returned;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.UpdateResult;
+import dev.pleach.docdb.internal.access.CollectionAccess;
+import dev.pleach.docdb.internal.access.CommitLimit;
+import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.Tasks;
+import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.update.Stored;
+import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.value.FieldPath;
+import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.PathValues;
+import dev.pleach.docdb.internal.value.TypedValue;
+import dev.pleach.port.Entropy;
+import dev.pleach.replica.DocumentEdit;
+import dev.pleach.replica.EditResult;
+import dev.pleach.replica.UnknownScopeException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Turns the calls of a collection into edits. What to edit is looked up in the view on the caller's
+ * thread; whether it still matches is asked again on the lane, where the edit is made, so that a
+ * concurrent writer can neither slip between nor be overwritten unseen. Any thread may call.
+ */
+public final class Writer {
+  private final CollectionScope scope;
+  private final CollectionAccess access;
+  private final Indexes indexes;
+  private final CollectionSchema schema;
+  private final Entropy entropy;
+
+  public Writer(
+      CollectionScope scope,
+      CollectionAccess access,
+      Indexes indexes,
+      CollectionSchema schema,
+      Entropy entropy) {
+    this.scope = scope;
+    this.access = access;
+    this.indexes = indexes;
+    this.schema = schema;
+    this.entropy = entropy;
+  }
+
+  /** The outcome of one edit. For the lane. */
+  private static final class Outcome {
+    private final boolean keepsBefore;
+    private boolean matched;
+    private boolean modified;
+    private Optional<Document> before = Optional.empty();
+
+    Outcome(boolean keepsBefore) {
+      this.keepsBefore = keepsBefore;
+    }
+
+    void match(Document seen) {
+      matched = true;
+      before = Optional.of(seen).filter(any -> keepsBefore);
+    }
+  }
+
+  /** Changes a document that matches; it is called on the lane. */
+  public interface Change {
+    void apply(DocumentEditor editor, DocumentSnapshot now, Document seen);
+  }
+
+  /** A document as a single-document call found and left it. */
+  public record Touched(
+      boolean isMatched,
+      boolean isModified,
+      Optional<Value> inserted,
+      Optional<Document> before,
+      Optional<Document> after,
+      List<Cid> commits) {
+    private static final Touched NOTHING =
+        new Touched(false, false, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+
+    public UpdateResult updated() {
+      return new UpdateResult(isMatched ? 1 : 0, isModified ? 1 : 0, inserted, commits);
+    }
+
+    public DeleteResult deleted() {
+      return new DeleteResult(isMatched ? 1 : 0, commits);
+    }
+
+    public Optional<Document> pick(Returned returned) {
+      return returned == Returned.BEFORE ? before : after;
+    }
+  }
+
+  public CompletionStage<InsertManyResult> insert(List<Document> documents) {
+    return insert(documents, (editor, now, document) -> write(editor, document));
+  }
+
+  /** Inserts documents, each by a change that is given it with its {@code _id}. */
+  CompletionStage<InsertManyResult> insert(List<Document> documents, Change writing) {
+    List<Value> ids = new ArrayList<>(documents.size());
+    InsertParts<DocumentEdit> parts = new InsertParts<>();
+    Set<Value> taken = new HashSet<>();
+    for (Document document : documents) {
+      Value id = document.id().map(Ids::require).orElseGet(this::newId);
+      Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
+      int bytes = Stored.requireDocument(full);
+      if (!taken.add(id)) {
+        throw ApiBridge.newDuplicateIdException(scope.name(), id);
+      }
+      ids.add(id);
+      parts.add(insertion(id, full, writing), bytes);
+    }
+    scope.requireOpen(); // throws once the collection is dropped
+    if (parts.all().size() > 1 && !access.isTransactional()) {
+      requireInsertable(ids, documents);
+    }
+    List<Cid> commits = new ArrayList<>();
+    return Sequentially.run(parts.all(), some -> commitMany(some).thenAccept(commits::addAll))
+        .thenApply(all -> new InsertManyResult(ids, commits));
+  }
+
+  /** Refuses what cannot come in before anything is written, since one commit cannot for all. */
+  private void requireInsertable(List<Value> ids, List<Document> documents) {
+    for (int i = 0; i < ids.size(); i++) {
+      Value id = ids.get(i);
+      if (scope.get(id).isPresent()) {
+        throw ApiBridge.newDuplicateIdException(scope.name(), id);
+      }
+      schema.require(documents.get(i).with(Document.ID, id));
+    }
+  }
+
+  /** Inserts a document unless it is there; either way it is there afterwards. */
+  public CompletionStage<List<EditResult>> insertIfAbsent(Document document) {
+    Value id = document.id().orElseThrow();
+    DocumentEdit edit =
+        editOf(
+            id,
+            (editor, now) -> {
+              if (!now.exists()) {
+                write(editor, document);
+              }
+            });
+    return commit(List.of(edit));
+  }
+
+  /** Dates and the like are maps, but one value each: two written concurrently are never mixed. */
+  private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
+    return access.newEdit(
+        id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
+  }
+
+  private Value newId() {
+    return Ids.generate(entropy);
+  }
+
+  private DocumentEdit insertion(Value id, Document document, Change writing) {
+    return editOf(
+        id,
+        (editor, now) -> {
+          if (now.exists()) {
+            throw ApiBridge.newDuplicateIdException(scope.name(), id);
+          }
+          writing.apply(editor, now, document);
+        });
+  }
+
+  static void write(DocumentEditor editor, Document document) {
+    document.fields().forEach((field, value) -> editor.set(Path.of(field), value));
+  }
+
+  /** Changes the first document that matches, in the order of the sort. */
+  public CompletionStage<Touched> changeOne(Filter filter, Sort sort, Change change) {
+    Optional<Value> id = access.firstId(indexes.bound(filter), sort);
+    if (id.isEmpty()) {
+      return CompletableFuture.completedFuture(Touched.NOTHING);
+    }
+    Outcome outcome = new Outcome(true);
+    return commit(List.of(edit(id.get(), filter, change, outcome)))
+        .thenCompose(
+            done ->
+                outcome.matched
+                    ? CompletableFuture.completedFuture(touched(id.get(), outcome, done.get(0)))
+                    : changeOne(filter, sort, change)); // it ceased to match meanwhile: look again
+  }
+
+  private static Touched touched(Value id, Outcome outcome, EditResult done) {
+    Optional<Document> after =
+        done.after().exists() ? Optional.of(Naming.shown(id, done.after())) : Optional.empty();
+    return new Touched(
+        true, outcome.modified, Optional.empty(), outcome.before, after, done.commits());
+  }
+
+  /** Changes every document that matches, in one atomic batch. */
+  public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
+    List<DocumentEdit> edits = new ArrayList<>();
+    List<Outcome> outcomes = new ArrayList<>();
+    List<Value> ids = access.ids(indexes.bound(filter));
+    CommitLimit.requireFewEnough(ids.size(), 1);
+    for (Value id : ids) {
+      Outcome outcome = new Outcome(false);
+      outcomes.add(outcome);
+      edits.add(edit(id, filter, change, outcome));
+    }
+    return commitMany(edits)
+        .thenApply(
+            commits ->
+                new UpdateResult(
+                    outcomes.stream().filter(outcome -> outcome.matched).count(),
+                    outcomes.stream().filter(outcome -> outcome.modified).count(),
+                    Optional.empty(),
+                    commits));
+  }
+
+  /** What is to be done to the document with an {@code _id}, if it matches. */
+  public record Target(Value id, Filter filter, Change change) {}
+
+  /** Changes several documents, each in its own way, in one atomic batch. */
+  CompletionStage<List<Touched>> changeEach(List<Target> targets) {
+    List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
+    List<DocumentEdit> edits = new ArrayList<>();
+    for (int i = 0; i < targets.size(); i++) {
+      Target target = targets.get(i);
+      edits.add(edit(target.id(), target.filter(), target.change(), outcomes.get(i)));
+    }
+    return commit(edits)
+        .thenApply(
+            done ->
+                IntStream.range(0, targets.size())
+                    .mapToObj(
+                        i ->
+                            outcomes.get(i).matched
+                                ? touched(targets.get(i).id(), outcomes.get(i), done.get(i))
+                                : Touched.NOTHING)
+                    .toList());
+  }
+
+  private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
+    Target target = new Target(id, indexes.bound(filter), change);
+    return editOf(id, (editor, now) -> changeIfMatched(editor, now, target, outcome));
+  }
+
+  private static void changeIfMatched(
+      DocumentEditor editor, DocumentSnapshot now, Target target, Outcome outcome) {
+    if (!now.exists()) {
+      return;
+    }
+    Document seen = Naming.shown(target.id(), now);
+    if (target.filter().matches(seen)) {
+      outcome.match(seen);
+      change(editor, now, seen, target.id(), target.change());
+      outcome.modified = !editor.isEmpty();
+    }
+  }
+
+  /**
+   * Somebody who goes round the database may have taken the field _id; the next change gives it
+   * back.
+   */
+  private static void change(
+      DocumentEditor editor, DocumentSnapshot now, Document seen, Value id, Change change) {
+    apply(change, editor, now, seen);
+    boolean hasId = now.get(Path.of(Document.ID)).equals(Optional.of(id));
+    if (!editor.isEmpty() && !hasId && !isDeletion(change)) {
+      editor.set(Path.of(Document.ID), id);
+    }
+  }
+
+  private static void apply(
+      Change change, DocumentEditor editor, DocumentSnapshot now, Document seen) {
+    try {
+      change.apply(editor, now, seen);
+    } catch (EditException e) {
+      throw new InvalidQueryException(
+          "document "
+              + seen.id().map(JsonText::shown).orElse("")
+              + " cannot be changed "
+              + e.getMessage());
+    }
+  }
+
+  private static boolean isDeletion(Change change) {
+    return change == DELETION;
+  }
+
+  /** Deletes all fields, so nothing of the document is live; what others add concurrently stays. */
+  public static final Change DELETION = (editor, now, seen) -> editor.clear();
+
+  /** Makes the fields those of another document, which has the same {@code _id} or none. */
+  public static Change replacement(Document document) {
+    Stored.requireDocument(document.without(Document.ID));
+    return uncheckedReplacement(document);
+  }
+
+  /** As {@link #replacement}, for a document with parts that are stored already. */
+  static Change uncheckedReplacement(Document document) {
+    Document fields = document.without(Document.ID);
+    return (editor, now, seen) -> {
+      requireSameId(document, seen);
+      Set<String> gone = new TreeSet<>(seen.fields().keySet());
+      gone.removeAll(fields.fields().keySet());
+      gone.remove(Document.ID);
+      Value old = seen.toValue();
+      gone.forEach(field -> placeOf(editor, now, old, field).unset());
+      fields.fields().forEach((field, value) -> replace(placeOf(editor, now, old, field), value));
+    };
+  }
+
+  /** Writes what differs, within objects too, so that what others write there stays. */
+  private static void replace(UpdateTarget place, Value value) {
+    Optional<Value> old = place.current().filter(seen -> !seen.equals(value));
+    if (old.filter(PathValues::isObject).isEmpty() || !PathValues.isObject(value)) {
+      place.set(value); // an array is one value: parts of two that were written apart make none
+      return;
+    }
+    Map<String, Value> fields = ((Value.MapValue) value).entries();
+    Set<String> gone = new TreeSet<>(((Value.MapValue) old.orElseThrow()).entries().keySet());
+    gone.removeAll(fields.keySet());
+    gone.forEach(field -> place.child(field).unset());
+    fields.forEach((field, inner) -> replace(place.child(field), inner));
+  }
+
+  private static void requireSameId(Document replacement, Document seen) {
+    Optional<Value> id = replacement.id();
+    if (id.isPresent() && !id.equals(seen.id())) {
+      throw new InvalidQueryException(
+          "the document "
+              + seen.id().map(JsonText::shown).orElse("")
+              + " cannot be replaced by one with _id "
+              + JsonText.shown(id.get())
+              + "; leave _id out, or insert that one and delete this");
+    }
+  }
+
+  private static UpdateTarget placeOf(
+      DocumentEditor editor, DocumentSnapshot now, Value seen, String field) {
+    return new UpdateTarget(editor, now, seen, new FieldPath(List.of(field)));
+  }
+
+  /**
+   * Inserts a document, with a change on top, because nothing matched. If it has come meanwhile,
+   * from a peer or another thread, and matches, it is changed as if it had been there.
+   *
+   * @throws DuplicateIdException if it is there and does not match
+   */
+  CompletionStage<Touched> upsert(Filter filter, Document base, Change change, Change onNew) {
+    Value id = base.id().map(Ids::require).orElseGet(this::newId);
+    Document full = base.with(Document.ID, id);
+    Stored.requireDocument(full);
+    Outcome outcome = new Outcome(true);
+    DocumentEdit edit =
+        editOf(
+            id,
+            (editor, now) -> {
+              if (now.exists()) {
+                changeIfMatched(
+                    editor, now, new Target(id, indexes.bound(filter), change), outcome);
+                if (!outcome.matched) {
+                  throw ApiBridge.newDuplicateIdException(scope.name(), id);
+                }
+                return;
+              }
+              write(editor, full);
+              apply(onNew, editor, now, full);
+            });
+    return commit(List.of(edit))
+        .thenApply(
+            done ->
+                outcome.matched
+                    ? touched(id, outcome, done.get(0))
+                    : new Touched(
+                        false,
+                        false,
+                        Optional.of(id),
+                        Optional.empty(),
+                        Optional.of(Naming.shown(id, done.get(0).after())),
+                        done.get(0).commits()));
+  }
+
+  private CompletionStage<List<EditResult>> commit(List<DocumentEdit> edits) {
+    return commit(edits, access::edit);
+  }
+
+  private CompletionStage<List<Cid>> commitMany(List<DocumentEdit> edits) {
+    return commit(edits, access::editMany);
+  }
+
+  private <R> CompletionStage<List<R>> commit(
+      List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
+    scope.requireOpen(); // throws once the collection is dropped
+    if (edits.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+
+    return write
+        .apply(schema.validated(edits))
+        .exceptionally(
+            failure -> {
+              throw translated(Tasks.unwrapped(failure));
+            });
+  }
+
+  private RuntimeException translated(RuntimeException failure) {
+    if (failure instanceof EditException) {
+      return new InvalidDocumentException(failure.getMessage() + "; write it in several steps");
+    }
+    return failure instanceof UnknownScopeException
+        ? ApiBridge.newUnknownCollectionException(scope.name())
+        : failure;
+  }
+}

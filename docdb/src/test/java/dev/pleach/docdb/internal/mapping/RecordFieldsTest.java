@@ -1,0 +1,61 @@
+package dev.pleach.docdb.internal.mapping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pleach.docdb.InvalidDocumentException;
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Plain classes stand for what Android's build makes of records. */
+class RecordFieldsTest {
+  static final class Flat {
+    final String city;
+    final String street;
+
+    Flat(String street, String city) {
+      this.street = street;
+      this.city = city;
+    }
+
+    Flat(String street, int code) {
+      this(street, String.valueOf(code));
+    }
+  }
+
+  static final class Renamed {
+    final String city;
+    final String street;
+
+    Renamed(String arg0, String arg1) {
+      this.street = arg0;
+      this.city = arg1;
+    }
+  }
+
+  @Test
+  void withoutComponents_theParametersTellTheOrder() {
+    assertThat(RecordFields.inOrder(Flat.class, byName(Flat.class)))
+        .extracting(Field::getName)
+        .containsExactly("street", "city");
+  }
+
+  @Test
+  void withoutTheirNames_nothingIsGuessed() {
+    assertThatThrownBy(() -> RecordFields.inOrder(Renamed.class, byName(Renamed.class)))
+        .isInstanceOf(InvalidDocumentException.class)
+        .hasMessageContaining("-parameters");
+  }
+
+  private static Map<String, Field> byName(Class<?> type) {
+    Map<String, Field> fields = new TreeMap<>();
+    for (Field field : type.getDeclaredFields()) {
+      if (!field.isSynthetic()) {
+        fields.put(field.getName(), field);
+      }
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,125 @@
+package dev.pleach.docdb.internal.update;
+
+import static dev.pleach.docdb.FilterTest.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pleach.dag.Value;
+import dev.pleach.docdb.Copy;
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Worlds;
+import dev.pleach.docdb.internal.value.DocumentOrder;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What people change in copies of a document comes together in it. */
+class DifferenceTest {
+  private final Random random = new Random(1);
+  private final Copy alice = new Copy(1);
+  private final Copy bob = new Copy(2);
+
+  private static void change(Copy who, Document seen, Document changed) {
+    Difference difference = new Difference(seen, changed, Set.of("set"), List.of());
+    who.write(json("{}"), (editor, now, stored) -> difference.write(editor, now, stored, stored));
+  }
+
+  private void meet() {
+    alice.takeAll(bob.blocks(), random);
+    bob.takeAll(alice.blocks(), random);
+    assertThat(alice.shown()).isEqualTo(bob.shown());
+  }
+
+  private static final String CASES =
+      """
+      1                 | 2                 | 1                 | 2
+      {'a':1,'b':1}     | {'a':2,'b':1}     | {'a':1,'c':3}     | {'a':2,'c':3}
+      ['a','b']         | ['a','b','x']     | ['a','b','y']     | ['a','b','x','y']
+      ['a','b','c']     | ['b','c']         | ['a','b','y','c'] | ['b','y','c']
+      ['a','b']         | ['x','a','b']     | ['a']             | ['x','a']
+      [{'t':1,'d':0},5] | [{'t':1,'d':1},5] | [{'t':2,'d':0},5] | [{'t':2,'d':1},5]
+      [{'t':1},{'t':2}] | [{'t':2}]         | [{'t':1},{'t':3}] | [{'t':3}]
+      []                | ['x']             | []                | ['x']
+      ['a','b','c']     | ['c','a','b']     | ['c','a','b']     | ['c','a','b']
+      [{'t':1},{'t':2}] | [{'t':2},{'t':1}] | [{'t':1},{'t':2,'d':3}] | [{'t':2,'d':3},{'t':1}]
+      """;
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = CASES)
+  void twoChanges_join(String before, String one, String other, String after) {
+    Document seen = json("{'_id':1,'f':" + before + "}");
+    Document expected = json("{'_id':1,'f':" + after + "}");
+    alice.write(seen, (editor, now, unused) -> {});
+    meet();
+    change(alice, seen, json("{'_id':1,'f':" + one + "}"));
+    change(bob, seen, json("{'_id':1,'f':" + other + "}"));
+    meet();
+    assertThat(sorted(alice.shown())).isEqualTo(sorted(expected));
+  }
+
+  /** Which of two that were put into one place comes first is chance. */
+  private static Object sorted(Document document) {
+    return document
+        .list("f")
+        .<Object>map(list -> list.stream().sorted(DocumentOrder.INSTANCE).toList())
+        .orElse(document);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "['a','b'] | ['a','b','c'] | ['a','b','x'] | ['a','b','x','c']",
+        "['a','b'] | ['a','c']     | ['a']         | ['a','c']",
+        "['a','b'] | ['a','c']     | ['a','x']     | ['a','x','c']",
+        "['a','b'] | ['b']         | ['a','x']     | ['x']",
+        "['a','b'] | 5             | ['a','x']     | ['a','x']",
+      })
+  void changeOfAnOldCopy_leavesWhatOthersWrote(
+      String seen, String now, String changed, String after) {
+    alice.write(json("{'f':" + now + "}"), (editor, state, unused) -> {});
+    change(alice, json("{'f':" + seen + "}"), json("{'f':" + changed + "}"));
+    assertThat(alice.shown()).isEqualTo(json("{'_id':1,'f':" + after + "}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "['a'] | ['a','x'] | ['a','x'] | ['a','x']",
+        "['a'] | ['x']     | ['a','y'] | ['x','y']",
+        "[]    | ['x']     | ['y','x'] | ['x','y']",
+      })
+  void sets_haveEachMemberOnce(String before, String one, String other, String after) {
+    Document seen = json("{'set':" + before + "}");
+    alice.write(seen, (editor, now, unused) -> {});
+    meet();
+    change(alice, seen, json("{'set':" + one + "}"));
+    change(bob, seen, json("{'set':" + other + "}"));
+    meet();
+    assertThat(alice.shown().list("set").orElseThrow())
+        .containsExactlyInAnyOrderElementsOf(json("{'f':" + after + "}").list("f").orElseThrow());
+  }
+
+  @Provide
+  Arbitrary<Document> documents() {
+    return Worlds.documents();
+  }
+
+  @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
+  void changeOfWhatIsThere_makesItWhatItIsToBe(
+      @ForAll("documents") Document before, @ForAll("documents") Document after) {
+    Copy copy = new Copy(1);
+    copy.write(before, (editor, now, seen) -> {});
+    change(copy, before, after);
+    assertThat(copy.shown()).isEqualTo(after.with("_id", Value.of(1L)));
+  }
+}
