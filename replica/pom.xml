@@ -12,7 +12,7 @@
 
   <artifactId>pleach-replica</artifactId>
   <name>Pleach replica</name>
-  <description>The application ring: commit, intake, merge, sync, replicators, subscriptions.</description>
+  <description>The replication engine: commits, validation, merging, sync, replicators and subscriptions.</description>
 
   <properties>
     <pleach.android.skip>false</pleach.android.skip>

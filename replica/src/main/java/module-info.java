@@ -1,6 +1,9 @@
 import org.jspecify.annotations.NullMarked;
 
-/** The application ring: commit, intake, merge, sync, replicators, subscriptions. */
+/**
+ * The replication engine: commits local edits, validates and merges received blocks, syncs with
+ * peers, runs replicators and notifies subscribers.
+ */
 @NullMarked
 module dev.pleach.replica {
   requires static transitive org.jspecify;

@@ -23,17 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transport that asks the application about each peer, whoever has dialled, before the replica
- * hears of the connection. Until the answer is yes the peer gets no frame: no greeting, and so
- * nothing of scopes, documents or heads. Otherwise the connection is closed.
+ * Wraps a {@link Transport} so that the application must approve each peer before the replica sees
+ * the connection. The check applies to both incoming and outgoing connections. A peer receives no
+ * frame until it is approved. In particular, the peer receives no handshake, and therefore learns
+ * nothing about scopes, documents or heads. If the peer is not approved, the connection is closed.
  *
- * <p>What the transport says by itself is not held back, such as libp2p's addresses and short
- * messages; see docs/SYNC.md. Safe for use by many threads.
+ * <p>The check does not delay the traffic of the transport itself, such as libp2p's addresses and
+ * short messages; see docs/SYNC.md. Thread-safe.
  */
 public final class Admission implements Transport {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  /** How long an answer may take, unless another time is given. */
+  /** The default time limit for the check of one peer. */
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Transport inner;
@@ -41,7 +42,7 @@ public final class Admission implements Transport {
   private final Duration timeout;
   private final Scheduler scheduler;
 
-  /** The newest connection of each peer, while it is open. */
+  /** The newest open connection of each peer. */
   private final Map<PeerId, Candidate> candidates = new ConcurrentHashMap<>();
 
   private Admission(
@@ -56,11 +57,13 @@ public final class Admission implements Transport {
   }
 
   /**
-   * Returns a transport to be used in place of another; closing it closes that.
+   * Returns a transport that wraps {@code inner} and admits only the peers that {@code check}
+   * approves. Closing the returned transport closes {@code inner}.
    *
-   * @param check asked for each connection, with the peer's proven key, on a thread of this
-   *     transport's own. It is to return at once and answer later. False, null, a failure, and no
-   *     answer within {@link #TIMEOUT} all mean no
+   * @param check called for each connection with the peer's authenticated key, on a thread that the
+   *     returned transport owns. The function must return immediately and may complete its result
+   *     later. The peer is rejected if the result is false or null, if the result fails, or if
+   *     there is no result within {@link #TIMEOUT}
    */
   public static Transport of(
       Transport inner, Function<PeerId, ? extends CompletionStage<Boolean>> check) {
@@ -71,7 +74,13 @@ public final class Admission implements Transport {
         Scheduler.onOwnThread("pleach-admission", e -> LOG.error("a task failed", e)));
   }
 
-  /** As above, with the time for an answer, and what calls the check and keeps the time. */
+  /**
+   * Returns a transport like {@link #of(Transport, Function)} does, with a custom time limit and
+   * scheduler.
+   *
+   * @param timeout the time limit for the check of one peer
+   * @param scheduler calls the check and runs the timer
+   */
   public static Transport of(
       Transport inner,
       Function<PeerId, ? extends CompletionStage<Boolean>> check,
@@ -113,7 +122,7 @@ public final class Admission implements Transport {
                                 address
                                     + ": peer "
                                     + peer
-                                    + " is not admitted here, or left before it was");
+                                    + " is not admitted, or disconnected during the check");
                           }
                           return peer;
                         }));
@@ -159,7 +168,10 @@ public final class Admission implements Transport {
     inner.close();
   }
 
-  /** A connection that is held back. Its frames are not said to be consumed, which bounds them. */
+  /**
+   * A connection that waits for the admission check. Its buffered frames are not reported as
+   * consumed, so flow control limits their number.
+   */
   private final class Candidate implements ConnectionListener {
     private final Connection connection;
     private final TransportListener listener;
@@ -182,7 +194,7 @@ public final class Admission implements Transport {
                   (answer, failure) -> {
                     if (failure != null) {
                       LOG.warn(
-                          "the check of peer {} failed: {}",
+                          "the admission check of peer {} failed: {}",
                           connection.remote(),
                           failure.toString());
                     }
@@ -203,7 +215,10 @@ public final class Admission implements Transport {
       }
     }
 
-    /** Returns false if there has been one, or the connection has ended. */
+    /**
+     * Records the decision. Returns false if the decision was already made or the connection has
+     * ended.
+     */
     private synchronized boolean takeDecision(boolean isYes) {
       if (isDecided) {
         return false;

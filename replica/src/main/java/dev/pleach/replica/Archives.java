@@ -33,10 +33,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The archives of {@link StoreExport} and {@link StoreImport}, of a replica that runs. Others read,
- * write and sync meanwhile. Beyond 8 MB, blocks wait in a sealed temporary file.
+ * Exports and imports archives while a replica is running. The archives have the same format as
+ * those of {@link StoreExport} and {@link StoreImport}. Reads, writes and sync continue during an
+ * export or import. Blocks beyond 8 MB are buffered in an encrypted temporary file.
  *
- * <p>For any number of threads. All calls wait, so none is for the engine's lane.
+ * <p>Thread-safe. All methods block, so they must not be called on the engine thread.
  */
 public final class Archives {
   private final Replica replica;
@@ -45,26 +46,28 @@ public final class Archives {
   private final LaneCalls lane;
 
   /**
-   * What goes into an archive.
+   * The selection of data to export.
    *
-   * @param databases ids that go along, so that whoever takes it in is in these databases
-   * @param invites secrets of invites to closed ones among them
-   * @param scopes whose documents are written; asked on the engine's lane
-   * @param chunks finds the chunks that go along, as far as they are here; empty for all there are
+   * @param databases the database ids to include, so that the importing replica joins these
+   *     databases
+   * @param invites the invite secrets of the private databases among {@code databases}
+   * @param scopes selects the scopes whose documents are exported; called on the engine thread
+   * @param chunks finds the chunks to include, of which only the locally stored ones are exported;
+   *     empty to include all stored chunks
    */
   public record Content(
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
       Predicate<ScopeId> scopes,
       Optional<ChunkSet.Finder> chunks) {
-    /** Copies list and map. */
+    /** Copies the list and the map. */
     public Content {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
     }
   }
 
-  /** Makes those of a replica. */
+  /** Creates the exporter and importer of a replica. */
   public Archives(Replica replica) {
     this.replica = replica;
     this.engine = replica.engine;
@@ -74,7 +77,8 @@ public final class Archives {
   }
 
   /**
-   * Writes documents as they all were at one moment during this call, and flushes.
+   * Writes an archive and flushes the stream. The archive contains a consistent snapshot of the
+   * documents, taken at one moment during this call.
    *
    * @throws IOException if the stream or the temporary file fails
    */
@@ -112,7 +116,10 @@ public final class Archives {
     }
   }
 
-  /** A chunk comes behind those that it names: once it is somewhere, they are. */
+  /**
+   * Visits a chunk after its children, so that a store that has imported a chunk also has the
+   * children.
+   */
   private void visit(ChunkSet.Part part, Consumer<byte[]> visitor) {
     Optional<byte[]> chunk = chunks.find(part.name());
     chunk
@@ -123,7 +130,8 @@ public final class Archives {
   }
 
   /**
-   * Returns an archive of some documents, as far as they are here, without databases and chunks.
+   * Returns an archive of the given documents, without database ids and chunks. Documents that are
+   * not stored locally are omitted.
    *
    * @throws UncheckedIOException if the temporary file fails
    */
@@ -141,9 +149,10 @@ public final class Archives {
   }
 
   /**
-   * Reads an archive to its end without taking anything in.
+   * Lists the documents in an archive. Reads the archive to its end, but imports nothing.
    *
-   * @return the documents that it has, or why its hashes or its form are refused
+   * @return the names of the documents, or the reason why the archive's hashes or structure are
+   *     invalid
    */
   public static Decoded<Set<DocumentName>> documents(byte[] archive) {
     try {
@@ -170,10 +179,12 @@ public final class Archives {
   }
 
   /**
-   * Takes an archive in, durably: its blocks are judged, merged, told and passed on as a peer's
-   * are. Those of scopes that are not joined are kept until they are. Repeating does no harm.
+   * Imports an archive durably. The blocks are validated, merged, reported to subscribers and
+   * forwarded like blocks from a peer. Blocks of scopes that this replica has not joined are
+   * retained until it joins the scopes. Importing an archive again is harmless.
    *
-   * @return what was taken in, or why the archive is refused; what came before that stays
+   * @return a report of the import, or the reason why the archive was rejected; data imported
+   *     before the rejection stays in the store
    * @throws IOException if the stream or the temporary file fails
    */
   public Decoded<StoreImport.Report> take(InputStream in, TransferProgress progress)

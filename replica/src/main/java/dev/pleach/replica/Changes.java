@@ -4,13 +4,15 @@ import dev.pleach.dag.DocumentId;
 import java.util.List;
 
 /**
- * Documents of a scope that have moved: somebody's blocks of them have come into the store.
+ * One page of a scope's change feed: the documents for which the store has received new blocks,
+ * from any author.
  *
- * @param documents each once, in the order of their last moves; none if nothing has moved
- * @param next where to go on, once these are dealt with
+ * @param documents the changed documents, each listed once, in the order of their latest change;
+ *     empty if nothing has changed
+ * @param next the position from which to continue after processing these documents
  */
 public record Changes(List<DocumentId> documents, Position next) {
-  /** Most documents that are given at once. */
+  /** The maximum number of documents in one page. */
   public static final int DOCUMENTS_MAX = 10_000;
 
   /** Copies the list. */

@@ -5,30 +5,30 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Somebody's use of a {@link ChunkSet}: it does not make way for others meanwhile. One that is not
- * used for ten minutes may end by itself. For any thread.
+ * A lease that protects a {@link ChunkSet} from eviction while the set is in use. A lease that is
+ * not used for ten minutes may expire. Thread-safe.
  */
 public interface ChunkHold extends AutoCloseable {
-  /** What a set is held for. */
+  /** The reason for a lease. */
   enum Purpose {
-    /** It is made here, so nobody else is known to have it. */
+    /** The set is being created on this device, so no other device is known to have a copy. */
     PUT,
-    /** Somebody reads it; what is lacking comes from others. */
+    /** The set is being read. Missing chunks are fetched from other devices. */
     READ,
-    /** It comes from others, and nobody has asked for it. */
+    /** The set is being prefetched from other devices, although no reader has requested it. */
     AHEAD
   }
 
   /**
-   * As {@link Chunks#put}, for chunks of this set. Fails with a {@link
-   * dev.pleach.port.StoreException} too if the set was erased, or has gone since this began.
+   * Stores chunks of this set, like {@link Chunks#put}. Also fails with a {@link
+   * dev.pleach.port.StoreException} if the set was erased, or was removed after this lease began.
    */
   CompletionStage<List<Digest>> put(List<byte[]> chunks);
 
-  /** Says that it is still in use. */
+  /** Extends the lease. */
   void renew();
 
-  /** Ends it; repeating does nothing. */
+  /** Releases the lease. Further calls have no effect. */
   @Override
   void close();
 }

@@ -5,33 +5,38 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chunks that come and go together, as a document names them: a tree, in which a chunk names those
- * below it. It may hold a secret, so nothing but its id is ever stored.
+ * A tree of chunks that a document refers to, and that is stored and deleted as a unit. Each inner
+ * chunk refers to its children. A chunk set may contain a secret, so only its id is ever stored.
  *
- * @param id the same wherever it is named, and of no use for reading it
- * @param length less than its chunks take together, in bytes
- * @param top once this is here, all others are
+ * @param id the id, which is the same in every reference to the set and does not allow reading the
+ *     set
+ * @param length a lower bound on the total size of the chunks, in bytes
+ * @param top the root of the tree; once the root is stored locally, all other chunks are stored too
  */
 public record ChunkSet(Digest id, long length, Part top) {
-  /** One chunk of a set. */
+  /** One chunk in the tree of a chunk set. */
   public interface Part {
-    /** Returns its SHA-256. */
+    /** Returns the SHA-256 hash of the chunk. */
     Digest name();
 
-    /** Returns true if it names no others. */
+    /** Returns true if the chunk has no children. */
     boolean isLeaf();
 
-    /** Returns the parts that its bytes name; empty if these are no chunk of this set. */
+    /**
+     * Returns the children that the chunk's bytes refer to, or empty if the bytes are not a chunk
+     * of this set.
+     */
     Optional<List<Part>> open(byte[] chunk);
   }
 
-  /** Knows how documents name sets. */
+  /** Extracts the references to chunk sets from the content of documents. */
   @FunctionalInterface
   public interface Finder {
     /**
-     * Returns the sets that are named anywhere in some bytes; on the engine's lane, for each block.
+     * Returns the chunk sets that are referenced anywhere in the bytes. Called on the engine thread
+     * for each block.
      *
-     * @param bytes a payload in clear, or a canonical state: values lie there as DAG-CBOR
+     * @param bytes an unencrypted payload or a canonical state; both encode values as DAG-CBOR
      */
     List<ChunkSet> in(byte[] bytes);
   }

@@ -14,16 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The chunks that documents name, which go again; those of {@link Chunks#put} never do. A set goes
+ * Manages the garbage collection of the chunks that documents refer to. Chunks stored with {@link
+ * Chunks#put} are never collected. A chunk set is deleted in these cases:
  *
  * <ul>
- *   <li>once no stored document has named it for a day in which this replica was open, unless it
- *       was made here and never named;
- *   <li>at {@link #collect}, if all documents that ever named it have left the store;
- *   <li>above the limit of room, if it came from others: the least recently used first.
+ *   <li>No stored document has referred to the set for one day of replica uptime. This rule does
+ *       not apply to a set that was created on this device and was never referenced.
+ *   <li>{@link #collect} is called, and all documents that ever referred to the set have been
+ *       removed from the store.
+ *   <li>The store exceeds its size limit, and the set came from another device. The least recently
+ *       used set is deleted first.
  * </ul>
  *
- * <p>For any number of threads. Stages complete on the engine's lane, unless storages take part.
+ * <p>Thread-safe. Results complete on the engine thread, unless remote storages are involved.
  */
 public final class ChunkSets {
   private final EngineExecutor lane;
@@ -39,7 +42,7 @@ public final class ChunkSets {
     this.storages = storages;
   }
 
-  /** Begins to use the set of an id. */
+  /** Acquires a lease on the chunk set with the given id. */
   public ChunkHold hold(Digest id, ChunkHold.Purpose purpose) {
     Hold hold = collector.hold(id, purpose);
     return new ChunkHold() {
@@ -66,25 +69,34 @@ public final class ChunkSets {
     };
   }
 
-  /** Returns what takes the room, without a look at any chunk. */
+  /** Returns the disk usage, without reading any chunk. */
   public CompletionStage<RoomUsage> usage() {
     return lane.call(collector::usage);
   }
 
-  /** Returns true if so many bytes more leave a tenth of the limit free, or there is no limit. */
+  /**
+   * Returns true if a tenth of the size limit would remain free after adding this many bytes, or if
+   * there is no limit.
+   */
   public CompletionStage<Boolean> hasRoomFor(long bytes) {
     return lane.call(() -> collector.hasRoomFor(bytes));
   }
 
-  /** Deletes all that may go now; completes when it is gone. Others work meanwhile. */
+  /**
+   * Deletes all chunk sets that may be deleted now, and completes when they are deleted. Other
+   * operations continue during the collection.
+   */
   public CompletionStage<Void> collect() {
     return lane.call(collector::collect).thenCompose(done -> done);
   }
 
   /**
-   * Deletes a set here and in all storages, whatever names it; it is never kept here again. Fails
-   * with a {@link dev.pleach.port.StorageException} if a storage does; repeating goes on there.
-   * Reads the chunks that name others on the caller's thread.
+   * Deletes a chunk set from this device and from all remote storages, even if documents still
+   * refer to the set. This device never stores the set again. Reads the inner chunks of the tree on
+   * the caller's thread.
+   *
+   * <p>Fails with a {@link dev.pleach.port.StorageException} if a remote storage fails. Calling the
+   * method again continues the deletion in that storage.
    */
   public CompletionStage<Void> erase(ChunkSet set) {
     Map<Digest, byte[]> known = new HashMap<>();
@@ -107,7 +119,10 @@ public final class ChunkSets {
     chunk.flatMap(part::open).ifPresent(below -> below.forEach(one -> readNaming(one, into)));
   }
 
-  /** Returns true if the set of an id was erased here; reads the store on the caller's thread. */
+  /**
+   * Returns true if the chunk set with the given id was erased on this device. Reads the store on
+   * the caller's thread.
+   */
   public boolean isErased(Digest id) {
     return collector.isErased(id);
   }

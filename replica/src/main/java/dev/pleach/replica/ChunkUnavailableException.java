@@ -2,15 +2,19 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
 
-/** A chunk is not here, and no connected peer has it. */
+/** Thrown if a chunk is not stored locally and no connected peer has the chunk. */
 public final class ChunkUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the chunk, and how many peers were asked. */
+  /** Creates an exception that names the chunk and the number of peers that were queried. */
   public ChunkUnavailableException(Digest chunk, int peers) {
     super(
         peers == 0
-            ? "chunk " + chunk.hex() + " is not here, and no peer is connected"
-            : "chunk " + chunk.hex() + " is not here, nor at any of the " + peers + " peers");
+            ? "chunk " + chunk.hex() + " is not stored locally, and no peer is connected"
+            : "chunk "
+                + chunk.hex()
+                + " is not stored locally or by any of the "
+                + peers
+                + " peers");
   }
 }

@@ -12,17 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Pieces of what is too long for a document, by their SHA-256. They are not replicated: a peer gets
- * those that it asks for. Whoever knows the hash of a chunk may have it, so chunks are to be
- * encrypted, and their keys and hashes stand in documents.
+ * Stores and fetches chunks: pieces of data that is too large for a document, addressed by their
+ * SHA-256 hash. Chunks are not replicated; a peer receives only the chunks that it requests. Any
+ * peer that knows the hash of a chunk can fetch the chunk. Therefore chunks should be encrypted,
+ * with their keys and hashes stored in documents.
  *
- * <p>For any number of threads. Stages complete on the engine's lane.
+ * <p>Thread-safe. Results complete on the engine thread.
  */
 public final class Chunks {
-  /** Longest chunk. */
+  /** The maximum size of a chunk, in bytes. */
   public static final int BYTES_MAX = ChunkTable.BYTES_MAX;
 
-  /** So many are well put together: they share a disk sync. */
+  /**
+   * The recommended number of chunks for one call of {@link #put}. The chunks of one call share one
+   * disk sync.
+   */
   public static final int TOGETHER = ChunkTable.TOGETHER;
 
   private final EngineExecutor lane;
@@ -30,9 +34,9 @@ public final class Chunks {
   private final List<StorageWorker> storages;
 
   /**
-   * Makes one.
+   * Creates an instance.
    *
-   * @param storages are asked before peers
+   * @param storages the remote storages, which are queried before peers
    */
   Chunks(EngineExecutor lane, Engine engine, List<StorageWorker> storages) {
     this.storages = storages;
@@ -41,10 +45,11 @@ public final class Chunks {
   }
 
   /**
-   * Keeps chunks for ever, all or none; completes when they are durable.
+   * Stores chunks permanently in one atomic write, and completes when they are durable.
    *
-   * @param chunks of at most {@link #BYTES_MAX} bytes; not to be changed any more
-   * @return their names, in the same order
+   * @param chunks the chunks, each of at most {@link #BYTES_MAX} bytes; the caller must not modify
+   *     the arrays afterwards
+   * @return the hashes of the chunks, in the same order
    */
   public CompletionStage<List<Digest>> put(List<byte[]> chunks) {
     List<byte[]> own = List.copyOf(chunks);
@@ -57,10 +62,12 @@ public final class Chunks {
   }
 
   /**
-   * Begins to look after the chunks that documents name, until the replica closes.
+   * Starts the garbage collection of the chunks that documents refer to. The collection runs until
+   * the replica closes.
    *
-   * @param roomBytesMax what the store is to take at most
-   * @return fails with an {@link IllegalStateException} the second time
+   * @param roomBytesMax the size limit of the store in bytes, or empty for no limit
+   * @return the manager of the chunk sets; fails with an {@link IllegalStateException} if this
+   *     method was called before
    */
   public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong roomBytesMax) {
     return lane.call(
@@ -68,7 +75,7 @@ public final class Chunks {
   }
 
   /**
-   * Returns a chunk that is here.
+   * Returns a locally stored chunk, or empty if the chunk is not stored.
    *
    * @throws dev.pleach.port.StoreException if the store cannot be read
    */
@@ -77,16 +84,16 @@ public final class Chunks {
   }
 
   /**
-   * Returns a chunk that is here, in a storage ({@link Replica#via}) or at a connected peer. What
-   * comes from elsewhere is not kept. Fails with {@link ChunkUnavailableException} if nobody has
-   * it.
+   * Returns a chunk from the local store, a remote storage ({@link Replica#via}) or a connected
+   * peer. A fetched chunk is not stored locally. Fails with {@link ChunkUnavailableException} if no
+   * source has the chunk.
    */
   public CompletionStage<byte[]> fetch(Digest name) {
     Optional<byte[]> here = find(name);
     return here.isPresent() ? CompletableFuture.completedFuture(here.get()) : fetch(name, 0);
   }
 
-  /** Asks one storage after the other, and then peers. */
+  /** Queries the remote storages in order, starting at the given index, and then the peers. */
   private CompletionStage<byte[]> fetch(Digest name, int storage) {
     if (storage >= storages.size()) {
       return lane.call(() -> engine.fetches().fetch(name)).thenCompose(fetched -> fetched);
@@ -94,7 +101,7 @@ public final class Chunks {
     return storages
         .get(storage)
         .fetch(name)
-        .exceptionally(failure -> Optional.empty()) // its status says why
+        .exceptionally(failure -> Optional.empty()) // The storage's status has the error.
         .thenCompose(
             found ->
                 found

@@ -8,9 +8,14 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
-/** The end of a replica. Whatever fails on the way, it comes to an end. */
+/**
+ * Shuts a replica down: finishes queued edits, syncs the remote storages and closes the engine. The
+ * shutdown completes even if a step fails.
+ */
 final class Closing {
-  /** For whoever waits: the store may be away, and the lane waits for it. */
+  /**
+   * The time limit for a blocking close. The engine thread may be waiting for an unavailable store.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private final Scheduler scheduler;
@@ -32,7 +37,7 @@ final class Closing {
     return closed;
   }
 
-  /** Edits that were taken before are finished first. */
+  /** Runs {@code next} after all queued edits have finished. */
   private void onceDrained(Runnable next) {
     scheduler.run(
         () -> {
@@ -44,7 +49,7 @@ final class Closing {
         });
   }
 
-  /** What was taken last is to be in the storages too. */
+  /** Writes the latest changes to the remote storages, and then closes the engine. */
   private void closeStorages() {
     var unused =
         CompletableFuture.allOf(

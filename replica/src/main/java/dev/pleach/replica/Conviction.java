@@ -4,10 +4,11 @@ import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.DocumentId;
 
 /**
- * An author that has written two blocks with one number in a document: its device was restored from
- * a backup, or two devices use its key. All of these blocks count.
+ * A record of equivocation: an author has written two blocks with the same sequence number in one
+ * document. This happens if the author's device was restored from a backup, or if two devices use
+ * the same key. All of the author's blocks still take effect.
  *
- * @param document where
- * @param author who
+ * @param document the document that contains the fork
+ * @param author the author who forked its chain
  */
 public record Conviction(DocumentId document, AuthorId author) {}

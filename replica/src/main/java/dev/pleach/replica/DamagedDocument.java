@@ -6,13 +6,13 @@ import dev.pleach.dag.ScopeId;
 import java.util.Optional;
 
 /**
- * A document some of whose stored blocks cannot be read. It is not served to peers, and comes back
- * once a peer has sent the blocks again.
+ * A corrupt document: some of its stored blocks cannot be read. The document is not served to
+ * peers. It becomes available again after a peer has resent the blocks.
  *
- * @param document which
- * @param scope the scope it is in
- * @param blocks how many of its blocks cannot be read, as far as that could be found out
- * @param first one of them; empty if not even that can be told
+ * @param document the id of the document
+ * @param scope the scope of the document
+ * @param blocks the number of blocks that are known to be unreadable
+ * @param first one of the unreadable blocks; empty if none could be identified
  */
 public record DamagedDocument(
     DocumentId document, ScopeId scope, int blocks, Optional<Cid> first) {}

@@ -1,11 +1,11 @@
 package dev.pleach.replica;
 
-/** Which way documents go, as this device sees it. */
+/** The direction in which documents are replicated, from this device's point of view. */
 public enum Direction {
-  /** To the peer and from it. */
+  /** Documents are sent to the peer and received from the peer. */
   BOTH,
-  /** From the peer to this device. */
+  /** Documents are only received from the peer. */
   PULL,
-  /** From this device to the peer. */
+  /** Documents are only sent to the peer. */
   PUSH
 }

@@ -6,22 +6,23 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.InternalApi;
 
 /**
- * A change that somebody wants to make to one document.
+ * A requested change to one document.
  *
- * @param name the document; it comes into being with its first op
- * @param edit makes the ops
+ * @param name the document to change; a new document is created by its first op
+ * @param edit the callback that creates the ops
  */
 public record DocumentEdit(DocumentName name, Edit edit) {
-  /** Makes the ops of one change. */
+  /** A callback that creates the ops of one change. */
   @FunctionalInterface
   public interface Edit {
     /**
-     * Called once, on the engine's lane. What it throws refuses the whole request; an editor
-     * without ops makes no block.
+     * Records the change in the editor. Called once, on the engine thread. An exception fails the
+     * whole request. If the callback records no op, no block is written.
      *
-     * @param editor takes the changes, all of which become one block, or several if a text takes
-     *     more
-     * @param current the document as it stands; {@code exists()} is false if it is not there
+     * @param editor collects the ops, which become one block, or several blocks if a text is too
+     *     long for one
+     * @param current the current state of the document; {@code exists()} is false if the document
+     *     does not exist
      */
     void apply(DocumentEditor editor, DocumentSnapshot current);
   }

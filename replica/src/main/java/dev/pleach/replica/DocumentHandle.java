@@ -11,11 +11,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One document and what it is made of; {@link Replica#document} gives it out. For any number of
- * threads; results complete as those of {@link Replica}.
+ * Edits, reads and watches one document of a given {@link DataType}. Obtain an instance from {@link
+ * Replica#document}.
  *
- * @param <V> what the document shows
- * @param <O> the ops that change it
+ * <p>Thread-safe. Results complete on the engine thread.
+ *
+ * @param <V> the type of the document's value
+ * @param <O> the type of the ops that change the document
  */
 public final class DocumentHandle<V, O> {
   private final EngineExecutor lane;
@@ -30,16 +32,19 @@ public final class DocumentHandle<V, O> {
     this.type = type;
   }
 
-  /** Returns the document's name, by which {@link Replica} pins it and tells its history. */
+  /**
+   * Returns the document's name, for methods of {@link Replica} that pin the document or return its
+   * history.
+   */
   public DocumentName name() {
     return name;
   }
 
   /**
-   * Writes one op; completes when it is durable, with what the document then shows.
+   * Writes one op. Completes with the document's new value when the op is durable.
    *
-   * @param edit called once, on the engine's lane, with what the document shows; returns the op.
-   *     What it throws refuses the edit
+   * @param edit receives the current value and returns the op. Called once, on the engine thread.
+   *     An exception fails the edit
    */
   public CompletionStage<V> edit(Function<V, O> edit) {
     return engine
@@ -47,15 +52,18 @@ public final class DocumentHandle<V, O> {
         .thenApply(results -> results.get(0));
   }
 
-  /** Returns what the document shows; without any block here, that of no ops. */
+  /**
+   * Returns the document's value. If no block of the document is stored, returns the data type's
+   * initial value.
+   */
   public CompletionStage<V> read() {
     return lane.call(() -> engine.read(name, type));
   }
 
   /**
-   * Shows the document as it is now, and again after each durable change, whoever made it.
+   * Calls a watcher with the current value, and again after each durable local or remote change.
    *
-   * @param watcher called on the engine's lane; must return soon
+   * @param watcher called on the engine thread; must return quickly
    */
   public CompletionStage<Subscription> watch(Consumer<V> watcher) {
     return lane.call(() -> engine.watch(name, type, watcher));

@@ -1,8 +1,11 @@
 package dev.pleach.replica;
 
-/** Told of changes on the engine's lane, after they are durable, in the order of their commits. */
+/** Receives document changes after they are durable, in commit order, on the engine thread. */
 @FunctionalInterface
 public interface DocumentListener {
-  /** A document changed. Must return soon; what it throws is logged and harms nobody. */
+  /**
+   * Called after a document has changed. Must return quickly. An exception is logged and has no
+   * other effect.
+   */
   void changed(DocumentChange change);
 }

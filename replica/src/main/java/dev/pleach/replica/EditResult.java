@@ -6,11 +6,11 @@ import dev.pleach.dag.DocumentId;
 import java.util.List;
 
 /**
- * What became of one edit of a request; it is durable.
+ * The result of one durable edit of a request.
  *
- * @param document the document
- * @param commits the blocks made, in order; none if the edit made no op
- * @param after the merged state with the edit in it
+ * @param document the edited document
+ * @param commits the CIDs of the new blocks, in order; empty if the edit created no op
+ * @param after the merged state after the edit
  */
 public record EditResult(DocumentId document, List<Cid> commits, DocumentSnapshot after) {
   /** Copies the list. */

@@ -15,24 +15,29 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Takes documents away for good, here and at everybody who hears of it. An erased name holds
- * nothing for ever: no peer, storage, archive or backup brings its blocks back.
+ * Erases documents permanently, on this device and on every device that receives the erasure. An
+ * erased document name stays empty forever: no peer, remote storage, archive or backup can restore
+ * its blocks.
  *
- * <p>Erasures stand in the <i>erasure list</i> of a scope, a document that is synced like any other
- * and never sealed, so relays obey it too. A list may speak of every scope of the same policy; so
- * one serves a whole database, also where a device has joined only a part. In a closed database it
- * takes an admin, and an erasure counts as long as the other writes of its author do.
+ * <p>Erasures are recorded in the <i>erasure list</i> of a scope. The list is a document that syncs
+ * like any other. It is never encrypted, so relays apply the erasures too. A list may refer to any
+ * scope with the same policy. One list therefore serves a whole database, even on a device that has
+ * joined only some of the scopes. In a private database only an admin may erase, and an erasure
+ * stays in effect as long as the other writes of its author do.
  *
- * <p>The key of an erased document may be used again, and a document whose history is forgotten
- * goes on: both have another name then ({@link #current}). Edits and {@link DocumentHandle}s are
- * given the name that the key had at first, and follow. Listeners are told of a document that has
- * gone as a change to nothing, without heads, and of one that stands in its place as a change from
- * what that showed; {@link Replica#changes} names both.
+ * <p>The key of an erased document can be used again, and a document continues to exist after its
+ * history is purged. In both cases the document gets a new name ({@link #current}). Edits and
+ * {@link DocumentHandle}s take the original name of the key and resolve the current name
+ * automatically.
  *
- * <p>For any number of threads. Stages complete on the engine's lane, once the documents have left
- * the store; its files are rid of them by {@link dev.pleach.port.Store#compact}. They fail with
- * {@link NotAllowedException}, {@link UnknownScopeException} or {@link
- * dev.pleach.port.StoreException}. Many documents are erased in several commits.
+ * <p>Listeners receive an erasure as a change to the empty state, without heads. They receive a
+ * replacement document as a change from the last state of the replaced document. {@link
+ * Replica#changes} lists both documents.
+ *
+ * <p>Thread-safe. Results complete on the engine thread, after the documents have been removed from
+ * the store. {@link dev.pleach.port.Store#compact} removes the data from the store's files. Results
+ * fail with {@link NotAllowedException}, {@link UnknownScopeException} or {@link
+ * dev.pleach.port.StoreException}. A large number of documents is erased in several commits.
  */
 public final class Erasures {
   private final EngineExecutor lane;
@@ -46,13 +51,14 @@ public final class Erasures {
   }
 
   /**
-   * Erases documents, also those that have not come here yet. Edits that others have made to them
-   * meanwhile go too, and these devices are told ({@link #lostEdits}).
+   * Erases documents, including documents that this device has not received yet. Concurrent edits
+   * of other devices are erased too, and those devices report the loss ({@link #lostEdits}).
    *
-   * @param list the scope in whose list it is written; joined here
+   * @param list the scope whose erasure list records the erasure; this replica must have joined the
+   *     scope
    * @param scope the scope of the documents
-   * @param names the names that their keys had at first
-   * @return how many of them were here
+   * @param names the original names of the documents' keys
+   * @return the number of the documents that were stored on this device
    */
   public CompletionStage<Integer> erase(
       ScopeId list, ScopeMembership scope, List<DocumentName> names) {
@@ -62,14 +68,16 @@ public final class Erasures {
   }
 
   /**
-   * Forgets all that documents were before: what each shows now is written as its next edition,
-   * which replaces it on every device as soon as it is there. A device with edits that this one has
-   * not seen writes them again into that edition. Of an open conflict the value that shows is kept;
-   * see {@link dev.pleach.crdt.Transcript#writeOnce} for the rest.
+   * Purges the history of documents. The current state of each document is written to a new
+   * document, the next <i>history generation</i>, which replaces the old document on each device as
+   * soon as it arrives there. A device with edits that this device has not seen rebases those edits
+   * onto the new generation. Of an unresolved conflict, only the visible value is retained. See
+   * {@link dev.pleach.crdt.Transcript#writeOnce} for the other effects.
    *
-   * @param documents documents of containers, by the names that their keys had at first, each once;
-   *     with an edit that is made in the next edition, in the same commit
-   * @return how many were replaced: none that is not here or shows nothing
+   * @param documents the container documents to purge, each listed once under the original name of
+   *     its key. Each edit is applied to the new generation, in the same commit
+   * @return the number of replaced documents; a document that is not stored locally or has no
+   *     content is not replaced
    */
   public CompletionStage<Integer> forgetHistory(
       ScopeId list, ScopeMembership scope, List<DocumentEdit> documents) {
@@ -78,17 +86,19 @@ public final class Erasures {
   }
 
   /**
-   * Erases all that a scope has or will ever have: everybody leaves it, and joining it does
-   * nothing.
+   * Erases all present and future documents of a scope. Every device leaves the scope, and joining
+   * the scope again has no effect.
    *
-   * @param list another scope, in whose list it is written
-   * @param along documents of that one which are erased in the same commit
+   * @param list another scope, whose erasure list records the erasure
+   * @param along documents of the scope {@code list} to erase in the same commit
    */
   public CompletionStage<Void> eraseScope(
       ScopeId list, ScopeMembership scope, List<DocumentName> along) {
     if (scope.scopeId().equals(list)) {
       throw new IllegalArgumentException(
-          "scope " + list + " cannot carry its own erasure, since nobody syncs it afterwards");
+          "scope "
+              + list
+              + " cannot record its own erasure, because no device syncs the scope afterwards");
     }
     List<DocumentName> names = List.copyOf(along);
     return lane.call(
@@ -111,9 +121,12 @@ public final class Erasures {
     return engine.newEraser(list, scope);
   }
 
-  /** Each part is obeyed before the next is written, and others have their turns in between. */
+  /**
+   * Writes the items in several commits. Each commit is applied before the next one is written, and
+   * other tasks run in between.
+   */
   private <T> CompletionStage<Integer> inParts(List<T> all, Function<List<T>, Integer> write) {
-    CompletionStage<Integer> count = lane.call(() -> 0); // behind the edits that wait
+    CompletionStage<Integer> count = lane.call(() -> 0); // Runs after the queued edits.
     for (int from = 0; from < all.size(); from += Eraser.DOCUMENTS_MAX) {
       List<T> part = all.subList(from, Math.min(all.size(), from + Eraser.DOCUMENTS_MAX));
       count =
@@ -124,22 +137,25 @@ public final class Erasures {
     return count;
   }
 
-  /** Completes once all erasures that are here are obeyed, as far as they can be. */
+  /** Completes when all locally stored erasures that can be applied have been applied. */
   public CompletionStage<Void> obeyed() {
     return lane.call(() -> engine.erasures().done()).thenCompose(done -> done);
   }
 
   /**
-   * Returns the name that holds the document of a key now. Reads the store on the caller's thread,
-   * if anything of the scope was ever erased.
+   * Returns the current name of the document with a given key. Reads the store on the caller's
+   * thread if anything in the scope was ever erased.
    *
-   * @param first the name that the key had at first
+   * @param first the original name of the key
    */
   public DocumentName current(DocumentName first) {
     return erased.current(first);
   }
 
-  /** Returns how often the document of a key was erased; reads as {@link #current} does. */
+  /**
+   * Returns how many times the document with a given key was erased. Reads the store like {@link
+   * #current} does.
+   */
   public int timesErased(DocumentName first) {
     int times = 0;
     DocumentName life = erased.life(first);
@@ -157,23 +173,23 @@ public final class Erasures {
     return lane.call(() -> engine.erasures().awaitedEditions());
   }
 
-  /** Returns the last 100 documents with which edits of this device were erased, oldest first. */
+  /** Returns the last 100 erased documents in which this device lost edits, oldest first. */
   public CompletionStage<List<LostEdits>> lostEdits() {
     return lane.call(() -> engine.erasures().ownEdits().lost());
   }
 
   /**
-   * Tells of such edits from now on.
+   * Registers a listener that is notified whenever this device loses edits through an erasure.
    *
-   * @param listener called on the engine's lane; must return soon
+   * @param listener called on the engine thread; must return quickly
    */
   public Subscription onLostEdits(Consumer<LostEdits> listener) {
     return engine.erasures().ownEdits().listen(listener);
   }
 
   /**
-   * Returns the connected peers that keep what was erased: their release knows no erasures. They
-   * pass them on, and obey them once they are updated.
+   * Returns the connected peers that retain erased documents because their release does not support
+   * erasure. These peers forward erasures, and apply them after an upgrade.
    */
   public CompletionStage<List<PeerId>> peersThatKeep() {
     return lane.call(() -> engine.links().keepingErased());

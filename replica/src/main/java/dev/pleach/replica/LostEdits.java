@@ -5,12 +5,12 @@ import dev.pleach.dag.ScopeId;
 import java.time.Instant;
 
 /**
- * Edits of this device that went with an erased document, though whoever erased it had not seen
- * them.
+ * Local edits that were lost because another device erased the document without having seen the
+ * edits.
  *
- * @param scope the scope that the document was in
- * @param document the document; nothing else is left of it
- * @param commits how many commits they were
- * @param at when this device learnt of the erasure, by its own clock
+ * @param scope the scope that contained the document
+ * @param document the id of the document, which is all that remains of the document
+ * @param commits the number of lost commits
+ * @param at the time when this device received the erasure, by this device's clock
  */
 public record LostEdits(ScopeId scope, DocumentId document, int commits, Instant at) {}

@@ -5,18 +5,20 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.member.Role;
 
 /**
- * Says which writes count in a scope of a closed database, beyond what roles say. A pure function,
- * and the same in all programs that have the scope: else they show different documents. What does
- * not count is kept and synced as any other block.
+ * An application rule that decides which writes take effect in a scope of a private database, in
+ * addition to the roles. The rule must be a pure function, and must be the same in all programs
+ * that use the scope. Otherwise the programs see different documents. A block that the rule rejects
+ * has no effect, but is stored and synced like any other block.
  */
 @FunctionalInterface
 public interface MemberRule {
   /**
-   * Returns true if a block counts. Called on the engine's lane for each block that is merged.
+   * Returns true if a block takes effect. Called on the engine thread for each block that is
+   * merged.
    *
-   * @param member who wrote it, {@link dev.pleach.dag.member.Member#id}
-   * @param role what that member was when it wrote the block
-   * @param written its ops
+   * @param member the {@link dev.pleach.dag.member.Member#id} of the member who wrote the block
+   * @param role the member's role at the time of the write
+   * @param written the ops of the block
    */
   boolean allows(Cid member, Role role, Payload written);
 }

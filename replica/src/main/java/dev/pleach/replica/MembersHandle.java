@@ -24,9 +24,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The members of one closed database; {@link Replica#members} gives it out. For any number of
- * threads; results complete as those of {@link Replica}, and fail with a {@link
- * NotAllowedException} where the members have not given this device the right.
+ * Reads and manages the members of one private database. Obtain an instance from {@link
+ * Replica#members}.
+ *
+ * <p>Thread-safe. Results complete on the engine thread. They fail with a {@link
+ * NotAllowedException} if this device lacks the required permission.
  */
 public final class MembersHandle {
   private final EngineExecutor lane;
@@ -39,65 +41,74 @@ public final class MembersHandle {
     this.database = database;
   }
 
-  /** Returns the database. */
+  /** Returns the id of the database. */
   public DatabaseId database() {
     return database;
   }
 
-  /** Returns who is a member now, as far as this device knows. */
+  /** Returns the current members, as far as this device knows them. */
   public CompletionStage<MemberState> state() {
     return lane.call(() -> engine.memberLog(database).state());
   }
 
   /**
-   * Returns the secret below which collections and documents are named ({@link
-   * DatabaseId#scopeSecret}); empty until this device is a member that may read all.
+   * Returns the secret from which the names of collections and documents are derived ({@link
+   * DatabaseId#scopeSecret}). The result is empty until this device is a member that may read all
+   * collections.
    */
   public CompletionStage<Optional<DatabaseId>> names() {
     return lane.call(() -> engine.memberLog(database).names());
   }
 
-  /** Returns by what this device finds collections; it changes with the log ({@link #watch}). */
+  /**
+   * Returns the secrets with which this device locates collections. The secrets change with the
+   * member log ({@link #watch}).
+   */
   public CompletionStage<ReadAccess> readAccess() {
     return lane.call(
         () -> engine.memberLog(database).readAccess(engine.localStore().erased()::isWhole));
   }
 
   /**
-   * Returns the secret of messages among those who may read all now, 32 bytes; empty if this device
-   * is none of them. It changes when somebody is taken out.
+   * Returns the 32-byte secret for messages among the members who may currently read all
+   * collections, or empty if this device is not such a member. The secret changes when a member is
+   * removed.
    */
   public CompletionStage<Optional<byte[]>> messages() {
     return lane.call(() -> engine.memberLog(database).messages());
   }
 
-  /** Returns why this device has not joined yet, if it has accepted an invite and is no member. */
+  /**
+   * Returns the reason why joining has not succeeded, if this device has accepted an invite but is
+   * not a member.
+   */
   public CompletionStage<Optional<String>> trouble() {
     return lane.call(() -> engine.memberLog(database).trouble());
   }
 
-  /** Returns what a member calls itself; empty if this device cannot read it. */
+  /** Returns the name that a member has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Member member) {
     return lane.call(() -> engine.memberLog(database).entries().nameOf(member));
   }
 
-  /** Returns what a device calls itself; empty if this device cannot read it. */
+  /** Returns the name that a device has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Device device) {
     return lane.call(() -> engine.memberLog(database).entries().nameOf(device));
   }
 
   /**
-   * Returns the documents with changes of this device that count for nobody else, by collection: it
-   * may not write there any more, and whoever decided that had not seen them.
+   * Returns the documents with revoked local writes, grouped by collection. A write is revoked if
+   * this device has lost write access to the collection, and the admin who removed the access had
+   * not seen the write. A revoked write has no effect on other devices.
    */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted() {
     return lane.call(() -> engine.ownUncounted(database)).thenCompose(found -> found);
   }
 
   /**
-   * Shows the members now and each time something changes about them.
+   * Calls a watcher with the current members, and again after each change to the members.
    *
-   * @param watcher called on the engine's lane; must return soon
+   * @param watcher called on the engine thread; must return quickly
    */
   public CompletionStage<Subscription> watch(Consumer<MemberState> watcher) {
     return lane.call(
@@ -113,10 +124,10 @@ public final class MembersHandle {
   }
 
   /**
-   * Accepts an invite, durably: this device becomes a member as soon as it has met one.
+   * Accepts an invite durably. This device becomes a member as soon as it has synced with a member.
    *
-   * @param secret of the invite, 32 bytes
-   * @param name what this device calls itself
+   * @param secret the secret of the invite, 32 bytes
+   * @param name the name that this device chooses for itself
    */
   public CompletionStage<Void> accept(byte[] secret, String name) {
     byte[] own = secret.clone();
@@ -129,9 +140,9 @@ public final class MembersHandle {
   }
 
   /**
-   * Writes entries into the member log, all or none.
+   * Appends entries to the member log atomically.
    *
-   * @param entries called once, on the engine's lane
+   * @param entries creates the entries; called once, on the engine thread
    */
   public CompletionStage<Void> write(BiFunction<MemberEntries, MemberState, List<byte[]>> entries) {
     return engine
@@ -140,12 +151,13 @@ public final class MembersHandle {
   }
 
   /**
-   * Gives a member a role, or takes it out. What this device has of the member counts for ever;
-   * what else it signs does not, while it may not write.
+   * Sets the role of a member, or removes the member. The member's blocks that this device has
+   * already stored stay in effect permanently. The member's other blocks have no effect while the
+   * member lacks write access.
    *
-   * @param role what it may do from now on; empty to take it out
-   * @param only the scopes that a writer may write, or a reader read, who needs a {@link
-   *     MemberEntries#label} of each; none for all
+   * @param role the new role, or empty to remove the member
+   * @param only the scopes that a writer may write or a reader may read; empty for all scopes. A
+   *     reader needs a {@link MemberEntries#label} for each listed scope
    */
   public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> only) {
     return engine
@@ -157,7 +169,10 @@ public final class MembersHandle {
         .thenAccept(done -> {});
   }
 
-  /** Takes one device of a member out; as {@link #decide}. */
+  /**
+   * Removes one device of a member. The device's blocks are treated as described at {@link
+   * #decide}.
+   */
   public CompletionStage<Void> removeDevice(PublicKey device) {
     return engine
         .writeMembers(
@@ -167,14 +182,14 @@ public final class MembersHandle {
         .thenAccept(done -> {});
   }
 
-  /** Makes the first entry of a database that this device founds. */
+  /** Creates the genesis entry of a new private database that this device owns. */
   static Founding founding(
       ReplicaPorts ports, AuthorId author, String name, boolean hasKeyPerCollection) {
     return MemberEntries.found(
         ports.keys().peerKey(), author, name, hasKeyPerCollection, ports.entropy()::fill);
   }
 
-  /** Writes the first entry. */
+  /** Writes the genesis entry to the member log. */
   static CompletionStage<MembersHandle> begin(
       Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding first) {
     return logs.apply(DatabaseId.closed(first.database().bytes()))

@@ -1,10 +1,12 @@
 package dev.pleach.replica;
 
-/** The members of a closed database have not given this device the right to do that. */
+/** Thrown if this device lacks the permission for an operation in a private database. */
 public final class NotAllowedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says what is not allowed, and who can change that. */
+  /**
+   * Creates an exception whose message states what is not allowed and who can grant the permission.
+   */
   public NotAllowedException(String message) {
     super(message);
   }

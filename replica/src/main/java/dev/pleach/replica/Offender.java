@@ -7,13 +7,14 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * A peer that has broken rules since this replica was opened, whether it is connected now or not.
+ * A peer that has violated the protocol since this replica was opened. The peer may or may not be
+ * connected now.
  *
- * @param peer who
- * @param faults how often
- * @param lastFault what it did last
- * @param causes how often what kind of thing; what loss or bad luck may cause too counts once in
- *     many times
+ * @param peer the misbehaving peer
+ * @param faults the number of violations
+ * @param lastFault a description of the latest violation
+ * @param causes the number of violations of each kind. A kind of event that message loss or bad
+ *     luck can also cause is counted only once in many occurrences
  */
 public record Offender(
     PeerId peer, long faults, String lastFault, Map<SessionOutput.Cause, Long> causes) {

@@ -8,22 +8,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How things stand with a connected peer.
+ * The sync status of a connected peer.
  *
- * @param peer who
- * @param isDialler whether this side dialled
- * @param shared the scopes that both have joined, as far as the peer has said
- * @param exchanges exchanges under way
- * @param isInSync whether all shared scopes were found equal and nothing has changed since
- * @param bytesIn frame bytes received
- * @param bytesOut frame bytes sent
- * @param blocksIn blocks taken in from this peer
- * @param faults what the peer did that an honest peer would not
- * @param lastFault the last of them
- * @param route who carries the connection at present
- * @param since when the connection began, by this device's time of day
- * @param behind documents that are being brought into agreement, as far as is known: the peer may
- *     have more to tell
+ * @param peer the id of the peer
+ * @param isDialler whether this replica opened the connection
+ * @param shared the scopes that both sides have joined, as far as the peer has reported them
+ * @param exchanges the number of head exchanges in progress
+ * @param isInSync whether all shared scopes were found to be equal and nothing has changed since
+ * @param bytesIn the number of frame bytes received
+ * @param bytesOut the number of frame bytes sent
+ * @param blocksIn the number of blocks accepted from the peer
+ * @param faults the number of the peer's protocol violations
+ * @param lastFault a description of the latest violation
+ * @param route the current route of the connection
+ * @param since the time when the connection was opened, by this device's clock
+ * @param behind the number of documents that are known to be syncing; the peer may report more
  */
 public record PeerStatus(
     PeerId peer,
@@ -44,7 +43,7 @@ public record PeerStatus(
     shared = Set.copyOf(shared);
   }
 
-  /** The status of a connection of which no more is known. */
+  /** Creates the status of a connection with an unknown route and start time. */
   public PeerStatus(
       PeerId peer,
       boolean isDialler,

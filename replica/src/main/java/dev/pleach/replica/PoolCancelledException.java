@@ -2,11 +2,11 @@ package dev.pleach.replica;
 
 import dev.pleach.port.Topic;
 
-/** What was awaited of a pool will not come, because the pool was cancelled. */
+/** Signals that a {@link ReplicationPool} was cancelled before the awaited event happened. */
 public final class PoolCancelledException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Names the topic. */
+  /** Creates an exception that names the topic of the pool. */
   public PoolCancelledException(Topic topic) {
     super("the pool of topic '" + topic + "' was cancelled");
   }

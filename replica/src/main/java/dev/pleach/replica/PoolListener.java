@@ -3,14 +3,19 @@ package dev.pleach.replica;
 import dev.pleach.port.PeerId;
 import java.util.Optional;
 
-/** Told what happens in a pool, on the engine's lane; must return soon. */
+/**
+ * Receives the events of a {@link ReplicationPool}. The methods are called on the engine thread and
+ * must return quickly.
+ */
 public interface PoolListener {
-  /** A peer's state has changed. */
+  /** Called when the state of a peer has changed. */
   default void changed(PoolPeer peer) {}
 
-  /** A peer is no longer in the topic, and not connected. */
+  /** Called when a peer has left the topic and is not connected. */
   default void gone(PeerId peer) {}
 
-  /** Something failed: a dial, a connection, or finding peers. It is tried again by itself. */
+  /**
+   * Called when a dial, a connection or peer discovery has failed. The pool retries automatically.
+   */
   default void failed(Optional<PeerId> peer, String reason) {}
 }

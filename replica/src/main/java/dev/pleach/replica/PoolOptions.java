@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What can be chosen about a replication pool.
+ * The settings of a {@link ReplicationPool}.
  *
- * @param neighboursMax up to so many others everybody is connected with everybody; above it each
- *     keeps about so many connections, 2 to 64
- * @param membersMax members of the topic that are taken note of
- * @param redialFirst wait after the first failed dial
- * @param redialMax longest wait between two dials, as in {@link ReplicaOptions}
- * @param isPeerValid whom we dial and count; whom the transport lets in is the transport's to ask
- * @param fixed peers that are always dialled, beside those that are found
+ * @param neighboursMax the target number of connections, 2 to 64. With at most this many other
+ *     peers, the pool forms a full mesh. With more, each peer maintains about this many connections
+ * @param membersMax the maximum number of peers in the topic that the pool tracks
+ * @param redialFirst the delay after the first failed dial
+ * @param redialMax the maximum delay between two dials, as in {@link ReplicaOptions}
+ * @param isPeerValid selects the peers that the pool dials and counts. The transport decides
+ *     separately which incoming connections it accepts
+ * @param fixed the peers that are always dialled, in addition to the discovered peers
  */
 public record PoolOptions(
     int neighboursMax,
@@ -24,36 +25,39 @@ public record PoolOptions(
     Duration redialMax,
     Predicate<PeerId> isPeerValid,
     List<PeerAddress> fixed) {
-  /** Checks and copies. */
+  /** Validates the settings and copies the list. */
   public PoolOptions {
     fixed = List.copyOf(fixed);
     if (neighboursMax < 2 || neighboursMax > 64 || membersMax < neighboursMax) {
       throw new IllegalArgumentException(
-          "neighboursMax is 2 to 64 and not above membersMax, got " + neighboursMax);
+          "neighboursMax must be 2 to 64 and at most membersMax, got " + neighboursMax);
     }
     if (redialFirst.isNegative() || redialFirst.isZero() || redialMax.compareTo(redialFirst) < 0) {
       throw new IllegalArgumentException("redialFirst must be positive and at most redialMax");
     }
   }
 
-  /** Returns the defaults: a full mesh up to 8 others, waits of 0.5 s to 5 min, everybody valid. */
+  /**
+   * Returns the defaults: a full mesh with up to 8 other peers, redial delays from 0.5 s to 5 min,
+   * and no peer filter.
+   */
   public static PoolOptions defaults() {
     return new PoolOptions(
         8, 1_024, Duration.ofMillis(500), Duration.ofMinutes(5), peer -> true, List.of());
   }
 
-  /** These options with another word on who is valid. */
+  /** Returns a copy with a different peer filter. */
   public PoolOptions withPeers(Predicate<PeerId> isValid) {
     return new PoolOptions(neighboursMax, membersMax, redialFirst, redialMax, isValid, fixed);
   }
 
-  /** These options with peers that are always dialled. */
+  /** Returns a copy with a different list of peers that are always dialled. */
   public PoolOptions withFixed(List<PeerAddress> addresses) {
     return new PoolOptions(
         neighboursMax, membersMax, redialFirst, redialMax, isPeerValid, addresses);
   }
 
-  /** These options with another size of the mesh. */
+  /** Returns a copy with a different target number of connections. */
   public PoolOptions withNeighboursMax(int neighbours) {
     return new PoolOptions(neighbours, membersMax, redialFirst, redialMax, isPeerValid, fixed);
   }

@@ -4,29 +4,38 @@ import dev.pleach.port.PeerId;
 import java.util.Optional;
 
 /**
- * How a pool stands with one peer of its topic.
+ * The status of one peer in a {@link ReplicationPool}.
  *
- * @param peer who
- * @param state how far it has come
- * @param isPresent whether it is in the topic now; a connection may outlive that
- * @param failures failed dials since the last success
- * @param lastError why the last dial or connection ended, empty if all is well
+ * @param peer the id of the peer
+ * @param state the state of the connection and of the sync
+ * @param isPresent whether the peer is in the topic now; a connection may stay open after the peer
+ *     has left the topic
+ * @param failures the number of failed dials since the last successful dial
+ * @param lastError the reason why the last dial or connection ended; empty if there is no error
  */
 public record PoolPeer(
     PeerId peer, State state, boolean isPresent, long failures, Optional<String> lastError) {
-  /** How far it has come. */
+  /** The state of the connection to a peer and of the sync with the peer. */
   public enum State {
-    /** It is there; the other side is to dial, or nobody, because others are nearer. */
+    /**
+     * The peer was discovered but is not dialled. Either the peer is expected to dial, or neither
+     * side dials because other peers are closer neighbours in the mesh.
+     */
     FOUND,
-    /** We dial it now. */
+    /** This replica is dialling the peer. */
     DIALLING,
-    /** A dial failed or the connection ended; it is dialled again after a while. */
+    /** A dial failed or the connection ended. The peer is dialled again after a delay. */
     WAITING,
-    /** Connected, and something differs or is not known yet. */
+    /** The peer is connected, and the data differs or has not been compared yet. */
     CONNECTED,
-    /** Connected, and no scope that both have joined, as far as the peer has said within 30 s. */
+    /**
+     * The peer is connected, but within 30 s it has reported no scope that both sides have joined.
+     */
     NOTHING_SHARED,
-    /** Connected, all shared scopes were found equal, and nothing has changed since. */
+    /**
+     * The peer is connected, all shared scopes were found to be equal, and nothing has changed
+     * since.
+     */
     IN_SYNC
   }
 }

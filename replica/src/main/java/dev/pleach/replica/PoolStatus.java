@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a pool stands.
+ * The status of a {@link ReplicationPool}.
  *
- * @param topic what it gathers under
- * @param isPaused whether it was told to pause
- * @param unreachable why nobody can be found now; empty if somebody could
- * @param peers the peers of the topic
+ * @param topic the topic under which the pool discovers peers
+ * @param isPaused whether the pool is paused
+ * @param unreachable the reason why peer discovery is currently impossible; empty if discovery
+ *     works
+ * @param peers the peers in the topic
  */
 public record PoolStatus(
     Topic topic, boolean isPaused, Optional<String> unreachable, List<PoolPeer> peers) {
@@ -19,7 +20,7 @@ public record PoolStatus(
     peers = List.copyOf(peers);
   }
 
-  /** Returns how many peers are connected. */
+  /** Returns the number of connected peers. */
   public long connected() {
     return peers.stream()
         .filter(peer -> peer.state().compareTo(PoolPeer.State.CONNECTED) >= 0)

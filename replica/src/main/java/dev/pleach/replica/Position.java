@@ -4,16 +4,17 @@ import dev.pleach.dag.Hex;
 import java.util.Arrays;
 
 /**
- * A place in the changes of a scope, to be remembered and gone on from, for instance by {@link
- * Replica#putState}. It means something to the store that it came from alone. Once that was
- * restored from a backup, begin at {@link #START}: what was built from its changes may be ahead of
- * it.
+ * A position in the change feed of a scope, from which reading can resume. An application can
+ * persist a position, for example with {@link Replica#putState}.
+ *
+ * <p>A position is only valid for the store that issued it. After the store was restored from a
+ * backup, resume at {@link #START}, because data derived from the feed may be newer than the store.
  */
 public final class Position {
-  /** Before everything. */
+  /** The position before all changes. */
   public static final Position START = new Position(new byte[0]);
 
-  /** Longest form. */
+  /** The maximum size of an encoded position, in bytes. */
   private static final int BYTES_MAX = 64;
 
   private final byte[] bytes;
@@ -23,9 +24,9 @@ public final class Position {
   }
 
   /**
-   * Returns the position that {@link #bytes} wrote.
+   * Decodes a position that {@link #bytes} has encoded.
    *
-   * @throws IllegalArgumentException if these are too many bytes
+   * @throws IllegalArgumentException if the array is too long
    */
   public static Position of(byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
@@ -35,7 +36,7 @@ public final class Position {
     return new Position(bytes.clone());
   }
 
-  /** Returns it as bytes to be kept: at most 64. */
+  /** Returns the encoded position, which has at most 64 bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }

@@ -6,16 +6,17 @@ import dev.pleach.port.PeerId;
 import java.util.Optional;
 
 /**
- * Something that went wrong in the background, where no call could fail with it.
+ * A failure in background work, which no method call could report.
  *
- * @param kind what went wrong
- * @param peer with whom, if that is known
- * @param direction which way blocks were going: {@link Direction#BOTH} if either, or neither
- * @param scope the scope concerned, if that is known
- * @param document the document concerned, if that is known
- * @param message for people; its words may change
- * @param cause what was thrown, if anything was
- * @param count how many blocks were rejected, or how many problems were missed; else 1
+ * @param kind the kind of failure
+ * @param peer the peer involved, if known
+ * @param direction the direction in which blocks were being sent; {@link Direction#BOTH} if the
+ *     failure concerns both directions or neither
+ * @param scope the scope involved, if known
+ * @param document the document involved, if known
+ * @param message a human-readable description, whose wording may change
+ * @param cause the exception, if one was thrown
+ * @param count the number of rejected blocks or of missed problems; 1 for all other kinds
  */
 public record Problem(
     Kind kind,
@@ -26,29 +27,43 @@ public record Problem(
     String message,
     Optional<Throwable> cause,
     long count) {
-  /** The kinds of problems; later releases may add some. */
+  /** The kind of a problem. Later releases may add kinds. */
   public enum Kind {
-    /** Blocks were not taken: here ({@link Direction#PULL}), or by a peer that said so. */
+    /**
+     * Blocks were rejected, either by this replica ({@link Direction#PULL}) or by a peer that
+     * reported the rejection.
+     */
     BLOCKS_REJECTED,
-    /** A peer did something else that an honest one would not, or not so often. */
+    /**
+     * A peer violated the protocol in another way, or did something more often than an honest peer
+     * would.
+     */
     RULE_BROKEN,
-    /** The exchange of a document came to nothing; it is tried again. */
+    /** The sync of a document failed. The sync is retried. */
     EXCHANGE_FAILED,
-    /** A dial of a replicator failed; it is tried again. */
+    /** A replicator failed to dial its peer. The dial is retried. */
     DIAL_FAILED,
-    /** The store failed to write, or to read for a peer. */
+    /** A write to the store failed, or a read on behalf of a peer failed. */
     STORE_FAILED,
-    /** Stored blocks of a document cannot be read; it is left out until a peer sends them. */
+    /**
+     * Stored blocks of a document are corrupt. The document is unavailable until a peer resends the
+     * blocks.
+     */
     DOCUMENT_DAMAGED,
-    /** A storage cannot be used; it is tried again. */
+    /** A remote storage cannot be used. The access is retried. */
     STORAGE_FAILED,
-    /** Writes of this device in a document do not count: its right to write was taken. */
+    /**
+     * Local writes to a document have no effect, because this device's write access was revoked.
+     */
     WRITES_UNCOUNTED,
-    /** The listener was too slow, and is not told of so many problems. */
+    /**
+     * The listener was too slow, so problems were dropped. The problem's count is the number of
+     * dropped problems.
+     */
     MISSED
   }
 
-  /** Returns a problem of which nothing else is known. */
+  /** Returns a problem with only a kind and a message. */
   public static Problem of(Kind kind, String message) {
     return new Problem(
         kind,
@@ -61,23 +76,23 @@ public record Problem(
         1);
   }
 
-  /** Returns this problem with a peer. */
+  /** Returns a copy with the given peer and direction. */
   public Problem withPeer(PeerId other, Direction way) {
     return new Problem(kind, Optional.of(other), way, scope, document, message, cause, count);
   }
 
-  /** Returns this problem about a document. */
+  /** Returns a copy with the given scope and document. */
   public Problem withDocument(ScopeId in, DocumentId about) {
     return new Problem(
         kind, peer, direction, Optional.of(in), Optional.of(about), message, cause, count);
   }
 
-  /** Returns this problem with a cause. */
+  /** Returns a copy with the given cause. */
   public Problem withCause(Throwable thrown) {
     return new Problem(kind, peer, direction, scope, document, message, Optional.of(thrown), count);
   }
 
-  /** Returns this problem with another count. */
+  /** Returns a copy with the given count. */
   public Problem withCount(long other) {
     return new Problem(kind, peer, direction, scope, document, message, cause, other);
   }

@@ -4,19 +4,21 @@ import dev.pleach.dag.block.Block;
 import java.util.List;
 
 /**
- * The room that peers may fill in some scopes. It is called on the engine's lane, must not block,
- * and sees blocks as they are stored: sealed, in closed databases.
+ * Limits the disk space that peers may fill in one or more scopes. The methods are called on the
+ * engine thread and must not block. They receive blocks in their stored form, which is encrypted in
+ * private databases.
  */
 public interface Quota {
   /**
-   * Returns true if there is room for blocks that a peer has sent; some may be here already. If
-   * not, the peer keeps them, is not told that they are here, and sends them again later.
+   * Returns true if the quota has space for blocks that a peer has sent. Some of the blocks may
+   * already be stored. If the result is false, the blocks are not acknowledged, and the peer sends
+   * them again later.
    */
   boolean admits(List<Block> blocks);
 
-  /** Told of blocks that have become durable, whoever made them. */
+  /** Called after local or remote blocks have become durable. */
   void added(List<Block> blocks);
 
-  /** Told of blocks that are about to leave the store. */
+  /** Called before blocks are removed from the store. */
   void removed(List<Block> blocks);
 }

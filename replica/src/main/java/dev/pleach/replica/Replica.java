@@ -45,13 +45,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A replica: documents of the scopes it has joined, kept durable, merged, and in agreement with its
- * peers.
+ * Stores the documents of the joined scopes durably, merges their changes and syncs them with
+ * peers. This class is the entry point of the package.
  *
- * <p>The engine runs on one lane, the {@link dev.pleach.port.Scheduler} it was given; it owns no
- * thread and no clock. All methods here may be called from any thread and return at once; results
- * complete on the lane, so whoever continues there must not block. A change is reported only once
- * it is durable.
+ * <p>The engine runs its tasks one at a time on the {@link dev.pleach.port.Scheduler} that it is
+ * given. This documentation calls that scheduler the <i>engine thread</i>; method names call it the
+ * "lane". The engine has no thread or clock of its own.
+ *
+ * <p>Thread-safe. Unless stated otherwise, methods return immediately. Results complete on the
+ * engine thread, so dependent actions must not block. A change is reported only after it is
+ * durable.
  */
 public final class Replica implements AutoCloseable {
   final ReplicaPorts ports;
@@ -76,10 +79,11 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Opens a replica on its store, takes up scopes and replicators, and begins to listen.
+   * Opens a replica on its store, resumes the stored scopes and replicators, and starts listening
+   * for connections.
    *
-   * @throws dev.pleach.port.StoreException if store or keys cannot be read
-   * @throws TransportException if a listen address cannot be had
+   * @throws dev.pleach.port.StoreException if the store or the keys cannot be read
+   * @throws TransportException if a listen address cannot be bound
    */
   public static Replica open(ReplicaPorts ports, ReplicaOptions options) {
     LeftOutBlocks.bringBack(ports.store());
@@ -92,92 +96,103 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Completes, on the lane, if an {@link Error} such as one of memory ends the replica: it then
-   * takes no more calls, and what it had acknowledged is in the store. Never completes otherwise.
+   * Completes on the engine thread if an {@link Error}, such as running out of memory, stops the
+   * replica. The replica then rejects all calls. Every write that it has acknowledged is in the
+   * store. The result never completes otherwise.
    */
   public CompletionStage<Throwable> failure() {
     return lane.failure();
   }
 
   /**
-   * Returns the scheduler of the engine. Its tasks may call {@link #readOnLane} and {@link
+   * Returns the scheduler of the engine thread. Its tasks may call {@link #readOnLane} and {@link
    * #historyOnLane}, and must not block.
    */
   public Scheduler scheduler() {
     return ports.scheduler();
   }
 
-  /** Returns who we are on the network. */
+  /** Returns this replica's id on the network. */
   public PeerId peerId() {
     return new PeerId(ports.keys().peerKey().publicKey());
   }
 
-  /** Returns who signs our blocks at present; see {@link ReplicaStatus#formerAuthors}. */
+  /**
+   * Returns the author that currently signs this replica's blocks; see {@link
+   * ReplicaStatus#formerAuthors}.
+   */
   public AuthorId authorId() {
     return engine.author().id();
   }
 
-  /** Returns where others can dial us. */
+  /** Returns the addresses at which peers can dial this replica. */
   public List<PeerAddress> listenAddresses() {
     return ports.transports().stream().flatMap(t -> t.listenAddresses().stream()).toList();
   }
 
   /**
-   * Joins a scope, durably; joining again does nothing. Fails with {@link IllegalArgumentException}
-   * if this release does not know the policy, since it could not read the membership again.
+   * Joins a scope durably. Joining again has no effect. Fails with {@link IllegalArgumentException}
+   * if this release does not know the scope's policy, because the replica could not read the stored
+   * membership back.
    */
   public CompletionStage<ScopeId> join(ScopeMembership membership) {
     return lane.call(() -> engine.join(membership));
   }
 
-  /** Leaves a scope, durably: its documents stay in the store and are offered to nobody. */
+  /**
+   * Leaves a scope durably. The scope's documents stay in the store but are no longer offered to
+   * peers.
+   */
   public CompletionStage<Void> leave(ScopeId scope) {
     return run(() -> engine.leave(scope));
   }
 
   /**
-   * Leaves a scope and deletes its documents and views here, with changes that no peer has;
-   * completes when they are gone, and goes on after a crash. Joined again, it comes from peers.
+   * Leaves a scope and deletes its documents and views from this device, including changes that no
+   * peer has received. Completes when the data is deleted. The deletion resumes after a crash. If
+   * the replica joins the scope again, it fetches the documents from peers.
    */
   public CompletionStage<Void> discard(ScopeId scope) {
     return lane.call(() -> engine.discard(scope)).thenCompose(done -> done);
   }
 
-  /** Returns what takes documents away for good, everywhere. */
+  /** Returns the API that erases documents permanently on all devices. */
   public Erasures erasures() {
     return new Erasures(lane, engine);
   }
 
-  /** Returns the scopes joined. */
+  /** Returns the joined scopes. */
   public CompletionStage<Set<ScopeId>> scopes() {
     return lane.call(() -> Set.copyOf(engine.scopes().all().keySet()));
   }
 
-  /** Returns true if a scope is joined; reads the store, on the caller's thread. */
+  /** Returns true if this replica has joined the scope. Reads the store on the caller's thread. */
   public boolean hasJoined(ScopeId scope) {
     return Scopes.isJoined(ports.store(), scope);
   }
 
   /**
-   * Returns 16 bytes that change whenever a document of a scope does, and stay over restarts; zeros
-   * if it has none or is not joined. Only for tasks of the scheduler that this replica was given.
+   * Returns a 16-byte digest that changes whenever a document of the scope changes, and that is
+   * stable across restarts. The digest is zero if the scope has no documents or is not joined. Must
+   * be called only on the engine thread.
    */
   public Sum128 digestOnLane(ScopeId scope) {
     return engine.digest(scope);
   }
 
   /**
-   * Tells a listener, on the lane, of the scope of every commit from now on, until this replica
-   * closes. In contrast to a subscription it has no document merged.
+   * Registers a listener that receives the scope of every later commit, on the engine thread, until
+   * this replica closes. Unlike a subscription, the listener does not cause any document to be
+   * merged.
    */
   public void watchScopes(Consumer<ScopeMembership> listener) {
     engine.events().listen(new ScopeWatch(engine.scopes(), listener));
   }
 
   /**
-   * Makes edits, all or none, in one atomic batch; completes when they are durable.
+   * Applies edits in one atomic batch, and completes when they are durable.
    *
-   * @return one result per edit, in order; fails with what an edit threw, with {@link
+   * @return one result per edit, in order; fails with the exception that an edit threw, with {@link
    *     UnknownScopeException}, or with {@link dev.pleach.port.StoreException}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
@@ -185,41 +200,44 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Makes edits as {@link #edit(List)} does, and tells no more than the commits of each: for many
-   * documents, which then need not stay in memory until all are written.
+   * Applies edits like {@link #edit(List)}, but returns only the commits of each edit. Use this
+   * method for bulk writes, because the documents need not stay in memory until all of them are
+   * written.
    */
   public CompletionStage<List<List<Cid>>> editMany(List<DocumentEdit> edits) {
     return engine.submit(edits.stream().map(LocalEdit::untold).toList());
   }
 
-  /** Begins edits that peers show together. */
+  /** Begins a transaction, whose edits become visible together on every peer. */
   public Transaction transaction() {
     return new Transaction(lane, engine.rehearsal());
   }
 
   /**
-   * Returns, at once, a number that changes with each transaction that is shown, and is negative
-   * while one is being written. Whoever gets the same other number before and after reading views
-   * has seen none in part.
+   * Returns the value of a sequence lock, without blocking. The value changes with each transaction
+   * that becomes visible, and is negative while a transaction is being written. A caller that gets
+   * the same non-negative value before and after reading views has not seen a partial transaction.
    */
   public long transactionStamp() {
     return engine.holds().stamp().get();
   }
 
-  /** Makes one edit; as {@link #edit(List)}. */
+  /** Applies one edit, like {@link #edit(List)}. */
   public CompletionStage<EditResult> edit(DocumentName name, DocumentEdit.Edit edit) {
     return edit(List.of(new DocumentEdit(name, edit))).thenApply(results -> results.get(0));
   }
 
   /**
-   * Returns a document of any data type, to edit, read and watch it. It need not be there yet.
+   * Returns a handle to edit, read and watch a document of any data type. The document need not
+   * exist yet.
    *
-   * <p>Peers that do not know the type keep the document and pass it on.
+   * <p>Peers that do not know the type still store and forward the document.
    *
-   * @param scope the scope it is in; {@link #join} that, too
-   * @param id the document's id; documents of other types may have the same
-   * @param type what it is made of
-   * @throws IllegalArgumentException if this replica was given another type with that number
+   * @param scope the scope of the document, which the caller must also {@link #join}
+   * @param id the document's id; a document of another type may have the same id
+   * @param type the data type of the document
+   * @throws IllegalArgumentException if a different type with the same number is registered with
+   *     this replica
    */
   public <V, O> DocumentHandle<V, O> document(
       ScopeMembership scope, String id, DataType<?, V, O> type) {
@@ -230,24 +248,30 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Founds a closed database, durably, with this device as the first of its owner.
+   * Creates a private database durably. This device becomes the first device of the database's
+   * owner.
    *
-   * @param name what the owner is called
+   * @param name the name of the owner
    */
   public CompletionStage<MembersHandle> foundDatabase(String name) {
     return foundDatabase(name, false);
   }
 
-  /** As above; with a key per collection, readers can be limited to some ({@link ReadAccess}). */
+  /**
+   * Creates a private database like {@link #foundDatabase(String)}. With a key per collection, a
+   * reader can be limited to some of the collections ({@link ReadAccess}).
+   */
   public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
     return lane.call(() -> MembersHandle.founding(ports, authorId(), name, hasKeyPerCollection))
         .thenCompose(first -> MembersHandle.begin(this::members, first));
   }
 
   /**
-   * Returns the members of a closed database, whose member log is synced from now on, durably.
+   * Returns a handle for the members of a private database. Also joins the database's member log
+   * durably, so that the log is synced from now on.
    *
-   * @param database a closed one: its id follows from the log's first entry
+   * @param database the id of a private database, which is derived from the first entry of the
+   *     member log
    */
   public CompletionStage<MembersHandle> members(DatabaseId database) {
     return lane.call(() -> engine.join(ScopeMembership.memberLog(database)))
@@ -255,27 +279,28 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Sets the rule by which writes count in a scope of a closed database; to be set after each
-   * start, before anything of the scope is read.
+   * Sets the rule that decides which writes take effect in a scope of a private database. The rule
+   * must be set after each start, before anything in the scope is read.
    */
   public CompletionStage<Void> rule(ScopeId scope, MemberRule rule) {
     return run(() -> engine.rule(scope, rule));
   }
 
-  /** Leaves all scopes of a closed database, as {@link #leave} does with one. */
+  /** Leaves all scopes of a private database, like {@link #leave} does for one scope. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
     return run(() -> engine.scopes().of(database).forEach(engine::leave));
   }
 
-  /** Returns a document's merged state, or empty if it has no block here. */
+  /** Returns a document's merged state, or empty if no block of the document is stored. */
   public CompletionStage<Optional<DocumentSnapshot>> read(DocumentId document) {
     return lane.call(() -> engine.read(document));
   }
 
   /**
-   * As {@link #read}, at once: for code that runs on the lane, such as listeners.
+   * Returns the result of {@link #read} synchronously, for code that runs on the engine thread,
+   * such as listeners.
    *
-   * @throws IllegalStateException on another thread
+   * @throws IllegalStateException if called on another thread
    */
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
     lane.assertOnEngineThread();
@@ -283,76 +308,81 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * As {@link #history}, at once: for code that runs on the lane, such as listeners.
+   * Returns the result of {@link #history} synchronously, for code that runs on the engine thread,
+   * such as listeners.
    *
-   * @throws IllegalStateException on another thread
+   * @throws IllegalStateException if called on another thread
    */
   public List<Block> historyOnLane(DocumentId document) {
     lane.assertOnEngineThread();
     return engine.history(document);
   }
 
-  /** Returns the documents of a scope that have blocks, in the order of their ids. */
+  /** Returns the documents of a scope that have stored blocks, sorted by id. */
   public CompletionStage<List<DocumentId>> documents(ScopeId scope) {
     return lane.call(() -> engine.localStore().documentsOf(scope));
   }
 
   /**
-   * Returns the number of documents of a scope that have blocks, deleted ones too, without looking
-   * at them; 0 if it is not joined.
+   * Returns the number of documents in a scope that have stored blocks, including deleted
+   * documents. Reads no document. Returns 0 if the scope is not joined.
    */
   public CompletionStage<Long> documentCount(ScopeId scope) {
     return lane.call(() -> engine.documentCount(scope));
   }
 
   /**
-   * Subscribes to a scope and reads it, with nothing in between: every later change reaches the
-   * listener and none that the visit has shown.
+   * Visits all documents of a scope and subscribes to the scope in one atomic step. The listener
+   * receives every later change, and no change that the visitor has already seen.
    *
-   * @param visit called on the lane for each document there is
-   * @return completes once all documents were visited
+   * @param visit called on the engine thread for each existing document
+   * @return the subscription, after all documents have been visited
    */
   public CompletionStage<Subscription> subscribe(
       ScopeId scope, DocumentVisitor visit, DocumentListener listener) {
     return lane.call(() -> engine.subscribe(scope, visit::visit, listener));
   }
 
-  /** Subscribes to what happens to the documents of a scope from now on. */
+  /** Subscribes to all later changes to the documents of a scope. */
   public CompletionStage<Subscription> subscribe(ScopeId scope, DocumentListener listener) {
     return lane.call(() -> engine.subscribe(scope, listener));
   }
 
   /**
-   * Returns which documents of a scope have moved since a position: at {@link Position#START} all
-   * that there are. Each comes once, whatever happened to it meanwhile, so the cost follows the
-   * number of documents that have moved. What moves while they are dealt with comes again; so does
-   * everything if this store has not come as far as the position yet. Whoever goes on from {@link
-   * Changes#next} misses none, over restarts and crashes.
+   * Returns the documents of a scope that have changed since a position. {@link Position#START}
+   * returns all documents. Each document is listed once, however often it has changed, so the cost
+   * is proportional to the number of changed documents.
    *
-   * @param max how many at most, from 1 to {@link Changes#DOCUMENTS_MAX}
+   * <p>A document that changes while the caller processes the result is listed again later. If the
+   * position is ahead of this store, all documents are listed again. A caller that continues from
+   * {@link Changes#next} misses no change, even across restarts and crashes.
+   *
+   * @param max the maximum number of documents, from 1 to {@link Changes#DOCUMENTS_MAX}
    */
   public CompletionStage<Changes> changes(ScopeId scope, Position after, int max) {
     return lane.call(() -> engine.changes(scope, after, max));
   }
 
   /**
-   * As {@link #changes}, and completes only once there is something. To give up waiting, complete
-   * or cancel the result.
+   * Returns changes like {@link #changes}, but completes only when there is at least one change. To
+   * stop waiting, complete or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
     return lane.callWithFuture(result -> engine.awaitChanges(scope, after, max, result));
   }
 
   /**
-   * Opens a view of a scope: rows that follow from its documents. Completes once the view has
-   * caught up with them; from then on it is never behind. The first time, and with another version,
-   * that takes a look at every document; later only at those that moved while the view was not
-   * open. Others go on working meanwhile.
+   * Opens a view: a table of rows that are derived from the documents of a scope. Completes when
+   * the view has caught up with the documents. From then on the view is always up to date.
    *
-   * @param name of the view within the scope, 1 to 256 characters
-   * @param version of the function: with another one the view is made anew
-   * @param function says which rows follow from a document
-   * @return fails with {@link IllegalStateException} if the view is open
+   * <p>Opening a new view, or a view with a different version, reads every document. Otherwise only
+   * the documents that changed while the view was closed are read. Other operations continue in the
+   * meantime.
+   *
+   * @param name the name of the view within the scope, 1 to 256 characters
+   * @param version the version of the function; a different version rebuilds the view
+   * @param function derives the rows of a document
+   * @return the view; fails with {@link IllegalStateException} if the view is already open
    */
   public CompletionStage<View> openView(
       ScopeId scope, String name, int version, ViewFunction function) {
@@ -362,34 +392,36 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Closes a view, if it is open: its rows stay and fall behind, until it is opened again. It must
-   * not be read meanwhile.
+   * Closes a view if it is open. The rows stay in the store but are not updated until the view is
+   * opened again. A closed view must not be read.
    */
   public CompletionStage<Void> closeView(ScopeId scope, String name) {
     return run(() -> engine.views().close(scope, name));
   }
 
-  /** Deletes a view, open or not, with all its rows; completes when they are gone. */
+  /** Deletes an open or closed view, and completes when all its rows are deleted. */
   public CompletionStage<Void> dropView(ScopeId scope, String name) {
     return lane.call(() -> engine.views().drop(scope, name)).thenCompose(dropped -> dropped);
   }
 
   /**
-   * Syncs through a storage from now on, with whoever else does: nobody has to be online at the
-   * same time. What is written here goes there some seconds later, and when this replica closes.
+   * Starts syncing through a remote storage with all other devices that use the storage. The
+   * devices need not be online at the same time. Local changes are uploaded after a few seconds,
+   * and when this replica closes.
    *
-   * <p>Whoever can see the storage and does not know the scopes learns how much is written, and
-   * when.
+   * <p>An observer who can read the storage but does not know the scopes' secrets learns how much
+   * is written, and when.
    *
-   * @param storage stays the caller's to close, after this replica
+   * @param storage the remote storage, which the caller must close after closing this replica
    */
   public StorageSync via(RemoteStorage storage) {
     return via(storage, false);
   }
 
   /**
-   * As {@link #via(RemoteStorage)}, and for everybody's eyes: whoever can see the storage can read
-   * all scopes of this replica, with any program that knows Vac's remote log.
+   * Starts syncing like {@link #via(RemoteStorage)}, but publishes the data. Anyone who can read
+   * the storage can read all scopes of this replica, with any program that supports Vac's remote
+   * log format.
    */
   public StorageSync viaPublic(RemoteStorage storage) {
     return via(storage, true);
@@ -402,109 +434,115 @@ public final class Replica implements AutoCloseable {
     return new StorageSync(ports.scheduler(), worker, () -> storages.remove(worker));
   }
 
-  /** Returns the pieces of what is too long for documents. */
+  /** Returns the API for chunks, which store data that is too large for documents. */
   public Chunks chunks() {
     return new Chunks(lane, engine, storages);
   }
 
-  /** Is shown the documents there are when a subscription begins. */
+  /** Receives the documents that exist when a subscription begins. */
   @FunctionalInterface
   public interface DocumentVisitor {
-    /** Shows one document. */
+    /** Receives one document and its merged state. */
     void visit(DocumentId document, DocumentSnapshot state);
   }
 
   /**
-   * Keeps a document's merged state in memory from now on, over restarts too: it is read at the
-   * start, merged as its blocks come, and never dropped for want of room. Fails with an {@link
-   * UnknownScopeException} if its scope is not joined, and with an {@link IllegalStateException} if
-   * 1,024 documents are pinned.
+   * Pins a document's merged state in memory, also across restarts. A pinned document is loaded at
+   * startup, is merged as its blocks arrive, and is never evicted for lack of memory. Fails with an
+   * {@link UnknownScopeException} if the document's scope is not joined, and with an {@link
+   * IllegalStateException} if 1,024 documents are already pinned.
    */
   public CompletionStage<Void> pin(DocumentName document) {
     return run(() -> engine.pin(document));
   }
 
-  /** Ends that; completes with false if the document was not pinned. */
+  /** Unpins a document. Completes with false if the document was not pinned. */
   public CompletionStage<Boolean> unpin(DocumentId document) {
     return lane.call(() -> engine.unpin(document));
   }
 
-  /** Returns a document's heads; empty if it has no block here. */
+  /** Returns a document's heads. The frontier is empty if no block of the document is stored. */
   public CompletionStage<Frontier> heads(DocumentId document) {
     return lane.call(() -> ports.store().heads().heads(document));
   }
 
   /**
-   * Returns all blocks of a document in topological order; those of a closed database in clear, if
-   * this device can read them.
+   * Returns all blocks of a document in topological order. Blocks of a private database are
+   * decrypted if this device has their key.
    */
   public CompletionStage<List<Block>> history(DocumentId document) {
     return lane.call(() -> engine.history(document));
   }
 
   /**
-   * Returns the blocks of a document that do not count now: their author may not write in the
-   * closed database any more, and whoever decided that had not seen them.
+   * Returns the blocks of a document that are currently revoked. A block is revoked if its author
+   * has lost write access to the private database, and the admin who removed the access had not
+   * seen the block.
    */
   public CompletionStage<Set<Cid>> uncounted(DocumentId document) {
     return lane.call(() -> engine.uncounted(document));
   }
 
-  /** Returns those that this device does not show: all of these but its own. */
+  /**
+   * Returns the blocks that are excluded from the document on this device. These are the revoked
+   * blocks ({@link #uncounted}), except that this device's own blocks are never excluded.
+   */
   public CompletionStage<Set<Cid>> hidden(DocumentId document) {
     return lane.call(() -> engine.hidden(document));
   }
 
-  /** Writes a state record for what stands upon the replica, durably. */
+  /** Writes a state record durably, for a layer that is built on top of the replica. */
   public CompletionStage<Void> putState(StateRecord record) {
     return run(() -> ports.store().commit(Batch.ofStates(List.of(record))));
   }
 
-  /** Returns a state record, or empty. */
+  /** Returns the value of a state record, or empty if the record does not exist. */
   public CompletionStage<Optional<byte[]>> state(String name) {
     return lane.call(() -> ports.store().states().get(name));
   }
 
   /**
-   * Returns the authors that have forked their chains, document by document: a notice, as all their
-   * blocks count.
+   * Returns the equivocations: the authors who have forked their chains, with one entry per
+   * document and author. The list is only informational, because all blocks of these authors take
+   * effect.
    */
   public CompletionStage<List<Conviction>> convictions() {
     return lane.call(engine::convictions);
   }
 
   /**
-   * Returns how things stand. While the store is away this waits for it, or fails; {@link
-   * dev.pleach.port.Store#trouble} says so at once.
+   * Returns the status of this replica. While the store is unavailable, the result waits for the
+   * store or fails. {@link dev.pleach.port.Store#trouble} reports an unavailable store immediately.
    */
   public CompletionStage<ReplicaStatus> status() {
     return lane.call(engine::status);
   }
 
   /**
-   * Returns the documents that show an earlier state, because this replica has received only a part
-   * of a transaction that changes them. The list is sorted.
+   * Returns the documents that are visible in an earlier state, because this replica has received
+   * only a part of a transaction that changes them. The list is sorted.
    */
   public CompletionStage<List<DocumentId>> documentsAwaitingTransactions() {
     return lane.call(() -> engine.holds().documents());
   }
 
-  /** Returns the hashes to compare replicas by; reads every document. */
+  /** Returns the hashes by which replicas can be compared. Reads every document. */
   public CompletionStage<ReplicaRoots> roots() {
     return lane.call(engine::roots).thenCompose(roots -> roots);
   }
 
   /**
-   * Closes connections and ends all duties; completes once nothing will be called or written any
-   * more. Edits that were taken before are finished first.
+   * Closes all connections and stops all background work. Edits that were already submitted are
+   * finished first. Completes when no further callback or write will happen.
    */
   public CompletionStage<Void> closeAsync() {
     return new Closing(ports.scheduler(), lane, engine, storages).begin();
   }
 
   /**
-   * Closes and waits, 6 seconds at most: if the store does not answer by then, edits that wait for
-   * it fail, now or as soon as it does. Not to be called on the lane.
+   * Closes the replica and waits for at most 6 seconds. If the store has not responded by then, the
+   * edits that wait for the store fail, either immediately or as soon as the store responds. Must
+   * not be called on the engine thread.
    */
   @Override
   public void close() {
@@ -515,14 +553,14 @@ public final class Replica implements AutoCloseable {
 
   // ---- peers
 
-  /** Returns true if some transport dials addresses of this form. */
+  /** Returns true if one of the transports can dial addresses of this form. */
   public boolean canDial(PeerAddress address) {
     return engine.replicators().transportFor(address).isPresent();
   }
 
   /**
-   * Dials a peer once, and again if the connection ends within ten seconds: where there was one
-   * already, the other side may have just closed it.
+   * Dials a peer once. Dials again if the connection ends within ten seconds, because the peer may
+   * have just closed a connection that already existed.
    */
   public CompletionStage<PeerId> connect(PeerAddress address) {
     return engine
@@ -532,7 +570,7 @@ public final class Replica implements AutoCloseable {
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
-                    new TransportException("no transport dials '" + address + "'")));
+                    new TransportException("no transport can dial '" + address + "'")));
   }
 
   private PeerId remember(PeerId peer, PeerAddress address) {
@@ -540,44 +578,53 @@ public final class Replica implements AutoCloseable {
     return peer;
   }
 
-  /** Ends the connection to a peer; completes with false if there is none. */
+  /** Closes the connection to a peer. Completes with false if the peer is not connected. */
   public CompletionStage<Boolean> disconnect(PeerId peer) {
     return lane.call(() -> engine.links().disconnect(peer));
   }
 
   /**
-   * Adds a replicator: keeps a peer up to date with everything, for ever and over restarts.
+   * Adds a replicator, which keeps a peer up to date with all scopes, permanently and across
+   * restarts.
    *
-   * <p>Replicators decide what is exchanged with the peers they are about, whoever dialled and
-   * whatever topic is shared; with all others it is everything that both have joined.
+   * <p>A replicator determines what is exchanged with its peer, regardless of which side dialled
+   * and of any shared topic. With all other peers, the replica exchanges every scope that both
+   * sides have joined.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address) {
     return run(() -> engine.addReplicator(address, Selection.ALL, Optional.empty()));
   }
 
   /**
-   * As {@link #addReplicator(PeerAddress)}, and sets which way documents go, whichever side dials
-   * and whatever release the peer is; calls without a direction leave it as it is. With {@link
-   * Direction#PULL} the peer gets no block, with {@link Direction#PUSH} none of its blocks is taken
-   * in. Member logs go both ways all the same. The two are in sync when the one that receives has
-   * all that the other has.
+   * Adds a replicator like {@link #addReplicator(PeerAddress)}, and sets its direction. The
+   * direction applies regardless of which side dials and of the peer's release. The overloads
+   * without a direction leave the direction unchanged.
+   *
+   * <p>With {@link Direction#PULL}, no block is sent to the peer. With {@link Direction#PUSH}, no
+   * block is accepted from the peer. Member logs are always synced in both directions. The two
+   * sides are in sync when the receiver has everything that the sender has.
    */
   public CompletionStage<Void> addReplicator(PeerAddress address, Direction direction) {
     return run(() -> engine.addReplicator(address, Selection.ALL, Optional.of(direction)));
   }
 
   /**
-   * As {@link #addReplicator(PeerAddress)}, with some scopes alone. Repeating adds further ones.
-   * Fails with an {@link IllegalArgumentException} if none is named, or if everything is replicated
-   * by that address already.
+   * Adds a replicator like {@link #addReplicator(PeerAddress)}, but only for the given scopes.
+   * Another call for the same address adds more scopes. Fails with an {@link
+   * IllegalArgumentException} if the set is empty, or if all scopes are already replicated with
+   * this address.
    *
-   * @param scopes joined or not: one that is joined later is replicated from then on
+   * @param scopes the scopes to replicate; a scope that is not joined yet is replicated as soon as
+   *     it is joined
    */
   public CompletionStage<Void> addReplicator(PeerAddress address, Set<ScopeId> scopes) {
     return addReplicator(address, scopes, Optional.empty());
   }
 
-  /** As {@link #addReplicator(PeerAddress, Set)}, and sets the direction for all of its scopes. */
+  /**
+   * Adds a replicator like {@link #addReplicator(PeerAddress, Set)}, and sets the direction for all
+   * scopes of the replicator.
+   */
   public CompletionStage<Void> addReplicator(
       PeerAddress address, Set<ScopeId> scopes, Direction direction) {
     return addReplicator(address, scopes, Optional.of(direction));
@@ -594,43 +641,51 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Pauses a replicator, over restarts too: the peer is not dialled, and if it dials it is offered
-   * nothing. Completes with false if there is no such replicator.
+   * Pauses a replicator, also across restarts. The peer is not dialled, and is offered nothing if
+   * it dials this replica. Completes with false if there is no such replicator.
    */
   public CompletionStage<Boolean> pauseReplicator(PeerAddress address) {
     return lane.call(() -> engine.pauseReplicator(address, true));
   }
 
-  /** Takes a paused replicator up again; completes with false if there is none. */
+  /** Resumes a paused replicator. Completes with false if there is no such replicator. */
   public CompletionStage<Boolean> resumeReplicator(PeerAddress address) {
     return lane.call(() -> engine.pauseReplicator(address, false));
   }
 
-  /** Removes a replicator and disconnects its peer; completes with false if there was none. */
+  /**
+   * Removes a replicator and disconnects its peer. Completes with false if there was no such
+   * replicator.
+   */
   public CompletionStage<Boolean> removeReplicator(PeerAddress address) {
     return lane.call(() -> engine.removeReplicator(address));
   }
 
-  /** Dials an address again and again while this replica is open, without remembering it. */
+  /**
+   * Dials an address and reconnects for as long as this replica is open. The address is not
+   * persisted.
+   */
   public CompletionStage<Void> stayConnected(PeerAddress address) {
     return run(() -> engine.replicators().begin(address));
   }
 
   /**
-   * Replicates with everybody under a topic, for as long as this replica is open or until the pool
-   * is cancelled. Several pools, also of one topic, do not disturb each other.
+   * Replicates with all peers in a topic, until this replica closes or the pool is cancelled.
+   * Several pools can run independently, even for the same topic.
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
     return begin(topic, engine.links().pools().make(topic, options));
   }
 
   /**
-   * Finds peers under a topic in the background and keeps connected with a bounded number of them,
-   * over the transports that carry messages ({@link dev.pleach.port.Transport#broadcaster}). In
-   * contrast to {@link #replicate} it closes only connections that it opened; and it rests while
-   * all pools that were asked for are paused or cancelled.
+   * Discovers the peers of a topic in the background, and stays connected to a limited number of
+   * them. Uses the transports that support broadcast messages ({@link
+   * dev.pleach.port.Transport#broadcaster}). Unlike a pool from {@link #replicate}, this pool
+   * closes only the connections that it opened. It is idle while all pools that the application
+   * requested are paused or cancelled.
    *
-   * @param topic what only these peers know, such as a hash of a secret: it is not sent
+   * @param topic a value that only the intended peers know, such as the hash of a secret; the value
+   *     is never sent
    */
   public ReplicationPool meet(Topic topic) {
     return begin(topic, engine.links().pools().makeBackground(topic));
@@ -642,56 +697,69 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Completes once at least one connected peer is in sync, all that share something are, and no
-   * replicator dials for the first time: what they had is here, and what was here is there, as far
-   * as it is to go that way. Who cannot be reached, broke rules and has not agreed with us since,
-   * or brings nothing about for a minute of waiting does not hold it up.
+   * Completes when this replica is in sync with its peers. Each side then has the other side's
+   * data, as far as the direction of replication allows. The conditions are:
+   *
+   * <ul>
+   *   <li>At least one connected peer is in sync.
+   *   <li>All connected peers that share a scope are in sync.
+   *   <li>No replicator is dialling for the first time.
+   * </ul>
+   *
+   * <p>A peer does not delay the result if it is unreachable, if it has violated the protocol and
+   * has not been in sync since, or if it makes no progress during one minute of waiting.
    */
   public CompletionStage<Void> awaitInSync() {
     return lane.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
   }
 
   /**
-   * Completes once a peer or a storage that has a scope has given all of it, and no connected peer
-   * is known to have more. Fails with an {@link UnknownScopeException} if it is not joined, or
-   * left.
+   * Completes when a peer or remote storage that has the scope has delivered all of its data, and
+   * no connected peer is known to have more. Fails with an {@link UnknownScopeException} if the
+   * scope is not joined, or is left in the meantime.
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
     return lane.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
   }
 
-  /** Returns what carries short questions between this program and those of its peers. */
+  /**
+   * Returns the API for short requests and responses between this application and the applications
+   * of its peers.
+   */
   public Requests requests() {
     return new Requests(lane, engine);
   }
 
   /**
-   * Limits what peers may bring from now on, in place of any limits before.
+   * Sets the quotas for data from peers, replacing any previous quotas.
    *
-   * @param quotas returns that of a scope, if it has one; called on the lane for each delivery and
-   *     each commit
+   * @param quotas returns the quota of a scope, if the scope has one; called on the engine thread
+   *     for each delivery of blocks and each commit
    */
   public CompletionStage<Void> limit(Function<ScopeMembership, Optional<Quota>> quotas) {
     return run(() -> engine.quotas().set(quotas));
   }
 
-  /** Compares everything with every connected peer now. */
+  /** Starts a comparison of all shared scopes with every connected peer. */
   public CompletionStage<Void> compareNow() {
     return run(() -> engine.links().compareAll());
   }
 
   /**
-   * Completes with true once so many peers have each said that they hold these commits durably, and
-   * never earlier. They need not be connected at one time, or now: agreements are remembered over
-   * restarts. What is waited for is the commits' documents as they are here now, with later
-   * changes. Storages do not count, nor do peers to which nothing is sent. To give up, complete or
-   * cancel the result.
+   * Completes with true when the given number of peers have each acknowledged that they store the
+   * commits durably, and never earlier. The peers need not be connected now or at the same time,
+   * because acknowledgements are persisted across restarts.
    *
-   * @param commits if there are none, the result is true at once
-   * @param peers at least 1, or it fails with an {@link IllegalArgumentException}
-   * @param timeout zero to ask what is known already
-   * @return false if the time is over first, or a commit is not here or is erased meanwhile; fails
-   *     with a {@link ReplicaClosedException} if the replica closes
+   * <p>The method waits for the commits' documents in their current local state, which includes
+   * later changes. Remote storages are not counted, and neither are peers to which nothing is sent.
+   * To stop waiting, complete or cancel the result.
+   *
+   * @param commits the commits to wait for; if the list is empty, the result is true immediately
+   * @param peers the required number of peers; the result fails with an {@link
+   *     IllegalArgumentException} if the number is less than 1
+   * @param timeout the maximum time to wait; zero checks only the existing acknowledgements
+   * @return false if the timeout elapses first, or if a commit is not stored locally or is erased
+   *     in the meantime; fails with a {@link ReplicaClosedException} if the replica closes
    */
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
@@ -699,22 +767,28 @@ public final class Replica implements AutoCloseable {
         result -> engine.links().receipts().await(all, peers, timeout, result));
   }
 
-  /** As {@link #awaitPeers(List, int, Duration)}, for all that is here of a document now. */
+  /**
+   * Waits like {@link #awaitPeers(List, int, Duration)}, for all blocks of a document that are
+   * currently stored.
+   */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
     return lane.callWithFuture(
         result -> engine.links().receipts().await(document, peers, timeout, result));
   }
 
   /**
-   * Tells a listener of each {@link Problem} from now on, in their order, on a daemon thread of its
-   * own. It may be slow or throw: 1,024 problems wait for it, and further ones are counted as
-   * {@link Problem.Kind#MISSED}.
+   * Registers a listener that receives each later {@link Problem}, in order, on a dedicated daemon
+   * thread. The listener may be slow or throw. Up to 1,024 problems are queued for the listener,
+   * and further problems are counted and reported as {@link Problem.Kind#MISSED}.
    */
   public Subscription watchProblems(Consumer<Problem> listener) {
     return watchProblems(Workers.newWorker(ports.scheduler())::run, listener);
   }
 
-  /** As above, by an executor, which must not run a slow listener in the calling thread. */
+  /**
+   * Registers a listener like {@link #watchProblems(Consumer)}, but calls the listener through an
+   * executor. The executor must not run a slow listener on the calling thread.
+   */
   public Subscription watchProblems(Executor executor, Consumer<Problem> listener) {
     return problems.watch(executor, listener);
   }

@@ -1,16 +1,19 @@
 package dev.pleach.replica;
 
-/** The replica has been closed, or an error ended it; open another on the same store. */
+/**
+ * Thrown if the replica has been closed, or was stopped by an error. Open a new replica on the same
+ * store to continue.
+ */
 public final class ReplicaClosedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Says so. */
+  /** Creates the exception for a replica that was closed. */
   public ReplicaClosedException() {
     super("the replica is closed");
   }
 
-  /** Says that an error ended it. */
+  /** Creates the exception for a replica that was stopped by an error. */
   public ReplicaClosedException(Throwable cause) {
-    super("the replica was ended by an error, open it again: " + cause, cause);
+    super("the replica was stopped by an error, open it again: " + cause, cause);
   }
 }

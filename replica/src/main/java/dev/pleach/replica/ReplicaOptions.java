@@ -3,19 +3,21 @@ package dev.pleach.replica;
 import java.time.Duration;
 
 /**
- * Limits and times of a replica, each with its unit.
+ * The resource limits and retry delays of a replica.
  *
- * @param documentsHotMax documents whose merged state is kept in memory; the least used goes first
- * @param documentsHotBytesMax the same by the memory they take, bytes; an estimate
- * @param pendingBytesMax blocks whose parents are missing, in all, bytes
- * @param pendingPeerBytesMax the same of one peer, bytes
- * @param pendingPeerBlocksMax the same of one peer, blocks
- * @param rejectedMax verdicts on bad blocks that are remembered
- * @param groupCommitMax local edits that share one disk sync
- * @param editsQueuedMax local edits that wait at one time; one more is refused
- * @param redialFirst wait after the first failed dial
- * @param redialMax longest wait between two dials of a peer that does not answer; it is cut short
- *     when the network changes, the peer is seen, or something is written here
+ * @param documentsHotMax the maximum number of documents whose merged state is cached in memory;
+ *     the least recently used document is evicted first
+ * @param documentsHotBytesMax the maximum estimated memory of the cached documents, in bytes
+ * @param pendingBytesMax the maximum total size of the buffered blocks whose parents are missing,
+ *     in bytes
+ * @param pendingPeerBytesMax the maximum size of such blocks from one peer, in bytes
+ * @param pendingPeerBlocksMax the maximum number of such blocks from one peer
+ * @param rejectedMax the maximum number of cached rejections of invalid blocks
+ * @param groupCommitMax the maximum number of local edits that share one disk sync
+ * @param editsQueuedMax the maximum number of queued local edits; further edits are rejected
+ * @param redialFirst the delay after the first failed dial
+ * @param redialMax the maximum delay between two dials of a peer that does not respond. The delay
+ *     ends early when the network changes, the peer is discovered, or a local write happens
  */
 public record ReplicaOptions(
     int documentsHotMax,
@@ -31,7 +33,7 @@ public record ReplicaOptions(
 
   private static final long MIB = 1L << 20;
 
-  /** Returns the defaults; a quarter of the heap, at most 1 GiB, is for documents in memory. */
+  /** Returns the defaults. The document cache may use a quarter of the heap, but at most 1 GiB. */
   public static ReplicaOptions defaults() {
     return new ReplicaOptions(
         4_096,

@@ -11,15 +11,15 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that a replica needs from outside. The replica closes none of it.
+ * The external dependencies of a replica. The replica does not close any of them.
  *
- * @param store where it keeps everything; no other replica may use it at the same time
- * @param keys its peer and author key
- * @param scheduler the one lane on which the engine runs
- * @param ticker elapsed time, for timers
- * @param wallClock the time of day: of values written concurrently the later shows
- * @param entropy unpredictable bytes
- * @param transports how peers are reached; none for a replica that stays alone
+ * @param store stores all data of the replica; no other replica may use the store at the same time
+ * @param keys provides the peer key and the author key
+ * @param scheduler the engine thread, which runs all tasks of the engine one at a time
+ * @param ticker measures elapsed time, for timers
+ * @param wallClock provides the time of day; of two concurrently written values, the later one wins
+ * @param entropy provides unpredictable bytes
+ * @param transports connect to peers; empty for a replica without peers
  */
 public record ReplicaPorts(
     Store store,
@@ -35,8 +35,8 @@ public record ReplicaPorts(
   }
 
   /**
-   * Returns ports with the machine's clocks and chance and a thread for this one replica: a daemon
-   * that ends while there is nothing to do, so that nothing more is to be closed.
+   * Returns ports with the system's clocks and random source, and a dedicated engine thread. The
+   * thread is a daemon that exits while it is idle, so the caller does not need to close it.
    */
   public static ReplicaPorts of(Store store, KeyStore keys, Transport... transports) {
     return new ReplicaPorts(

@@ -6,24 +6,25 @@ import dev.pleach.port.PeerId;
 import java.util.List;
 
 /**
- * How things stand with a replica.
+ * The status of a replica.
  *
- * @param peer who we are on the network
- * @param author who signs our blocks
- * @param scopes number of scopes joined
- * @param documents number of documents with blocks in them
- * @param pendingBlocks blocks that wait for their parents
- * @param pendingBytes their bytes
- * @param editsQueued local edits not yet durable
- * @param documentsHot documents whose state is in memory
- * @param convicted authors that have forked their chain, counted in each document: a notice
+ * @param peer the replica's id on the network
+ * @param author the author that signs the replica's blocks
+ * @param scopes the number of joined scopes
+ * @param documents the number of documents with stored blocks in the joined scopes
+ * @param pendingBlocks the number of buffered blocks whose parents are missing
+ * @param pendingBytes the total size of those blocks, in bytes
+ * @param editsQueued the number of local edits that are not durable yet
+ * @param documentsHot the number of documents whose state is cached in memory
+ * @param convicted the number of authors who have forked their chain, counted once per document;
+ *     only informational
  * @param peers the connected peers
- * @param replicators the duties
- * @param offenders peers that broke rules lately, the latest last
- * @param damaged documents whose blocks cannot be read here, the first 1,000 by id
- * @param pinned documents that always stay in memory
- * @param formerAuthors who signed our blocks before: a device takes a new author key when it hears
- *     of blocks of its own that it does not have
+ * @param replicators the replicators
+ * @param offenders the peers that have recently violated the protocol, with the most recent last
+ * @param damaged the corrupt documents, limited to the first 1,000 by id
+ * @param pinned the documents that always stay in memory
+ * @param formerAuthors the authors that signed the replica's blocks earlier. A device switches to a
+ *     new author key when it receives blocks of its own that are missing from its store
  */
 public record ReplicaStatus(
     PeerId peer,
@@ -51,7 +52,7 @@ public record ReplicaStatus(
     formerAuthors = List.copyOf(formerAuthors);
   }
 
-  /** The status of a device that has always had the same author key. */
+  /** Creates the status of a device that has always used the same author key. */
   public ReplicaStatus(
       PeerId peer,
       AuthorId author,

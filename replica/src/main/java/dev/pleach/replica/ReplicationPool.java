@@ -7,11 +7,11 @@ import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Replication with everybody under a topic: peers are found, dialled, dialled again and kept in
- * step, whatever the transport. What is replicated are the scopes that both sides have joined.
+ * Replicates with all peers in a topic. The pool discovers peers, dials and redials them over any
+ * transport, and keeps them in sync. The scopes that both sides have joined are replicated.
  *
- * <p>Methods may be called from any thread and return at once; results and listeners are called on
- * the engine's lane.
+ * <p>Thread-safe. Methods return immediately. Results complete and listeners are called on the
+ * engine thread.
  */
 public final class ReplicationPool implements AutoCloseable {
   private final Topic topic;
@@ -24,62 +24,63 @@ public final class ReplicationPool implements AutoCloseable {
     this.pool = pool;
   }
 
-  /** Returns what it gathers under. */
+  /** Returns the topic under which the pool discovers peers. */
   public Topic topic() {
     return topic;
   }
 
-  /** Returns how things stand. */
+  /** Returns the status of the pool. */
   public CompletionStage<PoolStatus> status() {
     return lane.call(pool::status);
   }
 
   /**
    * Completes with a peer as soon as one is connected. Fails with {@link PoolCancelledException} if
-   * the pool is cancelled before.
+   * the pool is cancelled first.
    */
   public CompletionStage<PeerId> awaitFirstPeer() {
     return lane.call(pool::firstPeer).thenCompose(stage -> stage);
   }
 
   /**
-   * Completes once at least one peer is in sync, all connected ones that share something are, and
-   * no first dial is under way. Who cannot be reached, broke rules and has not agreed with us
-   * since, or brings nothing about for a minute of waiting does not hold it up. Fails as {@link
-   * #awaitFirstPeer}.
+   * Completes when at least one peer is in sync, all connected peers that share a scope are in
+   * sync, and no first dial is in progress. A peer does not delay the result if it is unreachable,
+   * if it has violated the protocol and has not been in sync since, or if it makes no progress
+   * during one minute of waiting. Fails like {@link #awaitFirstPeer}.
    */
   public CompletionStage<Void> awaitInSync() {
     return lane.call(pool::inSync).thenCompose(stage -> stage);
   }
 
-  /** Begins to tell a listener what happens. */
+  /** Registers a listener for the events of the pool. */
   public Subscription subscribe(PoolListener listener) {
     var unused = lane.call(() -> pool.add(listener));
     return () -> lane.call(() -> pool.remove(listener));
   }
 
   /**
-   * Leaves the topic and its peers until {@link #resume}; repeating does nothing. While all pools
-   * of a replica are paused, it lets in nobody but the peers of its replicators.
+   * Leaves the topic and disconnects from its peers until {@link #resume} is called. Has no effect
+   * if the pool is already paused. While all pools of a replica are paused, the replica accepts
+   * connections only from the peers of its replicators.
    */
   public CompletionStage<Void> pause() {
     return lane.call(() -> pool.pause(true)).thenAccept(done -> {});
   }
 
-  /** Gathers again; repeating does nothing. */
+  /** Rejoins the topic. Has no effect if the pool is not paused. */
   public CompletionStage<Void> resume() {
     return lane.call(() -> pool.pause(false)).thenAccept(done -> {});
   }
 
   /**
-   * Ends the pool: leaves the topic, disconnects from the peers that nothing else wants, and stops
-   * dialling. Nothing is called any more once this has completed. Repeating does nothing.
+   * Stops the pool: leaves the topic, disconnects from the peers that are not needed otherwise, and
+   * stops dialling. No listener is called after the result completes. Further calls have no effect.
    */
   public CompletionStage<Void> cancel() {
     return lane.call(pool::cancel).thenAccept(done -> {});
   }
 
-  /** Cancels, without waiting for it. */
+  /** Cancels the pool without waiting for the cancellation to complete. */
   @Override
   public void close() {
     var unused = cancel();

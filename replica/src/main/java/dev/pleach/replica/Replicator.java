@@ -9,21 +9,22 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A persistent duty to keep a peer up to date, and how it stands.
+ * The settings and status of a replicator: a persistent task that keeps one peer up to date.
  *
- * @param address where the peer is dialled, again and again, also after a restart
- * @param peer who answered there last, if anybody did
+ * @param address the address that is dialled and redialled, also after a restart
+ * @param peer the peer that last responded at the address, if any
  * @param isConnected whether a connection is open now
- * @param failures failed dials since the last success
- * @param lastError why the last dial or connection ended, empty if all is well
- * @param lastErrorAt when, by this device's time of day
- * @param scopes what is replicated; empty for everything
- * @param isPaused whether nothing is replicated until {@link Replica#resumeReplicator}
- * @param behind documents that are not known to be the same at the peer, up to {@link #BEHIND_MAX}:
- *     while connected those that are being brought into agreement, else, or if nothing is shared,
- *     those that have changed here since both last agreed; empty if the peer never answered. Of a
- *     replicator that only pulls, none are behind while it is not connected
- * @param direction which way documents go
+ * @param failures the number of failed dials since the last successful dial
+ * @param lastError the reason why the last dial or connection ended; empty if there is no error
+ * @param lastErrorAt the time of the last error, by this device's clock
+ * @param scopes the replicated scopes; empty if all scopes are replicated
+ * @param isPaused whether replication is paused until {@link Replica#resumeReplicator} is called
+ * @param behind the number of documents that are not known to be equal on the peer, up to {@link
+ *     #BEHIND_MAX}; empty if the peer has never responded. While the peer is connected, the
+ *     documents that are being synced are counted. While the peer is disconnected or shares no
+ *     scope, the documents that have changed locally since the two sides were last in sync are
+ *     counted. For a disconnected replicator that only pulls, the number is zero
+ * @param direction the direction in which documents are replicated
  */
 public record Replicator(
     PeerAddress address,
@@ -36,7 +37,7 @@ public record Replicator(
     boolean isPaused,
     OptionalLong behind,
     Direction direction) {
-  /** More documents than this are not counted. */
+  /** The limit at which the count of {@code behind} stops. */
   public static final int BEHIND_MAX = 10_000;
 
   /** Copies the set. */
@@ -44,7 +45,7 @@ public record Replicator(
     scopes = Set.copyOf(scopes);
   }
 
-  /** A duty to replicate in both directions. */
+  /** Creates a replicator that replicates in both directions. */
   public Replicator(
       PeerAddress address,
       Optional<PeerId> peer,
@@ -68,7 +69,7 @@ public record Replicator(
         Direction.BOTH);
   }
 
-  /** A duty to replicate everything, of which no more is known. */
+  /** Creates a replicator that replicates all scopes and has no further status details. */
   public Replicator(
       PeerAddress address,
       Optional<PeerId> peer,

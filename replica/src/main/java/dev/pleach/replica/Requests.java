@@ -10,11 +10,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Short questions from one program to that of a connected peer, beside syncing. Safe for use by
- * many threads; results complete on the engine's lane.
+ * Exchanges short requests and responses with the applications of connected peers, independently of
+ * document sync.
+ *
+ * <p>Thread-safe. Results complete on the engine thread.
  */
 public final class Requests {
-  /** Longest request, and longest answer: with its head it fits the shortest frame. */
+  /**
+   * The maximum size of a request or response, in bytes. Together with its header, a message of
+   * this size fits the smallest frame limit.
+   */
   public static final int BYTES_MAX = RequestExchange.BYTES_MAX;
 
   private final EngineExecutor lane;
@@ -26,11 +31,12 @@ public final class Requests {
   }
 
   /**
-   * Asks a peer, and again every few seconds until it answers; it may be connected later.
+   * Sends a request to a peer, and resends the request every few seconds until the peer responds.
+   * The peer need not be connected yet.
    *
-   * @return the answer, or empty if none comes in time: the peer is away, answers nobody, or is of
-   *     an earlier release. Fails with an {@link IllegalArgumentException} if the request is too
-   *     long
+   * @return the response, or empty if the timeout elapses because the peer is offline, has no
+   *     request handler, or runs an earlier release. Fails with an {@link IllegalArgumentException}
+   *     if the request is too long
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] own = request.clone();
@@ -38,10 +44,11 @@ public final class Requests {
   }
 
   /**
-   * Sets what answers requests from now on, in place of any before.
+   * Sets the handler for incoming requests, replacing any previous handler.
    *
-   * @param answers called on the lane with the proven peer and a stranger's bytes, for one request
-   *     of each peer at a time; it must not block, and may be asked the same again
+   * @param answers receives the authenticated peer and the untrusted request bytes, and returns the
+   *     response. Called on the engine thread, for one request per peer at a time. The handler must
+   *     not block, and may receive the same request more than once
    */
   public CompletionStage<Void> answerBy(
       BiFunction<PeerId, byte[], CompletionStage<byte[]>> answers) {

@@ -3,13 +3,14 @@ package dev.pleach.replica;
 import java.util.OptionalLong;
 
 /**
- * What takes the room of a device. All numbers are bytes.
+ * The disk usage of a device. All sizes are in bytes.
  *
- * @param store all that the store takes on its medium, if it knows
- * @param attachments the attachments that are here
- * @param unnamed those of them that no document here names
- * @param limit what the store is to take at most, if anything was said
- * @param isOverLimit whether more than that is left when all has gone that may
+ * @param store the total size of the store on its storage medium, if the store can report it
+ * @param attachments the size of the locally stored attachments
+ * @param unnamed the size of the attachments that no local document refers to
+ * @param limit the size limit of the store, if one is set
+ * @param isOverLimit whether the store would exceed the limit even after all deletable data is
+ *     deleted
  */
 public record RoomUsage(
     OptionalLong store, long attachments, long unnamed, OptionalLong limit, boolean isOverLimit) {}

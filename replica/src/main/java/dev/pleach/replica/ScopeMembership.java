@@ -18,10 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A scope that this replica takes part in.
+ * The secret and write policy of a scope, which a replica needs to join the scope.
  *
- * @param secret what its members share
- * @param policy who may write
+ * @param secret the secret that the members of the scope share
+ * @param policy the policy that decides who may write
  */
 public record ScopeMembership(ScopeSecret secret, Policy policy) {
   private static final String POLICY = "policy";
@@ -29,34 +29,40 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
   private static final String MEMBERS = "members";
   private static final String MEMBER_LOG = "member log";
 
-  /** Root type of the member log's document: it is merged by nobody but {@code MemberLog}. */
+  /** The root type of the member log's document, which only {@code MemberLog} merges. */
   private static final int LOG_TYPE = 16;
 
-  /** Root type of an erasure list. */
+  /** The root type of an erasure list. */
   private static final int ERASURES_TYPE = 17;
 
   private static final Digest ERASURES =
       Digest.sha256("pleach erasures 1".getBytes(StandardCharsets.US_ASCII));
 
-  /** Returns a membership whose holders may all read and write. */
+  /**
+   * Returns the membership in a public scope, in which everyone who has the secret may read and
+   * write.
+   */
   public static ScopeMembership open(ScopeSecret secret) {
     return new ScopeMembership(secret, Policy.open());
   }
 
-  /** Returns the membership in a scope of a closed database: its member log says who may what. */
+  /**
+   * Returns the membership in a scope of a private database. The database's member log defines the
+   * permissions.
+   */
   public static ScopeMembership closed(ScopeSecret secret, DatabaseId database) {
     return new ScopeMembership(secret, new Closed(database, false));
   }
 
-  /** Returns the membership in the scope of a closed database's member log. */
+  /** Returns the membership in the scope that contains a private database's member log. */
   public static ScopeMembership memberLog(DatabaseId database) {
-    return new ScopeMembership(
-        database.scopeSecret("\0" + MEMBERS), new Closed(database, true)); // no collection's name
+    // No collection has this name.
+    return new ScopeMembership(database.scopeSecret("\0" + MEMBERS), new Closed(database, true));
   }
 
   /**
-   * Returns the membership with the policy of these canonical bytes, or empty if this release does
-   * not know it.
+   * Returns the membership for a policy in its canonical encoding, or empty if this release does
+   * not know the policy.
    */
   public static Optional<ScopeMembership> of(ScopeSecret secret, byte[] policy) {
     if (Arrays.equals(policy, Policy.open().canonicalBytes())) {
@@ -92,11 +98,12 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
 
     @Override
     public boolean mayWrite(AuthorId author, List<Cid> authority) {
-      throw new UnsupportedOperationException("the member log says so, and stands in the store");
+      throw new UnsupportedOperationException(
+          "write access is defined by the member log in the store, not by this policy");
     }
   }
 
-  /** Returns the closed database that the scope belongs to, if it is one's. */
+  /** Returns the private database that the scope belongs to, or empty if the scope is public. */
   public Optional<DatabaseId> closedDatabase() {
     return policy instanceof Closed closed ? Optional.of(closed.database()) : Optional.empty();
   }
@@ -117,16 +124,19 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
   }
 
   /**
-   * Returns the name of the document with this key, a map: the same at everybody who has the
-   * secret.
+   * Returns the name of the map document with the given key. The name is the same on every device
+   * that has the secret.
    *
-   * @param key any text; {@code pleach-docdb} names the document whose {@code _id} it is so
+   * @param key any string; {@code pleach-docdb} derives the name of a document from its {@code _id}
+   *     in the same way
    */
   public DocumentName document(String key) {
     return document(ContainerType.MAP, Value.of(key));
   }
 
-  /** As above, for a root of any type and a key of any value. */
+  /**
+   * Returns the name of the document with the given root type and key. The key may be any value.
+   */
   public DocumentName document(ContainerType root, Value key) {
     return new DocumentName(scopeId(), root.number(), secret.idHash(DagCbor.encode(key)));
   }

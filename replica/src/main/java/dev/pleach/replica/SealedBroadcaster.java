@@ -13,19 +13,20 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Messages among those who know a secret, over a broadcaster that shows topics to everybody. Others
- * see that somebody says something, to whom, and how long it is; they cannot read it, nor say
- * anything themselves.
+ * Encrypts and authenticates broadcast messages with a shared secret, on top of a broadcaster whose
+ * topics are public. Observers can see the sender, the recipients and the length of a message. They
+ * can neither read nor forge messages.
  *
- * <p>A topic goes over the network as the hexadecimal HMAC-SHA-256 of "topic" and its UTF-8 bytes
- * under the secret; a message as a random nonce (12 bytes) and the bytes sealed by
- * ChaCha20-Poly1305 (RFC 8439), whose key is the HMAC of "key" and those bytes, with the sender's
- * public key as associated data: nobody passes another's message off as his own.
+ * <p>A topic is sent as the hexadecimal HMAC-SHA-256, keyed with the secret, of "topic" followed by
+ * the topic's UTF-8 bytes. A message is sent as a random nonce (12 bytes) followed by the
+ * ChaCha20-Poly1305 ciphertext (RFC 8439). The encryption key is the HMAC of "key" followed by the
+ * topic's bytes. The sender's public key is the associated data, so a peer cannot resend another
+ * peer's message as its own.
  */
 public final class SealedBroadcaster implements Broadcaster {
   private static final int NONCE_BYTES = SealingKey.NONCE_BYTES;
 
-  /** Longest message that can be sealed. */
+  /** The maximum size of a message before encryption, in bytes. */
   public static final int SEALED_BYTES_MAX = MESSAGE_BYTES_MAX - NONCE_BYTES - SealingKey.TAG_BYTES;
 
   private final Broadcaster open;
@@ -34,11 +35,11 @@ public final class SealedBroadcaster implements Broadcaster {
   private final Entropy entropy;
 
   /**
-   * Seals what goes over a broadcaster.
+   * Creates an encrypting wrapper around a broadcaster.
    *
-   * @param self who we are there
-   * @param secret what all who may listen know; copied
-   * @param entropy draws the nonces
+   * @param self this peer's id on the broadcaster
+   * @param secret the secret that all authorized peers share; the array is copied
+   * @param entropy generates the nonces
    */
   public SealedBroadcaster(Broadcaster open, PeerId self, byte[] secret, Entropy entropy) {
     this.open = open;
@@ -64,7 +65,7 @@ public final class SealedBroadcaster implements Broadcaster {
   }
 
   /**
-   * As in the port.
+   * Encrypts and publishes a message.
    *
    * @throws IllegalArgumentException if the message is longer than {@link #SEALED_BYTES_MAX}
    */
@@ -72,7 +73,7 @@ public final class SealedBroadcaster implements Broadcaster {
   public void publish(Topic topic, byte[] message) {
     if (message.length > SEALED_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a sealed message has up to " + SEALED_BYTES_MAX + " bytes, got " + message.length);
+          "an encrypted message has up to " + SEALED_BYTES_MAX + " bytes, got " + message.length);
     }
     open.publish(blind(topic), seal(key(topic), message));
   }
@@ -100,7 +101,7 @@ public final class SealedBroadcaster implements Broadcaster {
     return ByteBuffer.allocate(NONCE_BYTES + closed.length).put(nonce).put(closed).array();
   }
 
-  /** Returns nothing if somebody said it who does not know the secret. */
+  /** Decrypts a message. Returns empty if the sender does not know the secret. */
   private static Optional<byte[]> unseal(SealingKey key, PeerId from, byte[] bytes) {
     if (bytes.length < NONCE_BYTES + SealingKey.TAG_BYTES) {
       return Optional.empty();

@@ -4,25 +4,27 @@ import dev.pleach.port.PeerId;
 import java.util.Optional;
 
 /**
- * What is amiss with a log in a storage. None of it costs anything that is here: logs are read
- * again and again, and what a storage does not give may still come from a peer.
+ * An anomaly in one device's log in a remote storage. An anomaly never causes a loss of local data.
+ * Logs are read repeatedly, and data that the storage cannot provide may still arrive from a peer.
  */
 public sealed interface StorageFinding {
   /** Returns the name of the log's record in the storage. */
   String name();
 
-  /** Returns the device that writes the log; empty if the record does not say so. */
+  /**
+   * Returns the device that writes the log, or empty if the record does not identify the device.
+   */
   Optional<PeerId> writer();
 
-  /** Returns what a person should know of it. */
+  /** Returns a human-readable description. */
   String text();
 
   /**
-   * Something that the log names is not there, or cannot be read: it has not arrived yet, or was
-   * lost.
+   * The log refers to data that is missing or unreadable. The data has not reached the storage yet,
+   * or was lost.
    *
-   * @param entries how many of its entries are concerned
-   * @param reason what is the matter
+   * @param entries the number of affected log entries
+   * @param reason a description of the failure
    */
   record Incomplete(String name, Optional<PeerId> writer, long entries, String reason)
       implements StorageFinding {
@@ -33,44 +35,47 @@ public sealed interface StorageFinding {
   }
 
   /**
-   * Another device has read a newer record of the log than the storage gives here.
+   * Another device has read a newer record of the log than the storage returns to this device.
    *
-   * @param number of the record that is here
-   * @param newest of the newest that somebody has read
+   * @param number the number of the record that this device has received
+   * @param newest the number of the newest record that any device has read
    */
   record Stale(String name, Optional<PeerId> writer, long number, long newest)
       implements StorageFinding {
     @Override
     public String text() {
-      return "stale: record " + newest + " exists, " + number + " is here so far";
+      return "stale: record " + newest + " exists, " + number + " has been received so far";
     }
   }
 
   /**
-   * The storage gives an older record than before: it was restored from a backup, or hides
-   * something. Told once.
+   * The storage returns an older record than before, because the storage was restored from a backup
+   * or withholds data. Reported once.
    *
-   * @param seen number of the record before
-   * @param offered number of the one that is there
+   * @param seen the number of the record that was read earlier
+   * @param offered the number of the record that the storage returns now
    */
   record RolledBack(String name, Optional<PeerId> writer, long seen, long offered)
       implements StorageFinding {
     @Override
     public String text() {
-      return "rolled back: record " + seen + " was here, now it is " + offered;
+      return "rolled back: record "
+          + seen
+          + " was read earlier, but the storage now returns record "
+          + offered;
     }
   }
 
   /**
-   * There are two records of one number: two devices use the same data, such as a copied disk. Both
-   * are read. Told once.
+   * Two records of the log have the same number, because two devices use the same data, such as a
+   * copied disk. Both records are read. Reported once.
    *
-   * @param number of both
+   * @param number the number of both records
    */
   record Forked(String name, Optional<PeerId> writer, long number) implements StorageFinding {
     @Override
     public String text() {
-      return "forked: there are two records " + number + ", and both are read";
+      return "forked: two records have the number " + number + ", and both are read";
     }
   }
 }

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How things stand with a storage through which a replica syncs.
+ * The status of the sync through a remote storage.
  *
- * @param address how users name it
- * @param lastSync when all that was there had been read and all that was here had been written, by
- *     this device's time of day; empty if that has not happened since the start
- * @param isBusy whether something is being read or written
- * @param blocksIn blocks taken in since the start
- * @param blocksOut blocks written since the start
- * @param unwritten commits of this device that are not there yet; once it is 0 a stick may be
- *     pulled
- * @param findings what is amiss with logs, as far as is known
- * @param trouble why the storage cannot be used at present
+ * @param address the address of the storage, as users write it
+ * @param lastSync the last time, by this device's clock, at which all remote data had been read and
+ *     all local data had been written; empty if that has not happened since the start
+ * @param isBusy whether a read or write is in progress
+ * @param blocksIn the number of blocks received since the start
+ * @param blocksOut the number of blocks written since the start
+ * @param unwritten the number of local commits that are not in the storage yet; when the number is
+ *     0, a removable drive can be unplugged
+ * @param findings the known anomalies in the logs
+ * @param trouble the reason why the storage cannot be used at present, if any
  */
 public record StorageStatus(
     String address,

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A storage through which a replica syncs with others that are never online at the same time. It
- * runs on threads of its own, which end while there is nothing to do; methods may be called from
- * any thread.
+ * Controls a replica's sync through a remote storage, which connects devices that are never online
+ * at the same time. The sync runs on dedicated threads, which exit while they are idle.
+ * Thread-safe.
  */
 public final class StorageSync implements AutoCloseable {
-  /** Longest time that is taken to write the last changes at the end. */
+  /** The time limit for writing the last changes when closing. */
   static final Duration CLOSING_MAX = Duration.ofSeconds(5);
 
   private final Scheduler scheduler;
@@ -21,9 +21,9 @@ public final class StorageSync implements AutoCloseable {
   private final Runnable whenClosed;
 
   /**
-   * Makes one.
+   * Creates an instance.
    *
-   * @param whenClosed runs once it has ended
+   * @param whenClosed runs after the sync has stopped
    */
   StorageSync(Scheduler scheduler, StorageWorker worker, Runnable whenClosed) {
     this.scheduler = scheduler;
@@ -31,22 +31,23 @@ public final class StorageSync implements AutoCloseable {
     this.whenClosed = whenClosed;
   }
 
-  /** Returns how things stand. */
+  /** Returns the status of the sync. */
   public StorageStatus status() {
     return worker.status();
   }
 
   /**
-   * Reads all that others have written, and writes all that is here, now. Fails with a {@link
-   * dev.pleach.port.StorageException} if the storage cannot be used; it goes on trying by itself.
+   * Immediately reads everything that other devices have written, and writes all local changes.
+   * Fails with a {@link dev.pleach.port.StorageException} if the storage cannot be used. The sync
+   * still retries automatically in that case.
    */
   public CompletionStage<StorageStatus> sync() {
     return worker.sync();
   }
 
   /**
-   * Syncs once more and ends; completes within 5 seconds. What has not been written until then is
-   * written the next time. The storage is not closed.
+   * Syncs one last time and stops. Completes within 5 seconds. Changes that are not written by then
+   * are written the next time the sync runs. The storage itself is not closed.
    */
   public CompletionStage<Void> closeAsync() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -57,7 +58,7 @@ public final class StorageSync implements AutoCloseable {
     return closed.thenRun(timer::cancel).thenRun(whenClosed);
   }
 
-  /** As {@link #closeAsync}, and waits. */
+  /** Calls {@link #closeAsync} and waits for the result. */
   @Override
   public void close() {
     Workers.awaitUninterruptibly(scheduler, closeAsync().toCompletableFuture());

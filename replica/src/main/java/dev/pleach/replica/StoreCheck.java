@@ -32,12 +32,14 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * Checks a whole store: every block's hash and form, every signature, every structural rule, and
- * that heads, tips, numbers and counts are what the blocks say. Reads only. One document's blocks
- * are in memory at a time.
+ * Verifies the integrity of a whole store. Checks the hash and encoding of every block, every
+ * signature and every structural rule. Also checks that the stored heads, tips, sequence numbers
+ * and counts match the blocks.
+ *
+ * <p>The check does not write to the store. Only one document's blocks are in memory at a time.
  */
 public final class StoreCheck {
-  /** Most findings that are listed; the rest is counted. */
+  /** The maximum number of findings that a report lists. Further findings are only counted. */
   public static final int FINDINGS_MAX = 1_000;
 
   private final Store store;
@@ -52,13 +54,13 @@ public final class StoreCheck {
   private long documents;
 
   /**
-   * What was checked, and what is wrong.
+   * The result of a check.
    *
-   * @param blocks blocks read
-   * @param signatures signatures verified
-   * @param documents documents checked
-   * @param findingCount number of things that are wrong
-   * @param findings the first of them, fit to be shown
+   * @param blocks the number of blocks read
+   * @param signatures the number of signatures verified
+   * @param documents the number of documents checked
+   * @param findingCount the number of errors found
+   * @param findings human-readable descriptions of the first errors
    */
   public record Report(
       long blocks, long signatures, long documents, long findingCount, List<String> findings) {
@@ -67,7 +69,7 @@ public final class StoreCheck {
       findings = List.copyOf(findings);
     }
 
-    /** Returns true if nothing is wrong. */
+    /** Returns true if the check found no error. */
     public boolean isSound() {
       return findingCount == 0;
     }
@@ -82,9 +84,9 @@ public final class StoreCheck {
   }
 
   /**
-   * Checks a store that no replica is open on.
+   * Checks a store. No replica may be open on the store.
    *
-   * @param progress is given the number of blocks read so far, now and then
+   * @param progress periodically receives the number of blocks read so far
    */
   public static Report run(Store store, LongConsumer progress) {
     StoreCheck check = new StoreCheck(store, progress);
@@ -97,13 +99,14 @@ public final class StoreCheck {
   }
 
   /**
-   * Does a part of the check; if the store cannot be read, that is a finding and the next goes on.
+   * Runs one part of the check. A read failure is recorded as a finding, so that the next part can
+   * still run.
    */
   private void step(String what, Runnable part) {
     try {
       part.run();
     } catch (StoreException e) {
-      found(what + " was given up: " + e.getMessage());
+      found(what + " was aborted: " + e.getMessage());
     }
   }
 
@@ -111,7 +114,7 @@ public final class StoreCheck {
     step("checking document " + document, () -> checkDocument(document, heads));
   }
 
-  /** Rows whose document has no heads: its blocks would be out of everybody's sight. */
+  /** Finds rows of documents that have no heads. The blocks of such a document are unreachable. */
   private void checkOrphans() {
     rows.forEachEntry(
         (document, entry) -> {
@@ -120,24 +123,31 @@ public final class StoreCheck {
             found("document " + document + " is recorded and has no heads");
           }
           if (!moved.isListed(document, entry)) {
-            found("document " + document + " is not listed among those that moved");
+            found("document " + document + " is not listed in the change log");
           }
         });
     rows.forEachMember(
         (scope, document) -> {
           if (rows.entry(document).filter(entry -> entry.name().scope().equals(scope)).isEmpty()) {
-            found("document " + document + " is listed in scope " + scope + " and not recorded so");
+            found(
+                "document "
+                    + document
+                    + " is listed in scope "
+                    + scope
+                    + " but has no record in that scope");
           }
         });
   }
 
-  /** Pieces of attachments that were damaged are fetched again when somebody reads them. */
+  /**
+   * Checks the hashes of attachment chunks. A corrupt chunk is fetched again when it is next read.
+   */
   private void checkChunks() {
     new ChunkTable(store)
         .forEach(
             (name, bytes) -> {
               if (!Digest.sha256(bytes).equals(name)) {
-                found("chunk " + name + " of an attachment is damaged");
+                found("chunk " + name + " of an attachment is corrupt");
               }
               return true;
             });
@@ -194,7 +204,10 @@ public final class StoreCheck {
     }
   }
 
-  /** Their hashes are right: they were made of the blocks' bytes when the pack was read. */
+  /**
+   * Checks the packed blocks. Their hashes need no check, because the hashes were computed from the
+   * blocks' bytes when the pack was read.
+   */
   private void checkPacks(DocumentId document) {
     Packed packed = rows.packs().of(document);
     if (!packed.isWhole()) {
@@ -242,7 +255,7 @@ public final class StoreCheck {
   private void checkPlace(Block block, Map<Cid, SignedBlock> found) {
     for (Cid link : block.links()) {
       if (!found.containsKey(link)) {
-        found("block " + block.cid() + " stands on " + link + ", which is not here");
+        found("block " + block.cid() + " depends on " + link + ", which is missing");
         return;
       }
     }
@@ -251,8 +264,8 @@ public final class StoreCheck {
   }
 
   /**
-   * A block is covered by its own signature, or by a covered one of its author that points back at
-   * it.
+   * Checks that every block is authenticated, either by its own signature or by an authenticated
+   * block of the same author whose {@code back} is the block.
    */
   private void checkSignatures(Map<Cid, SignedBlock> found) {
     List<SignedBlock> newestFirst = new ArrayList<>(found.values());

@@ -24,12 +24,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Writes documents with their whole history and all kept signatures as a CAR archive ({@link
- * Bundle}), which {@link StoreImport} takes in again. The same store gives the same bytes.
+ * Exports documents with their complete history and all stored signatures as a CAR archive ({@link
+ * Bundle}), which {@link StoreImport} can import. The same store always produces the same bytes.
  *
- * <p>An archive begins with its root, and the root names everything, so the store is read twice and
- * nothing is kept: memory is bounded by one list and the number of authors of a document. No
- * replica may write meanwhile: {@link Archives} is for one that does.
+ * <p>An archive begins with its root, and the root refers to all content. The export therefore
+ * reads the store twice instead of buffering the content. Memory use is bounded by one list of the
+ * archive and the number of authors of a document. No replica may write to the store during the
+ * export. Use {@link Archives} for a running replica.
  */
 public final class StoreExport {
   private final Store store;
@@ -47,19 +48,21 @@ public final class StoreExport {
   }
 
   /**
-   * What was written.
+   * The result of an export.
    *
-   * @param blocks documents' blocks
-   * @param documents documents
+   * @param blocks the number of exported document blocks
+   * @param documents the number of exported documents
    */
   public record Report(long blocks, long documents) {}
 
   /**
    * Writes an archive.
    *
-   * @param databases ids that go along, so that whoever imports is in these databases
-   * @param scopes whose documents are written
-   * @param progress is told now and then, and at the end; looking through the store is half of it
+   * @param databases the database ids to include, so that the importing replica joins these
+   *     databases
+   * @param scopes selects the scopes whose documents are exported
+   * @param progress called periodically and at the end; the first pass over the store counts as
+   *     half of the work
    * @throws IOException if the stream fails
    */
   public static Report run(
@@ -73,9 +76,10 @@ public final class StoreExport {
   }
 
   /**
-   * As above.
+   * Writes an archive that also contains invites.
    *
-   * @param invites secrets of invites to closed databases, so that whoever imports may read them
+   * @param invites the invite secrets of private databases, so that the importing replica may read
+   *     these databases
    */
   public static Report run(
       Store store,
@@ -89,9 +93,10 @@ public final class StoreExport {
   }
 
   /**
-   * As above.
+   * Writes an archive with invites, and with or without chunks.
    *
-   * @param isWhole whether the {@link Chunks} go along, of which nobody can say what they are of
+   * @param isWhole whether to include all {@link Chunks}; chunks cannot be filtered by scope,
+   *     because their documents are unknown
    */
   public static Report run(
       Store store,
@@ -124,7 +129,10 @@ public final class StoreExport {
         });
   }
 
-  /** Returns how many blocks count: nearly all that there are. */
+  /**
+   * Returns the recorded number of blocks of the selected documents, which covers nearly all
+   * exported blocks.
+   */
   private long counted() {
     AtomicLong blocks = new AtomicLong();
     rows.forEachEntry(

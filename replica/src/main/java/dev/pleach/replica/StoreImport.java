@@ -44,11 +44,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Takes in a CAR archive that {@link StoreExport} wrote, or that somebody claims it did: hashes,
- * form, structure and signatures of all blocks are checked as if a peer had sent them, through the
- * same door. List by list what passed is durable, so whoever was cut off runs it again; blocks that
- * are here already, or are of erased documents, are passed over. No replica may be open on the
- * store: {@link Archives} is for one that is.
+ * Imports a CAR archive in the format of {@link StoreExport}. The archive is untrusted: the hashes,
+ * encoding, structure and signatures of all blocks are validated by the same code as blocks from a
+ * peer.
+ *
+ * <p>The valid blocks are committed after each list of the archive, so an interrupted import can
+ * simply be run again. Blocks that are already stored or that belong to erased documents are
+ * skipped. No replica may be open on the store. Use {@link Archives} for a running replica.
  */
 public final class StoreImport {
   private final Store store;
@@ -64,15 +66,18 @@ public final class StoreImport {
   private final AtHand atHand;
   private final BlockReader blocks;
 
-  /** The member logs of the archive's closed databases. */
+  /** The member logs of the private databases in the archive. */
   private final Map<DocumentId, Access> logs = new HashMap<>();
 
   private final List<Rejection> rejected = new ArrayList<>();
 
-  /** Blocks of the archive that are kept as vouchers: they lack something there too. */
+  /**
+   * The blocks that are stored only to authenticate earlier blocks, because the archive also lacks
+   * some of their ancestors.
+   */
   private final Set<Cid> keptOnly = new HashSet<>();
 
-  /** The blocks of documents some of which lie here in a pack that cannot be read. */
+  /** The archive's blocks of the documents that have a corrupt pack in the local store. */
   private final Map<DocumentId, List<SignedBlock>> unreadable = new TreeMap<>();
 
   private long added;
@@ -95,13 +100,13 @@ public final class StoreImport {
   }
 
   /**
-   * What was taken in.
+   * The result of an import.
    *
-   * @param blocks documents' blocks in the archive
-   * @param added of these, those that were not here
-   * @param documents documents in the archive
-   * @param databases ids that came along
-   * @param invites secrets of invites to closed ones among them
+   * @param blocks the number of document blocks in the archive
+   * @param added the number of those blocks that were not stored before
+   * @param documents the number of documents in the archive
+   * @param databases the database ids in the archive
+   * @param invites the invite secrets of the private databases among {@code databases}
    */
   public record Report(
       long blocks,
@@ -109,24 +114,25 @@ public final class StoreImport {
       long documents,
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites) {
-    /** Copies list and map. */
+    /** Copies the list and the map. */
     public Report {
       databases = List.copyOf(databases);
       invites = Map.copyOf(invites);
     }
 
-    /** A report of an archive without invites. */
+    /** Creates the report for an archive without invites. */
     public Report(long blocks, long added, long documents, List<DatabaseId> databases) {
       this(blocks, added, documents, databases, Map.of());
     }
   }
 
   /**
-   * Reads an archive to its end.
+   * Imports an archive.
    *
-   * @param self whose buffers count what waits
-   * @param progress is told after each list
-   * @return what was taken in, or why the archive is refused; what came before that stays
+   * @param self the peer whose buffer limits apply to blocks that wait for parents or a signature
+   * @param progress called after each list of the archive
+   * @return a report of the import, or the reason why the archive was rejected; data imported
+   *     before the rejection stays in the store
    * @throws IOException if the stream fails
    */
   public static Decoded<Report> run(
@@ -158,7 +164,10 @@ public final class StoreImport {
         manifest.blocks(), added, manifest.documents(), manifest.databases(), manifest.invites());
   }
 
-  /** Nobody gets a right from an archive that the members have not given. */
+  /**
+   * Validates the archive's entries of a member log, so that an archive cannot grant a permission
+   * that the members have not granted.
+   */
   private void judgeLog(DatabaseId database) {
     DocumentName name = ScopeMembership.memberLog(database).memberLogName();
     MemberLog log = new MemberLog(database);
@@ -182,7 +191,7 @@ public final class StoreImport {
     long read = archive.blocksRead();
     long lacking = read - added - known - keptOnly.size();
     if (lacking != 0) {
-      throw new MalformedException(lacking + " blocks lack a signature or something they stand on");
+      throw new MalformedException(lacking + " blocks lack a signature or an ancestor");
     }
     unreadable.forEach(this::mend);
     ChunkTable table = new ChunkTable(store);
@@ -192,7 +201,10 @@ public final class StoreImport {
     progress.at(read, read);
   }
 
-  /** Nobody knows which of them are here: what the heads stand on comes back. */
+  /**
+   * Repairs a document with a corrupt pack. The content of the pack is unknown, so the missing
+   * ancestors of the heads are restored.
+   */
   private void mend(DocumentId document, List<SignedBlock> blocks) {
     Set<Cid> authentic = AuthenticBlocks.of(blocks, atHand::isVouched);
     damage.survey(List.of(document));
@@ -207,7 +219,8 @@ public final class StoreImport {
         commit(unit);
         unit = newUnit();
       }
-      judge(unit, piece.name(), new ArrayList<>(piece.blocks())); // bad signatures are struck
+      // The list is copied because validation removes bad signatures.
+      judge(unit, piece.name(), new ArrayList<>(piece.blocks()));
     }
     commit(unit);
   }
@@ -228,7 +241,10 @@ public final class StoreImport {
       draft.blocks().forEach(block -> keptOnly.remove(block.cid()));
     }
     if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
-      throw new IllegalStateException("heads of " + moved.document() + " moved: who writes here?");
+      throw new IllegalStateException(
+          "heads of "
+              + moved.document()
+              + " were changed concurrently; does another process write to this store?");
     }
   }
 

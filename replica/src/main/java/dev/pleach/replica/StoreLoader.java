@@ -11,11 +11,11 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
 
 /**
- * Fills a store with blocks that need no judging because their maker is trusted: a simulation's own
- * histories, a copy of one's own store. Strangers' blocks come in through a {@link Replica} and in
- * no other way.
+ * Writes trusted blocks to a store without validating them, such as the generated histories of a
+ * simulation or a copy of the caller's own store. Untrusted blocks must be added only through a
+ * {@link Replica}.
  *
- * <p>No replica may be open on the store. For one thread.
+ * <p>No replica may be open on the store. Not thread-safe.
  */
 public final class StoreLoader {
   private static final int BLOCKS_PER_COMMIT = 4_096;
@@ -25,7 +25,7 @@ public final class StoreLoader {
   private final KeptVouchers vouchers;
   private WriteUnit unit;
 
-  /** Begins with nothing to write. */
+  /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
     this.store = store;
     LeftOutBlocks.bringBack(store);
@@ -39,15 +39,16 @@ public final class StoreLoader {
   }
 
   /**
-   * Takes a block; it is durable after the next {@link #finish} at the latest.
+   * Adds a block. The block is durable at the latest after the next call of {@link #finish}.
    *
-   * @param name the document that it is of
-   * @param block its links are here already, or were taken before
-   * @throws IllegalArgumentException if they were not, or the name is of another document
+   * @param name the document that the block belongs to
+   * @param block the block, whose parents and {@code back} must already be stored or added
+   * @throws IllegalArgumentException if a linked block is missing, or if the block belongs to
+   *     another document
    */
   public void add(DocumentName name, SignedBlock block) {
     if (!block.block().document().equals(name.documentId())) {
-      throw new IllegalArgumentException(block.block() + " is of another document");
+      throw new IllegalArgumentException(block.block() + " belongs to another document");
     }
     DocumentId document = name.documentId();
     if (!block.block().links().stream().allMatch(link -> unit.contains(document, link))) {
@@ -61,10 +62,13 @@ public final class StoreLoader {
     }
   }
 
-  /** Writes whatever was taken and is not durable yet. */
+  /** Writes all added blocks that are not durable yet. */
   public void finish() {
     if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
-      throw new IllegalStateException("heads of " + moved.document() + " moved: who writes here?");
+      throw new IllegalStateException(
+          "heads of "
+              + moved.document()
+              + " were changed concurrently; does another process write to this store?");
     }
     unit = newUnit();
   }

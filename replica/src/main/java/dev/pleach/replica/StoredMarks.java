@@ -6,13 +6,17 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.Optional;
 
 /**
- * How a store marks blocks that it keeps as vouchers only, for tools that read one which an engine
- * has written. They may lack what they stand on.
+ * Identifies the blocks that a store contains only because they authenticate earlier blocks. The
+ * ancestors of such blocks may be missing. This class is for tools that read a replica's store
+ * directly.
  */
 public final class StoredMarks {
   private StoredMarks() {}
 
-  /** Returns the block that a row of an index marks, or empty if the row says something else. */
+  /**
+   * Returns the block that an index row marks as stored only for authentication, or empty if the
+   * row is not such a marker.
+   */
   public static Optional<Cid> kept(String index, byte[] key) {
     return index.equals(DocumentRows.OUT)
         ? Optional.of(Cid.ofBlock(Digest.of(key)))

@@ -7,10 +7,10 @@ import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import java.util.Optional;
 
 /**
- * Proofs of forked chains in a store.
+ * Encodes and decodes the proofs of forked chains that earlier releases stored.
  *
- * @deprecated All blocks count, so nothing is to be proven, and no proof is kept; {@link
- *     Replica#convictions} names who has forked its chain.
+ * @deprecated All blocks of a forked chain take effect, so no proof is needed or stored. {@link
+ *     Replica#convictions} lists the authors who have forked their chains.
  */
 @Deprecated
 public final class StoredProofs {
@@ -22,7 +22,7 @@ public final class StoredProofs {
         LeftOutBlocks.PROOFS + proof.document().hex() + "/" + proof.author().key().hex());
   }
 
-  /** Returns nothing. */
+  /** Always returns empty. */
   public static Optional<Decoded<EquivocationProof>> read(StateRecord record) {
     return Optional.empty();
   }

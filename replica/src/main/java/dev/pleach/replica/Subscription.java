@@ -1,8 +1,11 @@
 package dev.pleach.replica;
 
-/** Ends a subscription. */
+/** A registration of a listener, which can be closed to stop the notifications. */
 public interface Subscription extends AutoCloseable {
-  /** Ends it; repeating does nothing. Once this returned on the engine's lane nothing is called. */
+  /**
+   * Ends the subscription. Further calls have no effect. After this method has returned on the
+   * engine thread, the listener is not called again.
+   */
   @Override
   void close();
 }

@@ -9,17 +9,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Edits that are gathered one by one and made together. Peers store its blocks as they come, and
- * show none of its documents anew, to readers, views or subscribers, before the others have come
- * too; docs/TRANSACTIONS.md says what ends that wait.
+ * Collects edits and commits them atomically. A peer stores the transaction's blocks as they
+ * arrive. The peer makes the changes visible to readers, views and subscribers only after the
+ * blocks of all documents have arrived. See docs/TRANSACTIONS.md for the other conditions that end
+ * this wait.
  *
- * <p>It holds nothing of the replica, so one that is not committed is just left. Any thread may
- * call; results complete on the engine's lane.
+ * <p>A transaction holds no lock or other resource of the replica, so an uncommitted transaction
+ * can simply be abandoned. Thread-safe. Results complete on the engine thread.
  */
 public final class Transaction {
   private final EngineExecutor lane;
   private final Rehearsal rehearsal;
-  private boolean isOver; // for the lane
+  private boolean isOver; // Accessed only on the engine thread.
 
   Transaction(EngineExecutor lane, Rehearsal rehearsal) {
     this.lane = lane;
@@ -27,10 +28,11 @@ public final class Transaction {
   }
 
   /**
-   * Tries edits, all or none, on copies of their documents that have the earlier edits of this
-   * transaction. Each edit is called again by {@link #commit}, and perhaps before.
+   * Applies edits atomically to working copies of their documents. The copies include the earlier
+   * edits of this transaction. {@link #commit} calls each edit again, and an edit may also be
+   * repeated before the commit.
    *
-   * @return what each leaves, without commits; fails as {@link Replica#edit(List)} does
+   * @return the result of each edit, without commits; fails like {@link Replica#edit(List)}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
     List<DocumentEdit> own = List.copyOf(edits);
@@ -38,12 +40,14 @@ public final class Transaction {
   }
 
   /**
-   * Makes all edits on the documents as they are now, in one atomic, durable batch, and ends this
+   * Applies all edits to the current documents in one atomic, durable batch, and ends this
    * transaction.
    *
-   * @param isValid asked on the lane right before, with no commit in between
-   * @return the blocks; empty, with nothing written, if it is not valid, or if an edit now throws,
-   *     writes nothing though it did, or the other way round
+   * @param isValid called on the engine thread immediately before the edits are applied, with no
+   *     other commit in between
+   * @return the CIDs of the new blocks. The result is empty, and nothing is written, if {@code
+   *     isValid} returns false, if an edit now throws, or if an edit writes in only one of its two
+   *     runs
    */
   public CompletionStage<Optional<List<Cid>>> commit(BooleanSupplier isValid) {
     return lane.call(

@@ -1,13 +1,13 @@
 package dev.pleach.replica;
 
-/** Told how far an export or import has come. */
+/** Receives the progress of an export or import. */
 @FunctionalInterface
 public interface TransferProgress {
   /**
-   * So much is done.
+   * Reports the current progress.
    *
-   * @param blocks blocks so far
-   * @param of blocks in all
+   * @param blocks the number of blocks processed so far
+   * @param of the total number of blocks
    */
   void at(long blocks, long of);
 }

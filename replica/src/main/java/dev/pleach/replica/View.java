@@ -10,20 +10,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Rows in the store that follow from the documents of a scope: an index, or what documents show.
- * They are written in the very batch that moves a document, so whoever reads after an edit has
- * completed, or a change was told, finds them; and they are as durable.
+ * A materialized view: stored rows that are derived from the documents of a scope, such as an index
+ * or a copy of the documents' states. The rows are written in the same batch as the change to the
+ * document, and are equally durable. A read after a completed edit or a change notification
+ * therefore sees the updated rows.
  *
- * <p>Methods may be called from any thread, read the store there, and throw {@link
- * dev.pleach.port.StoreException} if that fails. Each call sees one moment. Rows that the disk has
- * damaged throw a {@link dev.pleach.port.CorruptDataException}, and the view is made anew of its
- * documents: {@link #whole} says when to try again.
+ * <p>Thread-safe. The methods read the store on the caller's thread, and throw {@link
+ * dev.pleach.port.StoreException} if the read fails. Each call sees a consistent snapshot. Reading
+ * a corrupt row throws {@link dev.pleach.port.CorruptDataException} and starts a rebuild of the
+ * view from its documents. Retry after {@link #whole} has completed.
  */
 public final class View {
-  /** Longest key, bytes. */
+  /** The maximum size of a key, in bytes. */
   public static final int KEY_BYTES_MAX = 960;
 
-  /** Longest name, in UTF-16 units. */
+  /** The maximum length of a view's name, in UTF-16 code units. */
   public static final int NAME_CHARS_MAX = 256;
 
   private final EngineExecutor lane;
@@ -35,14 +36,14 @@ public final class View {
   }
 
   /**
-   * Completes once the view can be read, which is at once, but for the time after a read has found
-   * damaged rows: it is made anew then.
+   * Completes when the view can be read. The result completes immediately, unless the view is being
+   * rebuilt because a read has found corrupt rows.
    */
   public CompletionStage<Void> whole() {
     return lane.call(view::caughtUp).thenCompose(caughtUp -> caughtUp).thenAccept(done -> {});
   }
 
-  /** Returns the rows of a key, in the order of their documents' ids. */
+  /** Returns the rows with the given key, sorted by document id. */
   public List<ViewRow> get(byte[] key) {
     List<ViewRow> found = new ArrayList<>();
     view.read(table -> table.get(key, found::add));
@@ -50,8 +51,8 @@ public final class View {
   }
 
   /**
-   * Returns the value that a document has under a key. This is the fastest way, in an encrypted
-   * store too.
+   * Returns the value of one document's row with the given key. This is the fastest lookup, also in
+   * an encrypted store.
    */
   public Optional<byte[]> get(byte[] key, DocumentId document) {
     return view.read(table -> table.get(key, document));
@@ -63,12 +64,13 @@ public final class View {
   }
 
   /**
-   * Visits rows in ascending order of their keys, as unsigned bytes, and then of their documents'
-   * ids.
+   * Visits rows in ascending order of their keys, compared as unsigned bytes, and then of their
+   * document ids.
    *
-   * @param prefix what the keys begin with
-   * @param from where to begin, included; {@code prefix} itself or shorter means at the first row
-   * @param visitor returns false to stop
+   * @param prefix the prefix of the keys to visit
+   * @param from the key at which to start, inclusive; {@code prefix} itself or a shorter key starts
+   *     at the first row
+   * @param visitor returns false to stop the scan
    */
   public void scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
     view.read(table -> table.scan(prefix, from, visitor));

@@ -7,36 +7,40 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Says which rows of a {@link View} follow from a document. What it gives must follow from its
- * arguments alone, since it is called for each new state of the document and its former rows go.
+ * Derives the rows of a {@link View} from a document. The rows must depend only on the arguments,
+ * because the function is called for each new state of the document and the result replaces the
+ * document's previous rows.
  */
 @FunctionalInterface
 public interface ViewFunction {
-  /** Takes the rows of one document. */
+  /** Collects the rows of one document. */
   @FunctionalInterface
   interface Rows {
     /**
-     * Adds a row. Of two with one key the later counts; rows of other documents do not matter.
+     * Adds a row. If the document adds two rows with the same key, the later row wins. Rows of
+     * other documents are not affected.
      *
-     * @param key up to {@value View#KEY_BYTES_MAX} bytes, those that are zero counted twice
-     * @param value up to 65,536 bytes
-     * @throws IllegalArgumentException if one is longer
+     * @param key the key, of at most {@value View#KEY_BYTES_MAX} bytes, where each zero byte counts
+     *     twice
+     * @param value the value, of at most 65,536 bytes
+     * @throws IllegalArgumentException if the key or the value is too long
      */
     void put(byte[] key, byte[] value);
   }
 
   /**
-   * Called on the engine's lane, for documents that exist, so it must return soon. If it throws the
-   * document has no rows, which is logged.
+   * Derives the rows of an existing document. Called on the engine thread, so the method must
+   * return quickly. If the method throws, the exception is logged and the document has no rows.
    */
   void derive(DocumentId document, DocumentSnapshot state, Rows rows);
 
   /**
-   * As {@link #derive(DocumentId, DocumentSnapshot, Rows)}, which is what it calls; for functions
-   * that at times need more than the state.
+   * Derives the rows of a document with access to the document's history. The default
+   * implementation calls {@link #derive(DocumentId, DocumentSnapshot, Rows)}. Override this method
+   * if the state alone is not always sufficient.
    *
-   * @param history returns the blocks that the state comes of, in topological order; it reads them
-   *     all
+   * @param history reads and returns all blocks from which the state was merged, in topological
+   *     order
    */
   default void derive(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {

@@ -1,20 +1,23 @@
 package dev.pleach.replica;
 
 /**
- * A {@link ViewFunction} whose rows follow from those of another view as well, as an index follows
- * from a table. If that view is open and has caught up, a new one is filled from its rows, and no
- * document is merged for it.
+ * A {@link ViewFunction} that can also derive its rows from the rows of another view, like an index
+ * from a table. If the source view is open and up to date, a new view is built from the source rows
+ * without merging any document.
  */
 public interface ViewOfView extends ViewFunction {
-  /** Returns the name of a view of the same scope, in which each document has one row at most. */
+  /**
+   * Returns the name of the source view. The source view must be in the same scope and have at most
+   * one row per document.
+   */
   String source();
 
   /**
-   * Gives the rows that {@link #derive} would give of the row's document; one without a row there
-   * has none here. Called on the engine's lane.
+   * Adds the rows that {@link #derive} would add for the document of a source row. A document
+   * without a source row has no rows in this view. Called on the engine thread.
    *
-   * @return false, before any row is given, if the row does not say enough: the document is merged
-   *     then, as it is if this throws
+   * @return false, before adding any row, if the source row does not contain enough information.
+   *     The document is merged in that case, and also if this method throws
    */
   boolean deriveFrom(ViewRow source, Rows rows);
 }

@@ -3,11 +3,11 @@ package dev.pleach.replica;
 import dev.pleach.dag.DocumentId;
 
 /**
- * A row of a view.
+ * One row of a {@link View}.
  *
- * @param key as the view's function gave it
- * @param document the document that it follows from
- * @param value as the function gave it
+ * @param key the key that the view function produced
+ * @param document the document from which the row is derived
+ * @param value the value that the view function produced
  */
-@SuppressWarnings("ArrayRecordComponent") // handed to the reader, never compared
+@SuppressWarnings("ArrayRecordComponent") // Only returned to callers, never compared.
 public record ViewRow(byte[] key, DocumentId document, byte[] value) {}
