@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Updates the document cache after a durable change, and notifies subscribers with the states
- * before and after the change. Subscribers are notified before the engine's own listeners. Only
- * tasks of the engine may call.
+ * before and after the change. Subscribers are notified before the engine's own listeners. Must be
+ * used only on the engine thread.
  */
 public final class ChangePublisher implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);

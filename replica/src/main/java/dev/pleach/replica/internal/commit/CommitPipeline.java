@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>A commit whose write fails is <i>in doubt</i>: a database server may have stored the batch and
  * then lost the connection. The pipeline resolves an in-doubt commit before the next commit, and
- * otherwise tries every five seconds. Only tasks of the engine may call.
+ * otherwise tries every five seconds. Must be used only on the engine thread.
  */
 public final class CommitPipeline {
   private static final Batch EMPTY = Batch.ofStates(List.of());

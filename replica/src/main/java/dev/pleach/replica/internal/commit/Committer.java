@@ -20,8 +20,8 @@ import java.util.Set;
 /**
  * Commits new blocks, both of local edits and from peers. The blocks and their index updates are
  * written in one atomic batch, and then subscribers and peers are notified. If a step fails, the
- * documents are evicted from the cache, so that memory is never ahead of the store. Only tasks of
- * the engine may call.
+ * documents are evicted from the cache, so that memory is never ahead of the store. Must be used
+ * only on the engine thread.
  */
 public final class Committer {
   private final LocalStore local;
@@ -89,7 +89,7 @@ public final class Committer {
   }
 
   /**
-   * Runs {@link #prepare}, {@link #write}, {@link #publish} and {@link #trim} for one unit.
+   * Runs {@link #prepare}, {@link #write}, {@link #publish} and {@link #trim} for one write batch.
    *
    * @param from the sender of the blocks; empty if this replica wrote them
    * @throws StoreException if the store fails; nothing is published then
@@ -104,7 +104,7 @@ public final class Committer {
     }
   }
 
-  /** Completes a unit, and records the current states of its watched documents. */
+  /** Completes a write batch, and records the current states of its watched documents. */
   public void prepare(WriteUnit unit) {
     evictOnFailure(
         List.of(unit),
@@ -114,7 +114,10 @@ public final class Committer {
         });
   }
 
-  /** Writes prepared units in one batch. A document must not appear in two of the units. */
+  /**
+   * Writes prepared write batches in one atomic commit. A document must not appear in two of the
+   * batches.
+   */
   public void write(List<WriteUnit> units, Optional<PeerId> from) {
     List<WriteUnit> nonEmpty = units.stream().filter(unit -> !unit.isEmpty()).toList();
     if (!nonEmpty.isEmpty()) {
@@ -123,8 +126,8 @@ public final class Committer {
   }
 
   /**
-   * Merges the blocks of a written unit, and notifies subscribers and listeners. This step is
-   * separate from {@link #write}, so that one document's failure does not affect the other units.
+   * Merges the blocks of a stored write batch, and notifies subscribers and listeners. This step is
+   * separate from {@link #write}, so that one document's failure does not affect the other batches.
    */
   public void publish(WriteUnit unit, Optional<PeerId> from) {
     if (unit.isEmpty()) {
@@ -155,7 +158,10 @@ public final class Committer {
     notifyListeners(id, draft, from);
   }
 
-  /** Shrinks the document cache to its limits. Call this method after all units are published. */
+  /**
+   * Shrinks the document cache to its limits. Call this method after all write batches are
+   * published.
+   */
   public void trim() {
     documents.trim();
   }

@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What documents are made of, by the root type in their names: the types of this release and those
- * that the program has brought. For any number of threads.
+ * Maps the root type in a document's name to the document's {@link DataType}. Contains the built-in
+ * types and the types that the application has registered. Thread-safe.
  */
 public final class DataTypes {
-  /** Documents of a type that nobody has brought are kept and passed on, and show nothing. */
+  /**
+   * The type of documents whose type is not registered. Such documents are stored and forwarded,
+   * but have an empty state.
+   */
   private static final DataType<?, ?, ?> UNKNOWN =
       DataType.of(
           DataType.OWN_MAX,
@@ -27,9 +30,9 @@ public final class DataTypes {
   private final Map<Integer, DataType<?, ?, ?>> own = new ConcurrentHashMap<>();
 
   /**
-   * Brings in a type; again does no harm.
+   * Registers a type. Registering the same type again has no effect.
    *
-   * @throws IllegalArgumentException if another one has its number
+   * @throws IllegalArgumentException if a different type has the same number
    */
   public void add(DataType<?, ?, ?> type) {
     DataType<?, ?, ?> known =
@@ -39,7 +42,8 @@ public final class DataTypes {
     if (known != type) {
       throw new IllegalArgumentException(
           String.format(
-              "two data types have the number %d; give one of them another, and make each only once",
+              "two data types have the number %d; give one of them another number, and create"
+                  + " each type only once",
               type.number()));
     }
   }

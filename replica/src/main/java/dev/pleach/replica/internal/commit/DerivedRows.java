@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adds the updates of views and of cached snapshots to a batch, so that derived data never
- * disagrees with the documents. Only tasks of the engine may call.
+ * disagrees with the documents. Must be used only on the engine thread.
  */
 public final class DerivedRows {
   private static final Logger LOG = LoggerFactory.getLogger(DerivedRows.class);

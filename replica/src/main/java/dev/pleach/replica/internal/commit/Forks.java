@@ -12,13 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Authors with two blocks of one number in a document: a device went on from a backup, or two use
- * one key. All of it counts; this is a notice and changes nothing. For the engine's lane alone.
+ * Counts and logs forks, in which an author has two blocks with the same sequence number in one
+ * document. A fork arises if a device was restored from a backup, or if two devices use the same
+ * key. All blocks of a fork take effect, so this class is only informational. Must be used only on
+ * the engine thread.
  */
 public final class Forks {
   private static final Logger LOG = LoggerFactory.getLogger(Forks.class);
 
-  /** Authors that are remembered as named in the log; a stranger may make any number of keys. */
+  /**
+   * The maximum number of authors that are logged. An untrusted peer can generate any number of
+   * keys.
+   */
   private static final int NAMED_MAX = 1_024;
 
   private final DocumentRows rows;
@@ -40,14 +45,14 @@ public final class Forks {
     return all;
   }
 
-  /** Takes forks that have become durable, and names their authors in the log. */
+  /** Counts forks that have become durable, and logs each author once. */
   void found(Collection<Conviction> news) {
     count += news.size();
     for (Conviction fork : news) {
       if (named.size() < NAMED_MAX && named.add(fork.author())) {
         LOG.warn(
-            "author {} has written on two branches of {}: its device was restored from a backup, or"
-                + " two devices have its key; both branches count",
+            "author {} has written on two branches of {}: its device was restored from a"
+                + " backup, or two devices have its key; both branches take effect",
             fork.author().hex(),
             fork.document().hex());
       }

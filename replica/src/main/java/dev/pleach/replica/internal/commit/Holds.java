@@ -34,19 +34,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Documents that are shown as they were, because they have a part of a transaction whose other
- * parts have not come. Their blocks are stored and synced as ever; only what readers, views and
- * subscribers see is behind. For the engine's lane alone.
+ * Delays the visibility of a transaction until all of its parts have arrived. A document that has
+ * received a part of an incomplete transaction <i>waits</i>: readers, views and subscribers see its
+ * earlier state. The document's blocks are stored and synced as usual. Must be used only on the
+ * engine thread.
  *
- * <p>State record {@code held/} and the document in hexadecimal: since when, in milliseconds since
- * 1970(8), and the digests of the heads that are shown(32 each).
+ * <p>Each waiting document has a state record named {@code held/} plus the document id in
+ * hexadecimal. The value is the start of the wait in milliseconds since 1970 (8 bytes), followed by
+ * the digests of the visible heads (32 bytes each).
  */
 public final class Holds {
   private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
   private static final String RECORD = StoreSchema.Records.WAITING_DOCUMENTS;
   private static final int DIGEST_BYTES = 32;
 
-  /** The rest may lie on a device that is lost, and later edits of others are behind the hold. */
+  /**
+   * The maximum wait. The missing parts may be on a lost device, and the wait also hides later
+   * edits of other authors.
+   */
   private static final Duration WAIT_MAX = Duration.ofDays(1);
 
   private final LocalStore local;
@@ -60,15 +65,16 @@ public final class Holds {
   private final TransactionStamp stamp = new TransactionStamp();
   private boolean isShowing;
 
-  /** True until the records are read, and after a batch that may not have been written. */
+  /** True until the state records are read, and after a batch whose write may have failed. */
   private boolean isStale = true;
 
   private record Held(long sinceMillis, Frontier shown) {}
 
   /**
-   * What one batch does to holds.
+   * The effect of one batch on the waiting documents.
    *
-   * @param released the documents that were held before, with the heads that they showed
+   * @param released the documents that stop waiting, each with the heads that were visible during
+   *     the wait
    */
   record Change(Map<DocumentId, Frontier> released, List<StateRecord> records) {
     static final Change NONE = new Change(Map.of(), List.of());
@@ -77,7 +83,7 @@ public final class Holds {
   /**
    * Creates the gate. The waiting documents are read from the store at the first use.
    *
-   * @param mayBring false if a peer is known not to exchange a scope with this replica
+   * @param mayBring returns false if a peer is known not to exchange a scope with this replica
    */
   public Holds(
       LocalStore local,
@@ -104,20 +110,23 @@ public final class Holds {
     return held().containsKey(document);
   }
 
-  /** Returns the held documents, sorted. */
+  /** Returns the waiting documents, sorted. */
   public List<DocumentId> documents() {
     return held().keySet().stream().sorted().toList();
   }
 
-  /** Returns what a document shows, if it is held. */
+  /** Returns a waiting document at its visible heads, or empty if the document is not waiting. */
   public Optional<HotDocument> shown(DocumentId document) {
     return Optional.ofNullable(held().get(document))
         .flatMap(hold -> local.name(document).map(name -> mergeUpTo(name, hold.shown())));
   }
 
-  // ---- with a batch
+  // ---- planning a batch
 
-  /** Decides on the documents that a peer moves; {@link #written} or {@link #failed} follows. */
+  /**
+   * Decides which documents start or stop waiting because of a peer's blocks. The caller must then
+   * call {@link #written} or {@link #failed}.
+   */
   Change plan(List<WriteUnit> units, Optional<PeerId> from) {
     boolean isAny = !held().isEmpty();
     Map<DocumentId, WriteUnit.Draft> drafts = new LinkedHashMap<>();
@@ -181,7 +190,10 @@ public final class Holds {
     return change;
   }
 
-  /** What was planned may not be in the store. */
+  /**
+   * Ends a planned change that may not have reached the store. The state is reloaded at the next
+   * use.
+   */
   void failed() {
     setShowing(false);
     isStale = true;
@@ -192,12 +204,12 @@ public final class Holds {
     setShowing(false);
   }
 
-  /** Plans the release of a document, and of all that wait only for this document. */
+  /** Plans the release of a document, and of all documents that wait only for this document. */
   Change planRelease(DocumentId document) {
     return planRelease(contains(document) ? List.of(document) : List.of(), List.of());
   }
 
-  /** Plans the release of the documents whose wait has expired or has lost its reason. */
+  /** Plans the release of the documents whose wait has expired or is no longer necessary. */
   Change planExpiry() {
     List<DocumentId> all = new ArrayList<>(held().keySet());
     List.copyOf(waits.named()).forEach(document -> waits.moved(document, this::isMissing));
@@ -219,7 +231,7 @@ public final class Holds {
         || local.name(document).isEmpty();
   }
 
-  // ---- what the store says
+  // ---- reading the store
 
   private Map<DocumentId, Held> held() {
     if (isStale) {
@@ -250,7 +262,10 @@ public final class Holds {
         waits.add(document, need, isMissing(need));
       }
     } catch (CorruptDataException e) {
-      LOG.debug("document {} waits for nothing: {}", document, e.getMessage());
+      LOG.debug(
+          "document {} is corrupt, so it does not wait for a transaction: {}",
+          document,
+          e.getMessage());
     }
   }
 
@@ -295,7 +310,7 @@ public final class Holds {
     return history.stream().filter(block -> !below.contains(block.cid())).toList();
   }
 
-  /** Returns the heads and all they stand on, of blocks in causal order. */
+  /** Returns the heads and all their ancestors. The history must be in causal order. */
   private static Set<Cid> below(List<Block> history, Frontier heads) {
     Set<Cid> below = new HashSet<>(heads.heads());
     for (int i = history.size() - 1; i >= 0; i--) {

@@ -31,11 +31,12 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * A document whose merged state is in memory, with the blocks that the next local one will stand
- * on. For the engine's lane alone.
+ * Contains the merged state of one document in memory, and creates the blocks of local edits to the
+ * document. Tracks the heads that become the parents of the next local block. Must be used only on
+ * the engine thread.
  */
 public final class HotDocument {
-  /** Memory that a document, a block and a byte of payload take: rough estimates, in bytes. */
+  /** Rough estimates of the memory per document, per block and per payload byte, in bytes. */
   private static final int DOCUMENT_WEIGHT = 5_120;
 
   private static final int BLOCK_WEIGHT = 1_024;
@@ -55,22 +56,26 @@ public final class HotDocument {
   private final WallClock clock;
 
   /**
-   * What the next local block stands on: the heads of what is shown. What is not shown nobody here
-   * has seen, so it must not count as overwritten, should it be shown again one day.
+   * The heads of the visible blocks, which become the parents of the next local block. No local
+   * user has seen a hidden block, so a local edit must not overwrite the block in case it becomes
+   * visible again.
    */
   private final Map<Cid, Block> heads = new TreeMap<>();
 
-  /** Blocks that are not shown, for those who stand on them. */
+  /** The hidden blocks, retained so that the ancestors of their descendants can be traversed. */
   private final Map<Cid, Block> unshown = new HashMap<>();
 
-  /** The state that subscribers know: without the edits that are not durable yet. */
+  /** The state that subscribers last received, which excludes edits that are not durable yet. */
   private DocumentSnapshot told;
 
   private long weight = DOCUMENT_WEIGHT;
   private LongConsumer growth = more -> {};
   private Optional<Block> ownNewest = Optional.empty();
 
-  /** True once a block was made here that is like no other; then so are all that stand on it. */
+  /**
+   * True once this instance has created a block with a nonce. That block and all its descendants
+   * are unique.
+   */
   private boolean isUnlike;
 
   HotDocument(
@@ -90,7 +95,10 @@ public final class HotDocument {
     this.told = snapshot();
   }
 
-  /** Returns a document of containers to try edits on; its blocks are in clear, and for nobody. */
+  /**
+   * Returns a working copy of a container document. Blocks created in the copy are unencrypted, and
+   * are never stored or sent.
+   */
   HotDocument copy() {
     Merged<?, ?, ?> same = merged.as(containers()).copy(DocumentState::copy);
     HotDocument copy = new HotDocument(name, author, entropy, same, Access.OPEN, clock);
@@ -108,17 +116,17 @@ public final class HotDocument {
     return name;
   }
 
-  /** Returns about how many bytes of memory this takes: an estimate to bound many by. */
+  /** Returns the estimated memory use in bytes, for limiting the size of the cache. */
   long weight() {
     return weight;
   }
 
-  /** Tells from now on by how many bytes the weight grows. */
+  /** Sets the listener that receives each increase of the weight, in bytes. */
   void onGrowth(LongConsumer listener) {
     growth = listener;
   }
 
-  /** True if it has no block yet. */
+  /** Returns true if the document has no block yet. */
   boolean isBlank() {
     return heads.isEmpty() && unshown.isEmpty();
   }
@@ -127,31 +135,34 @@ public final class HotDocument {
     return merged.isOf(type);
   }
 
-  /** Returns what the document shows by its type. */
+  /** Returns the document's value as its data type presents it. */
   public <V> V view(DataType<?, V, ?> type) {
     return merged.as(type).view();
   }
 
-  /** Returns what it shows as a document of containers: nothing if it is made of something else. */
+  /**
+   * Returns the state of a container document, or an empty state if the document has another data
+   * type.
+   */
   public DocumentSnapshot snapshot() {
     return ContainerType.of(name.rootType()).map(root -> view(DataType.of(root))).orElse(NOTHING);
   }
 
   /**
-   * Takes blocks in that are durable, in causal order. Those of an edit are in already: it merged
-   * them when it made them.
+   * Merges durable blocks, given in causal order, and updates the published state. The blocks of a
+   * local edit were already merged when they were created.
    */
   void settle(List<Block> blocks) {
     merge(blocks);
     told = snapshot();
   }
 
-  /** Returns the state that subscribers know. */
+  /** Returns the state that subscribers last received. */
   DocumentSnapshot told() {
     return told;
   }
 
-  /** Takes blocks in, in causal order; those that are in already do no harm. */
+  /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
   void merge(List<Block> blocks) {
     Set<Cid> hidden = access.hidden(blocks);
     for (Block block : blocks) {
@@ -193,9 +204,9 @@ public final class HotDocument {
   }
 
   /**
-   * Makes the blocks of one edit and merges them.
+   * Creates and merges the blocks of one edit.
    *
-   * @return the blocks in order; none if the edit made no op
+   * @return the blocks in order; empty if the edit created no op
    */
   List<Block> edit(DocumentEdit.Edit edit) {
     return edit(edit, Optional.empty());
@@ -209,11 +220,14 @@ public final class HotDocument {
                     new IllegalArgumentException(
                         "unknown root type "
                             + name.rootType()
-                            + "; a data type of your own is edited through Replica.document"));
+                            + "; use Replica.document to edit a document of a custom data type"));
     return DataType.of(root);
   }
 
-  /** As above; the first block carries a {@link TransactionMark}, if there is one. */
+  /**
+   * Creates and merges the blocks of one edit. The first block contains the {@link
+   * TransactionMark}, if one is given.
+   */
   List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> mark) {
     var type = containers();
     DocumentState state = merged.as(type).state();
@@ -245,13 +259,14 @@ public final class HotDocument {
   }
 
   /**
-   * What this device has written may be forgotten here and known elsewhere: its data was restored,
-   * or a store in memory began anew. The same edit must be another block then, or a sum that was
-   * added to twice has it once. The same document inserted again may be the same block.
+   * Builds the payload, with a nonce if the block must be made unique. This device may have lost
+   * blocks that peers still have, because its data was restored or an in-memory store was
+   * restarted. Repeating an edit must then produce a different block, or two increments of a
+   * counter would count only once. Inserting the same document again may produce the same block.
    */
   private Payload finish(DocumentEditor editor, Optional<byte[]> mark) {
     if (mark.isPresent()) {
-      return editor.finishWithNote(mark.orElseThrow()); // it has a nonce
+      return editor.finishWithNote(mark.orElseThrow()); // The marker contains a nonce.
     }
     if (isUnlike || heads.isEmpty()) {
       return editor.finish();
@@ -263,7 +278,7 @@ public final class HotDocument {
     return payload;
   }
 
-  /** Makes the blocks of an op that follows from what the document shows, and merges them. */
+  /** Creates and merges the blocks of an op that is computed from the document's value. */
   <S, V, O> List<Block> edit(DataType<S, V, O> type, Function<V, O> edit) {
     List<Block> made = new ArrayList<>();
     append(type, edit.apply(view(type)), made);
@@ -271,9 +286,9 @@ public final class HotDocument {
   }
 
   /**
-   * Makes the block of an op and merges it. Heads that do not fit into one block are joined by
-   * blocks without ops first, since the positions of ops are read at the version of the block's
-   * parents.
+   * Creates and merges the block of an op. If there are more heads than one block can link to,
+   * blocks without ops join the heads first, because the positions in an op refer to the version of
+   * the block's parents.
    */
   private <S, V, O> void append(DataType<S, V, O> type, O op, List<Block> made) {
     Merged<S, V, O> document = merged.as(type);
@@ -302,9 +317,9 @@ public final class HotDocument {
   }
 
   /**
-   * Makes the block of an entry of a member log, which is merged elsewhere.
+   * Creates the block of a member log entry. The member log interprets the entry separately.
    *
-   * @param upon the heads that it stands on, as the log has them
+   * @param upon the parents of the block: the heads according to the member log
    */
   public Block write(byte[] payload, List<Cid> upon) {
     ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));
@@ -314,7 +329,7 @@ public final class HotDocument {
         Block.append(author.get(), id, ownNewest, parents, Block.TYPE_MEMBERS, 1, payload));
   }
 
-  /** Makes the blocks by which an erasure stands in this list. */
+  /** Creates the blocks that record an erasure in this document, which must be an erasure list. */
   public List<Block> erase(byte[] payload) {
     List<Block> made = new ArrayList<>();
     ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));

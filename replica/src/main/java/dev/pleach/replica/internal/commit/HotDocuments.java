@@ -22,19 +22,21 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The documents whose merged state is in memory. A state is a pure function of the blocks, so
- * dropping one costs only time. One that is dropped in the middle of a unit of work, ahead of the
- * store, is read again with the unit's blocks. For the engine's lane alone.
+ * Caches the merged states of documents, and evicts the least recently used ones. A state is a pure
+ * function of the document's blocks, so an eviction costs only time. If a document is evicted while
+ * it has blocks in an unwritten write batch, the document is reloaded with those blocks. Must be
+ * used only on the engine thread.
  */
 public final class HotDocuments {
   /**
-   * A document stays for so many times as long as it took to read, from when it was used last: so
-   * most of the time goes into other things than reading one anew that is used in turns with
-   * others, however little room there is, and no more than so many of them are kept beyond it.
+   * After each use, a document that was slow to load is protected from eviction for this multiple
+   * of its load time. However small the cache is, reloading a document that is used alternately
+   * with others then takes only the smaller part of the time. At most this many documents are
+   * retained beyond the cache limit.
    */
   private static final int STAY_TIMES = 3;
 
-  /** Documents that were read in less go without asking. */
+  /** A document that loads faster than this is not protected from eviction. */
   private static final long QUICK_NANOS = 5_000_000;
 
   private final Supplier<AuthorId> author;
@@ -50,7 +52,7 @@ public final class HotDocuments {
   private final Map<Integer, DocumentSnapshot> blanks = new HashMap<>();
   private final Set<DocumentId> pinned;
 
-  /** Until when the documents stay that took long to read, and how long that took. */
+  /** The load time of each document that was slow to load, and the end of its protection. */
   private final Map<DocumentId, Stay> stays = new HashMap<>();
 
   private final Function<ScopeId, Access> access;
@@ -61,7 +63,7 @@ public final class HotDocuments {
   /**
    * Creates an empty cache.
    *
-   * @param clock the time that edits record
+   * @param clock provides the time that edits record
    * @param pinned a live view of the documents that are never evicted for lack of memory
    */
   public HotDocuments(
@@ -84,12 +86,12 @@ public final class HotDocuments {
     this.bytesMax = options.documentsHotBytesMax();
   }
 
-  /** Returns the types that documents can be made of. */
+  /** Returns the registry of data types. */
   public DataTypes types() {
     return types;
   }
 
-  /** Returns a document that has no blocks yet. */
+  /** Returns an uncached document without blocks. */
   HotDocument empty(DocumentName name) {
     return new HotDocument(
         name,
@@ -101,15 +103,15 @@ public final class HotDocuments {
   }
 
   /**
-   * Returns a document, read from its blocks if it is not in memory.
+   * Returns a document, and loads it from its blocks if it is not cached.
    *
-   * @throws CorruptDataException if one of them is missing or cannot be read
+   * @throws CorruptDataException if a block is missing or unreadable
    */
   public HotDocument open(DocumentName name) {
     return ifReadable(name).orElseGet(() -> load(name));
   }
 
-  /** Returns what a document shows, and leaves in memory only what was there. */
+  /** Returns the state of a document without adding the document to the cache. */
   public DocumentSnapshot glance(DocumentName name) {
     return ifReadable(name)
         .orElseGet(
@@ -126,15 +128,16 @@ public final class HotDocuments {
     return ifHot(document).map(HotDocument::snapshot);
   }
 
-  /** Returns what a document shows that has no blocks. */
+  /** Returns the state of a document without blocks. */
   DocumentSnapshot blank(DocumentName name) {
     return blanks.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
   }
 
   /**
-   * Takes a new document out of memory and returns what it shows, if there is room for that until
-   * the next {@link #trim}. Of many that come at once hardly one is edited next: they would push
-   * out those that are, and the collector would copy each of them.
+   * Evicts a new document and returns its state. Returns empty, and evicts nothing, if the document
+   * is pinned or if there is no memory for retaining the state until the next {@link #trim}. When
+   * many documents are created at once, few of them are edited next. Caching them would evict the
+   * documents that are in use, and the garbage collector would have to copy each of them.
    */
   Optional<DocumentSnapshot> pass(HotDocument document) {
     if (pinned.contains(document.id()) || passedBytes + document.weight() > bytesMax / 2) {
@@ -146,12 +149,15 @@ public final class HotDocuments {
     return Optional.of(state);
   }
 
-  /** As {@link #open}, for a document of which the store has nothing. */
+  /** Opens a document like {@link #open}, when the store has no block of the document. */
   HotDocument openNew(DocumentName name) {
     return ifReadable(name).orElseGet(() -> keep(empty(name)));
   }
 
-  /** A document that was read before the program brought its type is read again. */
+  /**
+   * Returns a cached document, unless it was loaded before the application registered its data
+   * type.
+   */
   private Optional<HotDocument> ifReadable(DocumentName name) {
     return ifHot(name.documentId()).filter(known -> known.isOf(types.of(name.rootType())));
   }
@@ -178,8 +184,8 @@ public final class HotDocuments {
   }
 
   /**
-   * As above, with the edits that are in a unit already: a later one that failed may have had the
-   * document dropped.
+   * Opens a document, including its blocks in an unwritten write batch. A later edit that failed
+   * may have evicted the document.
    */
   HotDocument open(DocumentName name, WriteUnit unit) {
     return ifReadable(name).orElseGet(() -> load(name, unit));
@@ -227,8 +233,9 @@ public final class HotDocuments {
   }
 
   /**
-   * Drops the least used documents until the rest is within its bounds, but never the last one.
-   * Pinned ones stay, and do not count, nor do those that took long to read and were just used.
+   * Evicts the least recently used documents until the cache is within its limits, but never evicts
+   * the last document. Pinned documents, and recently used documents that were slow to load, are
+   * neither evicted nor counted.
    */
   public void trim() {
     passedBytes = 0;
@@ -236,8 +243,8 @@ public final class HotDocuments {
   }
 
   /**
-   * As above, in the middle of a unit, which may have more documents than stay in memory between
-   * two: it is the bytes that count then.
+   * Evicts documents like {@link #trim()}, but enforces only the byte limit. This method is for use
+   * during a write batch, which may contain more documents than the cache otherwise retains.
    */
   void trimBytes() {
     trim(Integer.MAX_VALUE);
@@ -249,7 +256,7 @@ public final class HotDocuments {
     if (count <= max && weight <= bytesMax) {
       return;
     }
-    Set<DocumentId> staying = staying(); // these are few; all that is hot may be many
+    Set<DocumentId> staying = staying(); // A small set, unlike the cache.
     for (DocumentId id : staying) {
       HotDocument stays = hot.get(id);
       if (stays != null) {

@@ -21,12 +21,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Turns edits into signed blocks. Requests that wait at one time share one atomic, synced batch
- * (group commit), and each is atomic in itself: all its edits or none. Nothing is reported, told or
- * sent before the batch is durable.
+ * Queues local edits and commits them as signed blocks. Requests that are queued at the same time
+ * share one atomic, synced batch (group commit). Each request is atomic too: either all of its
+ * edits are applied or none. No result, notification or block is sent before the batch is durable.
  */
 public final class LocalCommits {
-  /** The new documents of a request with so many edits do not stay in memory. */
+  /** If a request has at least this many edits, its new documents are not cached. */
   private static final int MANY = 64;
 
   private final EngineExecutor scheduler;
@@ -60,14 +60,16 @@ public final class LocalCommits {
     this.committer = committer;
   }
 
-  /** Takes a request from any thread. */
+  /** Queues a request. May be called from any thread. */
   public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
     Request<R> request = new Request<>(edits);
     if (queued.incrementAndGet() > options.editsQueuedMax()) {
       queued.decrementAndGet();
       request.result.completeExceptionally(
           new IllegalStateException(
-              "more than " + options.editsQueuedMax() + " edits wait; wait for some to finish"));
+              "more than "
+                  + options.editsQueuedMax()
+                  + " edits are queued; wait for some to finish"));
       return request.result;
     }
     scheduler.run(() -> enqueue(request));
@@ -78,7 +80,10 @@ public final class LocalCommits {
     return queued.get();
   }
 
-  /** Waits one turn of the lane before draining, so that whoever comes now shares the disk sync. */
+  /**
+   * Queues a request, and drains the queue in a later task, so that requests that arrive in the
+   * meantime share the disk sync.
+   */
   private void enqueue(Request<?> request) {
     queue.add(request);
     if (stopped.isPresent()) {
@@ -89,14 +94,17 @@ public final class LocalCommits {
     }
   }
 
-  /** Fails what waits and all that comes. */
+  /** Fails all queued and future requests. */
   public void stop(Throwable cause) {
     ReplicaClosedException reason = new ReplicaClosedException(cause);
     stopped = Optional.of(reason);
     failQueued(reason);
   }
 
-  /** As {@link #stop}, from any thread: what waits fails at the lane's next turn. */
+  /**
+   * Fails requests like {@link #stop}, but may be called from any thread. Queued requests fail when
+   * the engine thread next processes the queue.
+   */
   public void refuse() {
     stopped = Optional.of(new ReplicaClosedException());
   }
@@ -131,9 +139,9 @@ public final class LocalCommits {
   }
 
   /**
-   * Makes edits at once, all or none, in one durable batch with state records.
+   * Commits edits and state records synchronously, in one atomic, durable batch.
    *
-   * @throws RuntimeException what an edit or the store has thrown
+   * @throws RuntimeException if an edit or the store throws it
    */
   public void commitNow(List<LocalEdit<?>> edits, List<StateRecord> records) {
     List<LocalEdit<Boolean>> untold = new ArrayList<>();
@@ -152,7 +160,8 @@ public final class LocalCommits {
         blocks.get().addTo(unit);
         records.forEach(unit::put);
       }
-      committer.commit(unit, Optional.empty()); // the member log may have had to say something
+      // Commit even if the edit failed, because the batch may contain member log entries.
+      committer.commit(unit, Optional.empty());
     } catch (RuntimeException e) {
       fail(request, e);
       scopes.failed();
@@ -164,7 +173,7 @@ public final class LocalCommits {
     }
   }
 
-  /** Makes the blocks of what waits, as far as it may share a batch. */
+  /** Creates the blocks of as many queued requests as may share one batch. */
   private void fill(WriteUnit unit, List<Request<?>> made) {
     try {
       while (!queue.isEmpty()
@@ -186,7 +195,9 @@ public final class LocalCommits {
     }
   }
 
-  /** The documents may have taken some of it in: they are read again. */
+  /**
+   * Fails a request and evicts its documents, which may have merged some of the request's blocks.
+   */
   private void fail(Request<?> request, Throwable cause) {
     for (LocalEdit<?> edit : request.edits) {
       scopes.access(edit.name().scope()).failed();
@@ -197,8 +208,8 @@ public final class LocalCommits {
   }
 
   /**
-   * Makes a request's blocks. Whatever an edit throws, an error too, fails that request alone:
-   * nothing of it is in the unit yet.
+   * Creates the blocks of a request. Any exception or error from an edit fails only that request,
+   * because none of its blocks is in the write batch yet.
    */
   private <R> Optional<MadeBlocks> make(Request<R> request, WriteUnit unit) {
     MadeBlocks blocks = new MadeBlocks(scheduler, author.key());
@@ -217,7 +228,7 @@ public final class LocalCommits {
         if (isOneOfMany) {
           documents.pass(document).ifPresent(state -> blocks.leave(name, state));
         }
-        documents.trimBytes(); // a request may change more documents than memory is to hold
+        documents.trimBytes(); // A request may exceed the cache size.
       }
       return Optional.of(blocks.signAll());
     } catch (RuntimeException e) {
@@ -229,7 +240,10 @@ public final class LocalCommits {
     return Optional.empty();
   }
 
-  /** A document that has left memory since an edit of the same request is read with its blocks. */
+  /**
+   * Opens a document. If the document was evicted after an earlier edit of the same request, merges
+   * that edit's blocks again.
+   */
   private HotDocument open(DocumentName name, WriteUnit unit, MadeBlocks made) {
     if (documents.ifHot(name.documentId()).isPresent()) {
       return documents.open(name, unit);
@@ -239,7 +253,10 @@ public final class LocalCommits {
     return read;
   }
 
-  /** What the member log must say first is written whatever becomes of the edit. */
+  /**
+   * Adds the member log entries that must precede any write. They are written even if the edit
+   * fails.
+   */
   private void writeDue(Access access, WriteUnit unit) {
     Optional<OwnEntry> due = access.due();
     while (due.isPresent()) {

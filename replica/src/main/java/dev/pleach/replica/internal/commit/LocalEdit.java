@@ -11,18 +11,19 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A change that somebody wants to make to one document.
+ * A requested local change to one document, and the function that computes its result.
  *
- * @param name the document
- * @param change makes and merges the blocks
- * @param result what is told of them once they are durable; asked for right after the change
+ * @param name the document to change
+ * @param change creates and merges the blocks
+ * @param result computes the result that the caller receives when the blocks are durable; called
+ *     immediately after {@code change}
  */
 public record LocalEdit<R>(
     DocumentName name,
     Function<HotDocument, List<Block>> change,
     BiFunction<HotDocument, List<Block>, R> result) {
 
-  /** Returns an edit of a document of containers. */
+  /** Returns an edit of a container document. */
   public static LocalEdit<EditResult> of(DocumentEdit edit) {
     return new LocalEdit<>(
         edit.name(),
@@ -30,13 +31,13 @@ public record LocalEdit<R>(
         (document, made) -> new EditResult(document.id(), cids(made), document.snapshot()));
   }
 
-  /** Returns an edit of a document of containers, of which no more than the commits are told. */
+  /** Returns an edit of a container document whose result is only the list of commits. */
   public static LocalEdit<List<Cid>> untold(DocumentEdit edit) {
     return new LocalEdit<>(
         edit.name(), document -> document.edit(edit.edit()), (document, made) -> cids(made));
   }
 
-  /** Returns an edit that writes one op; its result is what the document then shows. */
+  /** Returns an edit that writes one op, and whose result is the document's new value. */
   public static <V, O> LocalEdit<V> of(
       DocumentName name, DataType<?, V, O> type, Function<V, O> edit) {
     return new LocalEdit<>(

@@ -15,11 +15,14 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The blocks of one request. Where there are many, they are signed beside the lane while the next
- * are made. For the engine's lane alone.
+ * Collects and signs the blocks of one request. If there are many blocks, a worker thread signs
+ * them while the next blocks are being created. Must be used only on the engine thread.
  */
 final class MadeBlocks {
-  /** So many signatures take some milliseconds, and handing them to a thread some microseconds. */
+  /**
+   * The size of a group of blocks for the worker thread. Signing a group takes milliseconds, and
+   * handing it over takes microseconds.
+   */
   private static final int SIGNED_AT_A_TIME = 32;
 
   private final Scheduler lane;
@@ -54,7 +57,10 @@ final class MadeBlocks {
     return all;
   }
 
-  /** Keeps what a new document shows with its blocks so far; the document has left memory. */
+  /**
+   * Retains the state of a new document, after its blocks so far, when the document is evicted from
+   * the cache.
+   */
   void leave(DocumentName name, DocumentSnapshot state) {
     states.put(name, state);
   }
@@ -63,7 +69,10 @@ final class MadeBlocks {
     return byDocument.getOrDefault(name, List.of());
   }
 
-  /** Signs what is left, from the end, since the other thread comes from the beginning. */
+  /**
+   * Signs the remaining blocks. Starts at the end, because the worker thread starts at the
+   * beginning.
+   */
   MadeBlocks signAll() {
     List<List<SignedBlock>> parts = new ArrayList<>(List.of(sign(unsigned)));
     for (int i = signing.size() - 1; i >= 0; i--) {
@@ -75,7 +84,7 @@ final class MadeBlocks {
     return this;
   }
 
-  /** Adds them to a unit, after {@link #signAll}. */
+  /** Adds the signed blocks to a write batch. Must be called after {@link #signAll}. */
   void addTo(WriteUnit unit) {
     for (int i = 0; i < names.size(); i++) {
       unit.add(names.get(i), signed.get(i));

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The blocks of one document and what its data type makes of them. What the type throws harms this
- * document alone: it is thrown again to whoever reads it. For the engine's lane alone.
+ * Contains the event graph of one document and the state that the document's data type computes
+ * from the graph. An exception from the data type affects only this document, and is rethrown to
+ * every reader of the document. Must be used only on the engine thread.
  */
 final class Merged<S, V, O> {
   private final DataType<S, V, O> type;
@@ -28,10 +29,10 @@ final class Merged<S, V, O> {
     this.eventCount = graph.size();
   }
 
-  /** Returns one that goes on by itself, from a state that has all blocks of this one. */
+  /** Returns an independent copy that contains all blocks of this instance. */
   Merged<S, V, O> copy(UnaryOperator<S> copyOfState) {
     EventGraph<O> same = graph.copy();
-    // Merging nothing lets the state look at its own graph from now on.
+    // An empty merge binds the copied state to the copied graph.
     return new Merged<>(
         type, same, type.crdt().advance(copyOfState.apply(state()), same, eventCount));
   }
@@ -40,11 +41,11 @@ final class Merged<S, V, O> {
     return type == other;
   }
 
-  /** Returns this under the name of its type, which the caller knows from the document's name. */
+  /** Casts this instance to its data type, which the caller knows from the document's name. */
   @SuppressWarnings("unchecked")
   <T, W, P> Merged<T, W, P> as(DataType<T, W, P> known) {
     if (!isOf(known)) {
-      throw new IllegalStateException("a document of " + type + " is none of " + known);
+      throw new IllegalStateException("the document has the type " + type + ", not " + known);
     }
     return (Merged<T, W, P>) this;
   }
@@ -53,7 +54,7 @@ final class Merged<S, V, O> {
     return graph.contains(block);
   }
 
-  /** Takes a block in, as its readers see it; one that does not count shows nothing. */
+  /** Appends a decrypted block. A block that is not authorized has no effect on the state. */
   void append(Block block, boolean counts) {
     type.read(block)
         .ifPresentOrElse(op -> graph.append(block, op, counts), () -> graph.pass(block));
@@ -63,7 +64,7 @@ final class Merged<S, V, O> {
     graph.append(block, op);
   }
 
-  /** Merges what was appended. */
+  /** Merges the appended blocks into the state. */
   void advance() {
     if (graph.size() > eventCount && failure.isEmpty()) {
       try {
@@ -76,9 +77,9 @@ final class Merged<S, V, O> {
   }
 
   /**
-   * Returns the state, which the next merge may change.
+   * Returns the state, which the next merge may modify.
    *
-   * @throws IllegalStateException if the type has failed on this document
+   * @throws IllegalStateException if the data type has thrown an exception for this document
    */
   S state() {
     if (failure.isPresent()) {

@@ -15,10 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who signs what is written here. A device that is told of blocks of its own that it does not have
- * was restored from a backup, or another one uses a copy of its key. It goes on under a fresh key,
- * or it would fork its chain with each further block. State records named {@code author/} and a key
- * in hexadecimal remember who has signed here. Changed on the engine's lane alone, read from any
+ * Manages the author key that signs local blocks. If this device receives blocks of its own author
+ * that it does not have, the device was restored from a backup or another device uses a copy of the
+ * key. The device then switches to a new key, because each further block would fork its chain.
+ *
+ * <p>Each author that has signed on this device has a state record named {@code author/} plus the
+ * key in hexadecimal. The author is changed only on the engine thread, and may be read from any
  * thread.
  */
 public final class OwnAuthor {
@@ -47,7 +49,7 @@ public final class OwnAuthor {
     return key;
   }
 
-  /** Returns the authors that this device was before. */
+  /** Returns the authors that this device used earlier. */
   public List<AuthorId> former() {
     List<AuthorId> former = new ArrayList<>();
     store.states().forEach(RECORD, (name, value) -> former.add(AuthorId.of(value)));
@@ -55,19 +57,25 @@ public final class OwnAuthor {
     return former;
   }
 
-  /** Returns what the next commit writes with it, so that this author is remembered here. */
+  /**
+   * Returns the state record of the current author if the record is not stored yet. The next commit
+   * includes the record.
+   */
   Optional<StateRecord> unwritten() {
     return isWritten
         ? Optional.empty()
         : Optional.of(StateRecord.put(RECORD + id.hex(), id.bytes()));
   }
 
-  /** A commit with that record is durable. */
+  /** Called when a commit with the author's state record is durable. */
   void written() {
     isWritten = true;
   }
 
-  /** Blocks have come from elsewhere that were not here. */
+  /**
+   * Called with new blocks from another device. Switches to a new key if the current author wrote
+   * one of the blocks.
+   */
   void received(List<Block> blocks) {
     if (blocks.stream().anyMatch(block -> block.author().equals(id))) {
       renew();
@@ -79,19 +87,21 @@ public final class OwnAuthor {
     try {
       SigningKey fresh = keys.renewAuthorKey();
       if (fresh.publicKey().equals(key.publicKey())) {
-        return; // this key store keeps one key for ever: all blocks count all the same
+        // This key store cannot renew its key. Forked blocks still take effect.
+        return;
       }
       key = fresh;
       id = AuthorId.of(fresh.publicKey());
       LOG.warn(
-          "blocks have come that this device has written and does not have: its data was restored"
-              + " from a backup, a collection was dropped here, or another device uses a copy; it"
-              + " goes on as author {}, before {}, and nothing is lost",
+          "received blocks that this device wrote but does not have: its data was"
+              + " restored from a backup, a collection was dropped locally, or another device"
+              + " uses a copy of the data; the device continues as author {}, previously {},"
+              + " and nothing is lost",
           id.hex(),
           before.hex());
       isWritten = false;
     } catch (StoreException e) {
-      LOG.warn("no new author key could be made, so the old one is used on: {}", e.getMessage());
+      LOG.warn("cannot create a new author key, so the old key stays in use: {}", e.getMessage());
     }
   }
 }

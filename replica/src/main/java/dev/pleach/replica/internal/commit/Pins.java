@@ -16,14 +16,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Documents whose merged state always stays in memory, as state records named {@code pinned/} and
- * the id in hexadecimal: scope (32), root type (1), idHash (32). A document may be pinned before
- * its first block is here. For the engine's lane alone.
+ * Stores the set of pinned documents, whose merged state always stays in memory. A document may be
+ * pinned before its first block is stored. Must be used only on the engine thread.
+ *
+ * <p>Each pin is a state record named {@code pinned/} plus the document id in hexadecimal. The
+ * value is scope (32 bytes), root type (1 byte), idHash (32 bytes).
  */
 public final class Pins {
   static final String RECORD = StoreSchema.Records.PINS;
 
-  /** Pinned documents; they are not counted among those that memory is bounded for. */
+  /**
+   * The maximum number of pinned documents. Pinned documents do not count toward the cache limits.
+   */
   public static final int PINNED_MAX = 1_024;
 
   private static final int ID = 32;
@@ -61,9 +65,9 @@ public final class Pins {
   }
 
   /**
-   * Pins a document, durably.
+   * Pins a document durably.
    *
-   * @throws IllegalStateException if there are too many
+   * @throws IllegalStateException if too many documents are pinned
    */
   public void add(DocumentName name) {
     if (contains(name.documentId())) {
@@ -82,7 +86,7 @@ public final class Pins {
     note(name);
   }
 
-  /** Ends that, durably; returns false if it was not pinned. */
+  /** Unpins a document durably. Returns false if the document was not pinned. */
   public boolean remove(DocumentId document) {
     if (!contains(document)) {
       return false;
@@ -104,7 +108,7 @@ public final class Pins {
     return List.copyOf(pinned.values());
   }
 
-  /** Returns a view of the pinned documents: it changes with them. */
+  /** Returns a live view of the ids of the pinned documents. */
   public Set<DocumentId> ids() {
     return Collections.unmodifiableSet(pinned.keySet());
   }

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Merges documents again after the set of their authorized or decryptable blocks has changed. Only
- * tasks of the engine may call.
+ * Merges documents again after the set of their authorized or decryptable blocks has changed. Must
+ * be used only on the engine thread.
  */
 public final class Reevaluator {
   private final LocalStore local;

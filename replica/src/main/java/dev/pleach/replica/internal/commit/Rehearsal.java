@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The edits of one transaction. They are tried on copies of their documents, which tells their
- * maker what they leave and this which documents they write; then they are made once more, on the
- * documents themselves. For the engine's lane alone.
+ * Collects and commits the edits of one transaction. Each edit first runs on a working copy of its
+ * document. That run gives the caller the edit's result, and determines which documents the
+ * transaction writes. The commit runs the edits again on the real documents. Must be used only on
+ * the engine thread.
  */
 public final class Rehearsal {
   private final HotDocuments documents;
@@ -37,10 +38,13 @@ public final class Rehearsal {
   private final Map<DocumentName, HotDocument> copies = new HashMap<>();
   private final Set<DocumentName> edited = new HashSet<>();
 
-  /** An edit, the name that held its document, and whether it made a block. */
+  /**
+   * An edit, the name of its document at the time of the edit, and whether the edit created a
+   * block.
+   */
   private record Step(DocumentEdit edit, DocumentName name, boolean writes) {}
 
-  /** An edit does otherwise than it did on the copy. */
+  /** Thrown if an edit behaves differently at the commit than on the working copy. */
   private static final class Changed extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -65,7 +69,7 @@ public final class Rehearsal {
     this.entropy = entropy;
   }
 
-  /** Tries edits, all or none. */
+  /** Applies edits to the working copies atomically. */
   public List<EditResult> edit(List<DocumentEdit> edits) {
     List<Step> made = new ArrayList<>();
     List<EditResult> results = new ArrayList<>();
@@ -95,7 +99,7 @@ public final class Rehearsal {
     committer.prepareEdit(name.documentId());
     HotDocument copy = documents.open(name).copy();
     documents.trim();
-    if (edited.contains(name)) { // a later edit has failed, and left the former copy half done
+    if (edited.contains(name)) { // A failed edit invalidated the previous copy.
       steps.stream()
           .filter(step -> step.name().equals(name))
           .forEach(step -> copy.edit(step.edit().edit()));
@@ -104,7 +108,10 @@ public final class Rehearsal {
     return copy;
   }
 
-  /** Returns the blocks once they are durable; nothing, and writes nothing, if an edit differs. */
+  /**
+   * Commits the edits and returns the durable blocks. Returns empty, and writes nothing, if an edit
+   * behaves differently than on the working copy.
+   */
   public Optional<List<Cid>> commit() {
     copies.clear();
     Map<DocumentId, byte[]> marks = TransactionMark.of(parts(), entropy);
@@ -130,7 +137,10 @@ public final class Rehearsal {
     }
   }
 
-  /** An edit that writes makes a block at least, so that is how long each chain gets at least. */
+  /**
+   * Returns the minimum sequence number that each written document will reach. Every edit that
+   * writes creates at least one block.
+   */
   private List<TransactionMark.Part> parts() {
     Map<DocumentName, Long> seqs = new LinkedHashMap<>();
     for (Step step : steps) {
@@ -155,7 +165,8 @@ public final class Rehearsal {
               try {
                 step.edit().edit().apply(editor, now);
               } catch (RuntimeException e) {
-                throw new Changed(); // its maker gets it in the next rehearsal, and may go on
+                // The caller gets the exception when it retries the edit, and may handle it.
+                throw new Changed();
               }
             },
             mark);

@@ -32,9 +32,9 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Documents on their way out of the store: one atomic batch takes their blocks, their rows and
- * those of all views, and shows the documents that stand in their place. Whoever begins one ends it
- * in the same task. For the engine's lane alone.
+ * Removes documents from the store in one atomic batch. The batch deletes the documents' blocks,
+ * index rows and view rows, and makes their replacement documents visible. The caller must commit a
+ * removal in the task that began the removal. Must be used only on the engine thread.
  */
 public final class Removal {
 
@@ -50,10 +50,10 @@ public final class Removal {
   private final Map<DocumentId, DocumentName> gone = new LinkedHashMap<>();
   private final Map<DocumentId, Frontier> heads = new HashMap<>();
 
-  /** What the documents showed, as far as somebody watches. */
+  /** The last visible states of the removed documents that have subscribers. */
   private final Map<DocumentId, DocumentSnapshot> shown = new TreeMap<>();
 
-  /** Documents that stand in the place of others, and those. */
+  /** Maps each replacement document to the document that it replaces. */
   private final Map<DocumentName, DocumentName> successors = new LinkedHashMap<>();
 
   private final Map<ScopeId, Erased.Losses> losses = new TreeMap<>();
@@ -78,7 +78,7 @@ public final class Removal {
     this.cause = cause;
   }
 
-  /** Takes a document out, if it is here. */
+  /** Adds a document to the removal, if the document is stored. */
   public void remove(DocumentName name) {
     if (local.rows().entry(name.documentId()).isPresent()) {
       gone.put(name.documentId(), name);
@@ -86,18 +86,18 @@ public final class Removal {
     }
   }
 
-  /** Marks a name, or takes its mark; it counts from now on. */
+  /** Sets or clears the tombstone of a name. The change takes effect immediately. */
   public void mark(DocumentName name, Optional<Erased.Mark> mark) {
     rows.add(local.erased().put(name.documentId(), mark));
     note(name.scope(), mark.isPresent() ? Erased.Losses::withErasure : Erased.Losses::withDiscard);
   }
 
-  /** Changes what is known of the losses of a scope. */
+  /** Updates the removal counters of a scope. */
   public void note(ScopeId scope, UnaryOperator<Erased.Losses> change) {
     losses.put(scope, change.apply(losses.getOrDefault(scope, local.erased().losses(scope))));
   }
 
-  /** Has a document shown anew, if it is here: it stands in the place of another one now. */
+  /** Publishes a document, if it is stored, as the replacement of another document. */
   public void succeed(DocumentName successor, DocumentName former) {
     successors.put(successor, former);
   }
@@ -111,9 +111,9 @@ public final class Removal {
   }
 
   /**
-   * Writes the batch and tells of it.
+   * Writes the batch, and notifies subscribers and listeners.
    *
-   * @param isLocal whether this device has asked for it
+   * @param isLocal whether this device requested the removal
    * @throws StoreException if the store fails
    */
   public void commit(boolean isLocal) {
@@ -191,7 +191,10 @@ public final class Removal {
     }
   }
 
-  /** A server that went before it could answer may have written the batch all the same. */
+  /**
+   * Publishes the removal if the batch was stored. A database server may store a batch and fail
+   * before it responds.
+   */
   private void settleIfWritten(boolean isLocal) {
     boolean isWritten =
         gone.keySet().stream().allMatch(id -> local.rows().entry(id).isEmpty())

@@ -11,7 +11,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners of scopes and of documents, and the calls to them. For the engine's lane alone. */
+/**
+ * Registers the listeners of scopes and of single documents, and notifies them of changes. Must be
+ * used only on the engine thread.
+ */
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
@@ -32,7 +35,7 @@ public final class Subscriptions {
     return ofScopes.byId.containsKey(scope) || ofDocuments.byId.containsKey(document);
   }
 
-  /** Who listens to what. */
+  /** The listeners, grouped by the id of the scope or document that they observe. */
   public static final class Listeners<I> {
     private final Map<I, List<DocumentListener>> byId = new HashMap<>();
 

@@ -20,12 +20,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the first block that a transaction writes into a document says of its other documents
- * (docs/spec/data.md#transactions). The documents of one scope form a ring, each naming the next,
- * and the first of each ring names the first of every other: so all are reached from each, also by
- * a device that has some of the scopes.
+ * Encodes and decodes the marker that links the documents of a transaction
+ * (docs/spec/data.md#transactions). The first block that a transaction writes to a document
+ * contains the marker.
  *
- * <p>Layout: {@code pleachtx}, a nonce(8), then for each part scope(32) document(32) seq(8).
+ * <p>The documents of one scope form a ring, in which each document refers to the next one. The
+ * first document of each ring also refers to the first document of every other ring. All documents
+ * are therefore reachable from each document, even on a device that has only some of the scopes.
+ *
+ * <p>Layout, with sizes in bytes: {@code pleachtx}, nonce(8), and then for each part scope(32)
+ * document(32) seq(8).
  */
 final class TransactionMark {
   private static final byte[] MAGIC = "pleachtx".getBytes(StandardCharsets.US_ASCII);
@@ -35,10 +39,15 @@ final class TransactionMark {
 
   private TransactionMark() {}
 
-  /** A document has its part of a transaction once the chain of its author is so long. */
+  /**
+   * One document's part of a transaction. The part has arrived when the author's chain in the
+   * document has reached {@code seq}.
+   */
   record Part(ScopeId scope, DocumentId document, long seq) {}
 
-  /** Returns the mark of each document; none if there is only one. */
+  /**
+   * Returns the marker of each document. The map is empty if the transaction has only one document.
+   */
   static Map<DocumentId, byte[]> of(List<Part> parts, Entropy entropy) {
     Map<ScopeId, List<Part>> rings = new LinkedHashMap<>();
     parts.forEach(part -> rings.computeIfAbsent(part.scope(), any -> new ArrayList<>()).add(part));
@@ -68,7 +77,10 @@ final class TransactionMark {
     return out.array();
   }
 
-  /** Returns the parts that a block names, as its readers see it; none for most blocks. */
+  /**
+   * Returns the parts that the marker in a decrypted block refers to. The list is empty for most
+   * blocks.
+   */
   static List<Part> in(Block opened) {
     if (!mayHaveOne(opened.payload())) {
       return List.of();
@@ -84,7 +96,10 @@ final class TransactionMark {
     return parts;
   }
 
-  /** Every block that comes is looked at, and a search costs far less than reading its ops. */
+  /**
+   * Searches a payload for the magic bytes. Every received block is checked, and the search is much
+   * cheaper than decoding the ops.
+   */
   private static boolean mayHaveOne(byte[] payload) {
     for (int at = 0; at + HEAD_BYTES + PART_BYTES <= payload.length; at++) {
       if (payload[at] == MAGIC[0] && isMagic(payload, at)) {

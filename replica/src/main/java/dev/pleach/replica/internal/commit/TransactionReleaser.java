@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes documents visible that no longer wait for the rest of a transaction. The {@link Holds}
- * decides which documents wait. Only tasks of the engine may call.
+ * decides which documents wait. Must be used only on the engine thread.
  */
 public final class TransactionReleaser implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionReleaser.class);
@@ -83,7 +83,8 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   }
 
   /**
-   * Returns the writes for a change of the gate. The units write the rows of their own documents.
+   * Returns the writes for a change of the gate. The write batches contain the rows of their own
+   * documents.
    */
   Batch toBatch(Holds.Change change, List<WriteUnit> units) {
     if (change.released().isEmpty()) {

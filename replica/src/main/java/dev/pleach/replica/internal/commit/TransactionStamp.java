@@ -1,6 +1,10 @@
 package dev.pleach.replica.internal.commit;
 
-/** Counts the batches that show transactions. Written on the engine's lane, read by any thread. */
+/**
+ * A sequence lock that lets readers detect whether a transaction became visible during a read.
+ * Counts the batches that make transactions visible. Written on the engine thread, and may be read
+ * from any thread.
+ */
 public final class TransactionStamp {
   private int open;
   private long ended;
@@ -19,7 +23,7 @@ public final class TransactionStamp {
     }
   }
 
-  /** Returns how many were written, or -1 while one is. */
+  /** Returns the number of written batches, or -1 while a batch is being written. */
   public long get() {
     return stamp;
   }

@@ -17,14 +17,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which documents wait for which. One waits while a part that it names is missing, or while a
- * document that it names waits; so those that name only each other do not. For one thread.
+ * Tracks the dependencies between documents that have parts of incomplete transactions. A document
+ * waits while a part that it refers to is missing, or while a document that it refers to waits.
+ * Documents that wait only for each other are therefore ready. Not thread-safe.
  */
 final class Waits {
   private final Map<DocumentId, Waiting> waiting = new HashMap<>();
   private final Map<DocumentId, Set<DocumentId>> namedBy = new HashMap<>();
 
-  /** A part of a transaction, and whose it is. */
+  /** A required part of a transaction, and the author of the transaction. */
   record Need(TransactionMark.Part part, AuthorId author) {}
 
   private static final class Waiting {
@@ -32,7 +33,10 @@ final class Waits {
     final Map<DocumentId, List<Need>> missing = new HashMap<>();
   }
 
-  /** Notes that a document names another; {@link #takeReady} is to be asked about it. */
+  /**
+   * Records that a document refers to another document. The caller must then pass the document to
+   * {@link #takeReady}.
+   */
   void add(DocumentId document, Need need, boolean isMissing) {
     DocumentId other = need.part().document();
     Waiting own = waiting.computeIfAbsent(document, any -> new Waiting());
@@ -51,7 +55,10 @@ final class Waits {
     return namedBy.keySet();
   }
 
-  /** Looks again at the parts that are missing in a document; returns those who named it. */
+  /**
+   * Checks again which parts are missing from a changed document. Returns the documents that refer
+   * to the changed document.
+   */
   List<DocumentId> moved(DocumentId document, Predicate<Need> isMissing) {
     List<DocumentId> namers = List.copyOf(namedBy.getOrDefault(document, Set.of()));
     for (DocumentId namer : namers) {
@@ -67,7 +74,10 @@ final class Waits {
     return namers;
   }
 
-  /** Takes out those of some documents that need not wait, and all that waited for them alone. */
+  /**
+   * Removes and returns those of the given documents that need not wait, and all documents that
+   * waited only for them.
+   */
   Set<DocumentId> takeReady(Collection<DocumentId> changed) {
     Set<DocumentId> ready = new LinkedHashSet<>();
     Set<DocumentId> blocked = new HashSet<>();
@@ -83,7 +93,10 @@ final class Waits {
     return ready;
   }
 
-  /** Returns all that wait and are reached from a document; none if one of them lacks a part. */
+  /**
+   * Returns all waiting documents that are reachable from a document, or an empty set if one of
+   * them lacks a part.
+   */
   private Set<DocumentId> reachedIfWhole(DocumentId first, Set<DocumentId> blocked) {
     Map<DocumentId, DocumentId> reachedFrom = new LinkedHashMap<>(Map.of(first, first));
     Deque<DocumentId> next = new ArrayDeque<>(List.of(first));
@@ -93,7 +106,7 @@ final class Waits {
       if (!own.missing.isEmpty() || blocked.contains(at)) {
         do {
           at = Objects.requireNonNull(reachedFrom.get(at));
-        } while (blocked.add(at)); // the way here need not be gone again
+        } while (blocked.add(at)); // Later searches can stop at this path.
         return Set.of();
       }
       for (DocumentId other : own.named) {
@@ -105,7 +118,7 @@ final class Waits {
     return reachedFrom.keySet();
   }
 
-  /** Takes a document out; returns those who named it. */
+  /** Removes a document, and returns the documents that refer to it. */
   List<DocumentId> remove(DocumentId document) {
     Waiting gone = waiting.remove(document);
     for (DocumentId other : gone == null ? Set.<DocumentId>of() : gone.named) {

@@ -38,11 +38,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Blocks on their way into the store: what is gathered here is seen by the lookups of this unit at
- * once, and becomes one atomic batch. For the engine's lane alone.
+ * Collects blocks, index rows and state records for one atomic write to the store. The lookups of
+ * this class see the collected blocks immediately, in addition to the stored blocks. Must be used
+ * only on the engine thread.
  */
 public final class WriteUnit {
-  /** The changes of this unit to one document. */
+  /** The changes that this write batch makes to one document. */
   public static final class Draft {
     private final DocumentName name;
     private final Frontier expected;
@@ -74,32 +75,43 @@ public final class WriteUnit {
       return name;
     }
 
-    /** Keeps what subscribers were told of the document last. */
+    /** Records the state that subscribers last received. */
     void shown(DocumentSnapshot before) {
       shown = Optional.of(before);
     }
 
-    /** Returns that, if there are subscribers. */
+    /**
+     * Returns the state that subscribers last received, or empty if no subscriber is to be
+     * notified.
+     */
     Optional<DocumentSnapshot> shown() {
       return isTold ? shown : Optional.empty();
     }
 
-    /** Keeps what a new document shows with the blocks added so far, in place of the document. */
+    /**
+     * Records the state of a new document after the blocks added so far, so that the document need
+     * not stay cached.
+     */
     void state(DocumentSnapshot after) {
       state = Optional.of(after);
     }
 
-    /** Returns that, unless blocks were added since. */
+    /**
+     * Returns the recorded state of a new document, or empty if blocks were added after it was
+     * recorded.
+     */
     Optional<DocumentSnapshot> state() {
       return state;
     }
 
-    /** Leaves it to {@link Holds} when subscribers are told. */
+    /** Defers the notification of subscribers until the {@link Holds} releases the document. */
     void tellNobody() {
       isTold = false;
     }
 
-    /** Returns the highest number among the blocks added of an author; 0 if there is none. */
+    /**
+     * Returns the highest sequence number among an author's added blocks, or 0 if there is none.
+     */
     long seq(AuthorId author) {
       long seq = 0;
       for (SignedBlock signed : added) {
@@ -108,22 +120,22 @@ public final class WriteUnit {
       return seq;
     }
 
-    /** The heads before this unit. */
+    /** Returns the heads before this write batch. */
     Frontier before() {
       return expected;
     }
 
-    /** The heads as this unit has moved them so far. */
+    /** Returns the heads after the blocks added so far. */
     Frontier heads() {
       return Frontier.of(heads);
     }
 
-    /** The blocks added, in causal order. */
+    /** Returns the added blocks in causal order. */
     public List<SignedBlock> added() {
       return added;
     }
 
-    /** The blocks added, in causal order, without their signatures. */
+    /** Returns the added blocks in causal order, without their signatures. */
     public List<Block> blocks() {
       return Collections.unmodifiableList(blocks);
     }
@@ -139,7 +151,7 @@ public final class WriteUnit {
   private final Damage damage;
   private final BlockReader stored;
 
-  /** The blocks written, those that are kept as vouchers among them. */
+  /** The blocks to write, including the blocks that are stored only to authenticate others. */
   private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
   private final Map<DocumentId, Draft> drafts = new LinkedHashMap<>();
@@ -148,7 +160,10 @@ public final class WriteUnit {
   private final Set<Conviction> forks = new LinkedHashSet<>();
   private Vouchers atHand = new Vouchers(block -> Stream.empty());
 
-  /** Blocks of which the store cannot even say whether they are there. */
+  /**
+   * The blocks whose lookup in the store failed because of corruption, so that their presence is
+   * unknown.
+   */
   private final Set<Cid> unsure = new HashSet<>();
 
   private final List<IndexRow> indexRows = new ArrayList<>();
@@ -178,30 +193,30 @@ public final class WriteUnit {
     return drafts;
   }
 
-  /** True if a block is in this unit, or here and readable. */
+  /** Returns true if a block is in this write batch, or is stored and readable. */
   public boolean contains(DocumentId document, Cid cid) {
     return blocks.containsKey(cid)
         || (entry(document).isPresent() && stored.contains(document, cid, unsure::add));
   }
 
-  /** Returns what the store has recorded of a document, before this unit. */
+  /** Returns the stored record of a document, as it was before this write batch. */
   public Optional<DocumentRows.Entry> entry(DocumentId document) {
     return entries.computeIfAbsent(document, rows::entry);
   }
 
-  /** True if the block is not contained because what is stored of it cannot be read. */
+  /** Returns true if a block is treated as missing because its stored copy is unreadable. */
   public boolean isUnreadable(Block block) {
     boolean isFound =
         unsure.contains(block.cid())
             && rows.at(block.document(), block.author(), block.seq()).contains(block.cid());
     if (isFound) {
       damage.suspect(
-          block.document(), new CorruptDataException("block " + block.cid() + " is damaged"));
+          block.document(), new CorruptDataException("block " + block.cid() + " is corrupt"));
     }
     return isFound || damage.isUnreadable(block.cid());
   }
 
-  /** True if the block is here and cannot be read: it was judged before. */
+  /** Returns true if a block is stored but unreadable. Such a block was validated earlier. */
   private boolean isDamaged(Cid cid) {
     return damage.isUnreadable(cid) || unsure.contains(cid);
   }
@@ -210,29 +225,30 @@ public final class WriteUnit {
     return signed(document, cid).map(SignedBlock::block);
   }
 
-  /** Returns a block with its signature as this unit sees it. */
+  /** Returns a block with its signature, from this write batch or from the store. */
   private Optional<SignedBlock> signed(DocumentId document, Cid cid) {
     SignedBlock own = blocks.get(cid);
     return own != null ? Optional.of(own) : stored.get(document, cid);
   }
 
-  /** Vouchers lie in records of their own. */
+  /** Returns a signature block. Signature blocks have their own records and are never packed. */
   private Optional<SignedBlock> voucher(Cid cid) {
     SignedBlock own = blocks.get(cid);
     return own != null ? Optional.of(own) : store.blocks().get(cid);
   }
 
   /**
-   * Adds a block whose links are all here, judged and authenticated.
+   * Adds a validated and authenticated block. All blocks that it links to must be stored or added.
    *
-   * @throws IllegalStateException if one is not: what stands on nothing must never be written
+   * @throws IllegalStateException if a linked block is missing, because a block must never be
+   *     written without its ancestors
    */
   public void add(DocumentName name, SignedBlock signed) {
     Block block = signed.block();
     Draft draft = drafts.computeIfAbsent(block.document(), id -> open(id, name));
     for (Cid link : block.links()) {
       if (!draft.heads.contains(link) && !contains(block.document(), link) && !isDamaged(link)) {
-        throw new IllegalStateException(block + " stands on " + link + ", which is not here");
+        throw new IllegalStateException(block + " depends on " + link + ", which is missing");
       }
     }
     if (blocks.putIfAbsent(block.cid(), signed) != null) {
@@ -255,7 +271,10 @@ public final class WriteUnit {
     }
   }
 
-  /** The back of a judged block is its author's block of the number before, so nothing is read. */
+  /**
+   * Deletes the tip row of a block's {@code back}. No read is needed, because the {@code back} of a
+   * valid block has the same author and the previous sequence number.
+   */
   private void dropTip(Block block, Cid back) {
     Tip tip = new Tip(block.author(), block.seq() - 1, back);
     indexRows.add(DocumentRows.deleteTip(block.document(), tip));
@@ -270,7 +289,10 @@ public final class WriteUnit {
     }
   }
 
-  /** A chain goes on from a tip, and begins where the author has none. */
+  /**
+   * Returns true if a block forks its author's chain. Without a fork, a block either continues a
+   * tip or starts the chain of an author who has no tip.
+   */
   private boolean isFork(Draft draft, Block block) {
     boolean isFirstHere = draft.authors.add(block.author());
     if (block.back().isEmpty()) {
@@ -292,26 +314,27 @@ public final class WriteUnit {
     return new Draft(name, entry.isEmpty() ? Frontier.EMPTY : store.heads().heads(document), entry);
   }
 
-  /** Returns the authors that this unit finds to have forked their chains. */
+  /** Returns the forks that this write batch has detected. */
   Set<Conviction> forks() {
     return forks;
   }
 
-  // ---- what proves blocks
+  // ---- signature blocks
 
-  /** Adds a search for vouchers, besides those that are kept. */
+  /** Adds a source of signature blocks, in addition to the stored ones. */
   public void vouchersFrom(Vouchers more) {
     atHand = atHand.and(more);
   }
 
-  /** Returns the blocks of this unit that are written as vouchers only. */
+  /** Returns the blocks that this batch writes only to authenticate other blocks. */
   public Set<Cid> keptVouchers() {
     return keptVouchers;
   }
 
   /**
-   * True if a block was refused for what it is and is kept all the same, since it vouches, or was
-   * before: whoever passes on what an author has signed is not to be blamed for it.
+   * Returns true if a block was rejected for its structure or ancestry, but is or was already
+   * stored as a signature block. A peer that forwards such a block, which its author has signed, is
+   * not at fault.
    */
   public boolean keepsAsVoucher(Rejection rejection) {
     if (rejection instanceof Rejection.BrokenStructure broken) {
@@ -326,8 +349,9 @@ public final class WriteUnit {
   }
 
   /**
-   * Returns this unit without the blocks that nothing at hand proves any more, and without what
-   * stands on them: what had proven them was dropped while they waited. They will come again.
+   * Returns this write batch without the blocks that no available signature authenticates, and
+   * without their descendants. The authenticating blocks were evicted while these blocks were
+   * buffered. The omitted blocks will be received again.
    */
   public WriteUnit proven() {
     Map<Cid, SignedBlock> lost = unproven();
@@ -372,8 +396,9 @@ public final class WriteUnit {
   }
 
   /**
-   * Writes what alone proves a block of this unit and has not come in with it: nobody would believe
-   * that block when it is passed on. To be called before the batch is made.
+   * Adds the signature blocks that are needed to authenticate blocks of this batch and are not part
+   * of their documents. Without them, peers would reject those blocks when they are forwarded. Must
+   * be called before {@code toBatch}.
    */
   public void keepVouchers() {
     Vouchers known = vouchers.search(this::voucher);
@@ -396,7 +421,7 @@ public final class WriteUnit {
     }
   }
 
-  /** Unsigned blocks above which there is none of their chain. */
+  /** Returns the unsigned blocks that have no successor in their author's chain. */
   private static List<SignedBlock> unsignedEnds(Draft draft) {
     if (draft.added.size() == 1) {
       return draft.added.get(0).signature().isPresent() ? List.of() : draft.added;
@@ -408,14 +433,14 @@ public final class WriteUnit {
         .toList();
   }
 
-  // ---- what is written
+  // ---- writing
 
-  /** Adds a state record to what is written. */
+  /** Adds a state record to the batch. */
   void put(StateRecord record) {
     states.add(record);
   }
 
-  /** Adds a row to what is written. */
+  /** Adds an index row to the batch. */
   void put(IndexRow row) {
     indexRows.add(row);
   }
@@ -424,7 +449,10 @@ public final class WriteUnit {
     return toBatch(StoreTime.read(store.indexes()).next());
   }
 
-  /** Returns the batch, or this unit's part of it, that is written at a time of the store. */
+  /**
+   * Returns the writes of this batch for the commit with the given sequence number. The commit may
+   * contain other write batches too.
+   */
   Batch toBatch(StoreTime time) {
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);

@@ -1,6 +1,7 @@
 /**
- * Blocks on their way into the store and into memory. {@code LocalCommits} makes and signs those of
- * local edits; {@code WriteUnit} gathers one atomic batch of blocks from here or from peers; {@code
- * Committer} writes it, merges it into {@code HotDocuments} and tells subscribers.
+ * Writes blocks to the store and merges them into the documents in memory. {@code LocalCommitQueue}
+ * creates and signs the blocks of local edits. {@code WriteBatch} collects local or received blocks
+ * for one atomic write. {@code Committer} writes the batch, merges the blocks into the {@code
+ * DocumentCache} and notifies subscribers.
  */
 package dev.pleach.replica.internal.commit;

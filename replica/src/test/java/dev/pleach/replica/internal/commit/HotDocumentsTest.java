@@ -11,12 +11,13 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the eviction policy of {@link HotDocuments}. */
 class HotDocumentsTest {
   private static final long SECOND = 1_000_000_000L;
 
   private long now;
 
-  /** How long each look at the clock takes: so long does a document take to read. */
+  /** The time that each read of the clock adds, which becomes the load time of a document. */
   private long slowness;
 
   private final HotDocuments documents =
@@ -36,7 +37,9 @@ class HotDocumentsTest {
     return used;
   }
 
-  /** One that is longer than all the room there is was read again for each of its changes. */
+  /**
+   * Regression test: a document that exceeded the whole cache was reloaded for each of its changes.
+   */
   @Test
   void documentThatTookLongToRead_staysAWhileBesideOthers() {
     slowness = SECOND;

@@ -23,7 +23,9 @@ import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Parts of transactions that share documents, in any order of arrival. */
+/**
+ * Tests that transactions with common documents become visible atomically, in any order of arrival.
+ */
 class WaitsProperties {
   private static final AuthorId AUTHOR = AuthorId.of(SigningKey.ofSeed(new byte[32]).publicKey());
 
