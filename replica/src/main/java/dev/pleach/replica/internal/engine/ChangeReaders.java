@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Gives changes to whoever asks for them, and to whoever waits. For the engine's lane alone. */
+/**
+ * Serves reads of the change log, and completes waiting reads when a scope changes. Must be used
+ * only on the engine thread.
+ */
 final class ChangeReaders implements ReplicaEvents.Listener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
@@ -31,18 +34,19 @@ final class ChangeReaders implements ReplicaEvents.Listener {
   Changes read(ScopeId scope, Position after, int max) {
     if (max < 1 || max > Changes.DOCUMENTS_MAX) {
       throw new IllegalArgumentException(
-          "between 1 and " + Changes.DOCUMENTS_MAX + " documents come at once, got " + max);
+          "max must be between 1 and " + Changes.DOCUMENTS_MAX + " documents, got " + max);
     }
     scopes.require(scope);
     return moved.changes(scope, after, max);
   }
 
-  /** As {@link #read}, once there is something. */
+  /** Completes the result like {@link #read}, as soon as there is at least one change. */
   void await(ScopeId scope, Position after, int max, CompletableFuture<Changes> result) {
     Changes now = read(scope, after, max);
     if (now.documents().isEmpty()) {
       List<Reader> readers = waiting.computeIfAbsent(scope, any -> new ArrayList<>());
-      readers.removeIf(reader -> reader.result().isDone()); // who gives up has completed it
+      // A caller stops waiting by completing its result.
+      readers.removeIf(reader -> reader.result().isDone());
       readers.add(new Reader(now.next(), max, result));
     } else {
       result.complete(now);

@@ -14,10 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Has peers told at once what is missing here, or missing no longer. For the engine's lane alone.
+ * Starts a comparison of a scope with all peers when a document is found corrupt, is repaired or is
+ * erased. Peers then learn promptly which documents this replica lacks. Must be used only on the
+ * engine thread.
  */
 final class Comparisons implements ReplicaEvents.Listener {
-  /** Erasures come in steps, and peers obey them at about the same time. */
+  /**
+   * The delay after an erasure. Erasures are applied in steps, and peers apply them at about the
+   * same time.
+   */
   private static final Duration AFTER_ERASURE = Duration.ofMillis(500);
 
   private final Scheduler scheduler;

@@ -16,7 +16,8 @@ import java.util.Optional;
  * parts of an incomplete transaction; the <i>latest</i> state includes all stored blocks.
  *
  * <p>The methods may load a document into the cache but never evict one, so they are safe during a
- * commit. Other callers call {@link HotDocuments#trim} first. Only tasks of the engine may call.
+ * commit. Other callers call {@link HotDocuments#trim} first. Must be used only on the engine
+ * thread.
  */
 final class DocumentReader {
   private final HotDocuments documents;

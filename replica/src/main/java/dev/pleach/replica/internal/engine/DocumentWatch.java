@@ -8,7 +8,8 @@ import dev.pleach.replica.internal.commit.Subscriptions;
 import dev.pleach.replica.internal.store.Erased;
 
 /**
- * Listens to the document of one key, under whatever name that has. For the engine's lane alone.
+ * Watches the document with one key, and follows the document to its new name after an erasure or a
+ * history purge. Must be used only on the engine thread.
  */
 final class DocumentWatch implements DocumentListener {
   private final Subscriptions.Listeners<DocumentId> listeners;
@@ -18,7 +19,7 @@ final class DocumentWatch implements DocumentListener {
   private DocumentId watched;
 
   /**
-   * Begins.
+   * Starts watching.
    *
    * @param changed runs after each change
    */

@@ -95,7 +95,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Wires the rooms of the replica together. For the engine's lane alone. */
+/**
+ * Creates and connects the components of a replica, and implements the operations that involve
+ * several components. Must be used only on the engine thread, unless a method states otherwise.
+ */
 public final class Engine {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
@@ -224,7 +227,10 @@ public final class Engine {
         new KnownInvalid(options.rejectedMax()));
   }
 
-  /** What is in memory was merged without the rule. */
+  /**
+   * Sets the write rule of a scope. Clears the document cache, whose states were merged without the
+   * rule.
+   */
   public void rule(ScopeId scope, MemberRule rule) {
     scopes.require(scope);
     scopes.access(scope).rule(rule);
@@ -236,8 +242,8 @@ public final class Engine {
   }
 
   /**
-   * Accepts an invite to a closed database. If nobody has taken an earlier join of this device,
-   * that is forgotten: nothing of anybody's stands on it.
+   * Accepts an invite to a private database. If no other member has received an earlier join of
+   * this device, the earlier join is discarded, because no other entry depends on it.
    */
   public void accept(DatabaseId database, byte[] invite, String name) {
     LiveLog log = memberLog(database);
@@ -251,24 +257,24 @@ public final class Engine {
     members.moved(database);
   }
 
-  /** Returns the member log of a closed database. */
+  /** Returns the member log of a private database. */
   public LiveLog memberLog(DatabaseId database) {
     return scopes.logs().log(database);
   }
 
-  /** Writes entries into a member log, from any thread. */
+  /** Appends entries to a member log. May be called from any thread. */
   public CompletionStage<List<Boolean>> writeMembers(
       DatabaseId database, Function<LiveLog, List<byte[]>> entries) {
     return lane.call(() -> MemberEntry.of(memberLog(database), entries))
         .thenCompose(edit -> submit(List.of(edit)));
   }
 
-  /** Returns the newest blocks that are here of a member, by scope. */
+  /** Returns the latest stored blocks of a member, grouped by scope. */
   public Map<ScopeId, List<Cid>> seenOfMember(LiveLog log, Cid member) {
     return recount.seen(log, one -> one.id().equals(member), device -> true);
   }
 
-  /** As above, of a device. */
+  /** Returns the latest stored blocks of a device, grouped by scope. */
   public Map<ScopeId, List<Cid>> seenOfDevice(LiveLog log, PublicKey key) {
     return recount.seen(log, member -> true, device -> device.key().equals(key));
   }
@@ -324,7 +330,7 @@ public final class Engine {
         documents, local, scopes, author, holds.stamp(), committer, commits, ports.entropy());
   }
 
-  /** Takes edits from any thread. */
+  /** Queues local edits. May be called from any thread. */
   public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
     return lane.isOpen()
         ? commits.submit(edits)
@@ -347,7 +353,7 @@ public final class Engine {
     return links;
   }
 
-  /** Takes up what the store remembers, before anything else runs. */
+  /** Restores the persisted state of all components. Must be called before any other task runs. */
   public void resume() {
     scopes.resume(ports.store());
     stored.resume();
@@ -382,10 +388,10 @@ public final class Engine {
     return chunks;
   }
 
-  /** Begins to look after the chunks that documents name. */
+  /** Starts the garbage collection of the chunks that documents refer to. */
   public Collector collect(ChunkSet.Finder finder, OptionalLong limit) {
     if (collector.isPresent()) {
-      throw new IllegalStateException("the sets of chunks are open already");
+      throw new IllegalStateException("the chunk sets are already open");
     }
     Collector made =
         new Collector(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
@@ -436,10 +442,10 @@ public final class Engine {
   private void leaveAndDrop(ScopeId scope) {
     members.scopeErased();
     leave(scope);
-    var unused = views.dropAll(scope); // it goes on after the next start, whatever happens
+    var unused = views.dropAll(scope); // If interrupted, resumes at the next start.
   }
 
-  /** Completes once a scope is left, and its documents and views are out of the store. */
+  /** Leaves a scope, and completes when its documents and views are deleted from the store. */
   public CompletionStage<Void> discard(ScopeId scope) {
     erasures.discard(scope);
     return views.dropAll(scope).thenCompose(dropped -> erasures.done());
@@ -493,7 +499,7 @@ public final class Engine {
     return reader.latest(document);
   }
 
-  /** Returns the types that documents can be made of. */
+  /** Returns the registry of data types. */
   public DataTypes types() {
     return documents.types();
   }
@@ -513,7 +519,7 @@ public final class Engine {
     return () -> lane.call(() -> unsubscribe(scope, listener));
   }
 
-  /** Shows one document now and after each change. */
+  /** Calls a watcher with a document's current value, and again after each change. */
   public <V> Subscription watch(DocumentName name, DataType<?, V, ?> type, Consumer<V> watcher) {
     scopes.require(name.scope());
     watcher.accept(read(name, type));
@@ -523,21 +529,27 @@ public final class Engine {
     return () -> lane.call(watch::end);
   }
 
-  /** Brings a document into memory, merged: what it shows may be known without that. */
+  /**
+   * Loads a merged document into the cache. A read is not sufficient, because a read may use a
+   * stored snapshot.
+   */
   private void load(DocumentName name) {
     try {
       local.name(name.documentId()).ifPresent(documents::open);
     } catch (CorruptDataException e) {
-      LOG.error("document {} is left out: {}", name.documentId(), e.getMessage());
+      LOG.error("document {} is corrupt and is skipped: {}", name.documentId(), e.getMessage());
     }
   }
 
-  /** One document that cannot be read must not hide the others. */
+  /**
+   * Returns the visible state, or empty for a corrupt document, so that the other documents can
+   * still be read.
+   */
   private Optional<DocumentSnapshot> readSound(DocumentId document) {
     try {
       return read(document);
     } catch (CorruptDataException e) {
-      LOG.error("document {} is left out: {}", document, e.getMessage());
+      LOG.error("document {} is corrupt and is skipped: {}", document, e.getMessage());
       return Optional.empty();
     }
   }
@@ -547,7 +559,7 @@ public final class Engine {
     return true;
   }
 
-  /** Returns all blocks of a document, as far as this device can read them in clear. */
+  /** Returns all blocks of a document, decrypted where this device has the key. */
   public List<Block> history(DocumentId document) {
     return histories.read(document);
   }
@@ -556,12 +568,12 @@ public final class Engine {
     return histories.access(document).uncounted(local.blocks().history(document));
   }
 
-  /** Returns those with changes of this device that do not count, by collection. */
+  /** Returns the documents with revoked local writes, grouped by collection. */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted(DatabaseId database) {
     return OwnUncounted.in(jobs, local, scopes, recount.scopes(memberLog(database)));
   }
 
-  /** Returns the blocks of a document that are not shown here. */
+  /** Returns the blocks that are excluded from a document on this device. */
   public Set<Cid> hidden(DocumentId document) {
     return histories.access(document).hidden(local.blocks().history(document));
   }
@@ -602,13 +614,13 @@ public final class Engine {
         author.former());
   }
 
-  /** Writes down what would make the next meeting with each peer cheaper, if that can be done. */
+  /** Stores the sync states, if possible, so that the next sync with each peer is cheaper. */
   private void remember() {
     write(stored::takeUnwritten);
   }
 
   /**
-   * Writes down, once all is closed in good order, what spares the next start a look at every
+   * Stores the scope summaries after a clean shutdown, so that the next start need not read every
    * document.
    */
   public void keepTallies() {
@@ -624,7 +636,7 @@ public final class Engine {
         ports.store().commit(Batch.ofStates(records));
       }
     } catch (StoreException e) {
-      LOG.debug("cannot write down what would make the next start faster", e);
+      LOG.debug("cannot store the cached data that speeds up the next start", e);
     }
   }
 

@@ -9,9 +9,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The content hashes of a scope's documents as they were last time, in the order of their ids,
- * which is the order of whoever looks them up too. Each takes 48 bytes: the beginnings of its id
- * and of the digest of its heads, 8 bytes each, and the hash.
+ * Caches the content hashes of one scope's documents between two computations of the root hashes.
+ * The entries are sorted by document id, and must be looked up in that order. Each entry takes 48
+ * bytes: the first 8 bytes of the id, the first 8 bytes of the digest of the heads, and the content
+ * hash.
  */
 final class KnownContents {
   static final int ROW = 2 * Long.BYTES + 32;
@@ -20,22 +21,28 @@ final class KnownContents {
   private int at;
   private final ByteArrayOutputStream now = new ByteArrayOutputStream();
 
-  /** Looks documents up, from the first on, in what {@link #rows} gave the last time. */
+  /**
+   * Creates a cache that looks documents up, from the lowest id on, in an earlier result of {@link
+   * #rows}.
+   */
   KnownContents(byte[] before) {
     this.before = before;
   }
 
-  /** Returns what was added, for the next time. */
+  /** Returns the added entries, for the next computation. */
   byte[] rows() {
     return now.toByteArray();
   }
 
-  /** Returns how many bytes {@link #rows} takes. */
+  /** Returns the size of {@link #rows} in bytes. */
   int bytes() {
     return now.size();
   }
 
-  /** Returns the hash of a document whose heads are still the same; ids must rise. */
+  /**
+   * Returns the cached hash of a document if its heads are unchanged. Successive calls must pass
+   * ascending ids.
+   */
   Optional<Digest> find(DocumentId document, Frontier heads) {
     while (at < before.length
         && Arrays.compareUnsigned(before, at, at + 8, document.bytes(), 0, 8) < 0) {

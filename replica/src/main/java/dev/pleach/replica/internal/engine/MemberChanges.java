@@ -33,15 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What follows when a member log moves: peers are offered more or less, relays join what is kept
- * for them, and documents are merged anew where other blocks count. For the engine's lane alone.
+ * Applies the consequences of changes to member logs. Updates which scopes are offered to peers,
+ * lets a relay join the scopes that it must store, and merges documents again whose authorized
+ * blocks have changed. Must be used only on the engine thread.
  */
 public final class MemberChanges implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
   private static final Duration PAUSE_MIN = Duration.ofMillis(500);
   private static final long PAUSE_STEP_MILLIS = 16;
 
-  /** Of many logs those leave memory that were not used for one or two of these times. */
+  /**
+   * The interval at which idle member logs are unloaded if there are many logs. A log is unloaded
+   * after one to two intervals without use.
+   */
   private static final Duration UNLOAD_EVERY = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
@@ -53,10 +57,10 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private final Entropy entropy;
   private final Set<DatabaseId> moved = new LinkedHashSet<>();
 
-  /** Databases whose log lacks something that this device will write in a moment. */
+  /** The databases for which this device has scheduled a write of missing log entries. */
   private final Set<DatabaseId> lacking = new HashSet<>();
 
-  /** Scopes that their log did not name when it was followed last. */
+  /** The scopes that their member log did not list when the log was last processed. */
   private final Set<ScopeId> untold = new HashSet<>();
 
   private final Map<DatabaseId, UntoldScopes> unnamed = new HashMap<>();
@@ -67,10 +71,10 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private final Map<DatabaseId, List<Consumer<MemberState>>> watchers = new HashMap<>();
 
   /**
-   * Wires the consequences.
+   * Creates the handler.
    *
-   * @param join takes part in a scope
-   * @param offer has peers hear again which of some scopes are here for them
+   * @param join joins a scope
+   * @param offer announces to peers again which of the given scopes are available to them
    */
   MemberChanges(
       Scheduler scheduler,
@@ -89,7 +93,10 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     this.offer = offer;
   }
 
-  /** What a log said when the process ended may not have been followed to the end. */
+  /**
+   * Processes the loaded logs again, because the previous process may have ended before it finished
+   * processing a change.
+   */
   void resume() {
     scheduler.run(
         () -> {
@@ -136,7 +143,8 @@ public final class MemberChanges implements ReplicaEvents.Listener {
 
   private void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    if (from.isEmpty() && untold.remove(scope)) { // relays are to have this, whoever goes next
+    if (from.isEmpty() && untold.remove(scope)) {
+      // List the scope now, so that relays get this write even if a device disconnects next.
       scopes
           .find(scope)
           .flatMap(ScopeMembership::closedDatabase)
@@ -156,7 +164,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
             });
   }
 
-  /** A log that could not be read is whole again. */
+  /** Reloads a member log that was corrupt and has been repaired. */
   private void mended(ScopeId scope) {
     scopes
         .find(scope)
@@ -169,12 +177,18 @@ public final class MemberChanges implements ReplicaEvents.Listener {
             });
   }
 
-  /** Who cannot read the catalogue learns by this alone that a collection is gone. */
+  /**
+   * Processes the logs of limited readers again. A reader without access to the catalogue has no
+   * other way to learn that a collection was erased.
+   */
   void scopeErased() {
     scopes.logs().all().stream().filter(LiveLog::wasLimited).forEach(log -> moved(log.database()));
   }
 
-  /** Follows a log anew: something about it has changed. Once for all that comes at one time. */
+  /**
+   * Schedules the processing of a changed member log. Changes that arrive together are processed
+   * once.
+   */
   public void moved(DatabaseId database) {
     if (moved.isEmpty()) {
       scheduler.run(this::follow);
@@ -203,7 +217,10 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     offer.accept(all.stream().flatMap(database -> scopes.of(database).stream()).toList());
   }
 
-  /** Returns the scopes that the log does not name, and so no relay knows, if this device may. */
+  /**
+   * Returns the joined scopes that the log does not list, and that relays therefore do not know.
+   * Returns an empty list if this device may not write.
+   */
   private List<ScopeMembership> untold(LiveLog log) {
     if (log.role().filter(Role::mayWrite).isEmpty()) {
       return List.of();
@@ -222,7 +239,10 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .ifPresent(known -> known.joined(scope));
   }
 
-  /** A reader may lack the key of what others write, after decisions made apart. */
+  /**
+   * Returns true if the log lacks a scope or a new content key. After concurrent membership
+   * changes, a reader may lack the key that other members write with.
+   */
   private boolean lacksSome(LiveLog log) {
     return log.state().needsKey() && log.isJoined() || !untold(log).isEmpty();
   }
@@ -234,7 +254,8 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   }
 
   /**
-   * Of all who could write what the log lacks one does, mostly: each waits for a moment of its own.
+   * Writes the missing entries after a random delay, so that usually only one of the eligible
+   * devices writes them.
    */
   private void writeLater(LiveLog log) {
     if (lacksSome(log) && lacking.add(log.database())) {
@@ -286,12 +307,12 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       try {
         watcher.accept(state);
       } catch (RuntimeException e) {
-        LOG.error("a listener of members failed", e);
+        LOG.error("a member listener failed", e);
       }
     }
   }
 
-  /** Tells from now on what a log says, each time it moves. */
+  /** Calls a watcher with the current members, and again after each change to the log. */
   public void watch(DatabaseId database, Consumer<MemberState> watcher) {
     watchers.computeIfAbsent(database, id -> new ArrayList<>()).add(watcher);
     watcher.accept(scopes.logs().log(database).state());

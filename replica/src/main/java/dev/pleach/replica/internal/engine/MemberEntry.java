@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Edits of member logs. */
+/** Creates the local edits that append entries to a member log. */
 final class MemberEntry {
   private MemberEntry() {}
 
   /**
-   * Returns the edit that writes entries, each checked against the log as it is then, and a new key
-   * of the contents if who may read is another then.
+   * Returns an edit that appends entries, and validates each entry against the log at that point.
+   * The edit also appends a new content key if the set of readers has changed.
    */
   static LocalEdit<Boolean> of(LiveLog log, Function<LiveLog, List<byte[]>> payloads) {
     return new LocalEdit<>(
@@ -24,7 +24,8 @@ final class MemberEntry {
         document -> {
           List<Block> made = new ArrayList<>();
           log.authorDue().ifPresent(payload -> made.add(write(log, document, payload)));
-          if (log.state().hasKeyPerCollection()) { // a label is sealed like any contents
+          if (log.state().hasKeyPerCollection()) {
+            // A label is encrypted like any content, so the keys must exist first.
             writeKeys(log, document, made);
           }
           allowed(log, payloads).forEach(payload -> made.add(write(log, document, payload)));
@@ -40,7 +41,10 @@ final class MemberEntry {
     }
   }
 
-  /** What makes entries refuses those that the log would refuse. */
+  /**
+   * Creates the entries. The entry factory throws for entries that the log would reject, which is
+   * reported as {@link NotAllowedException}.
+   */
   private static List<byte[]> allowed(LiveLog log, Function<LiveLog, List<byte[]>> payloads) {
     try {
       return payloads.apply(log);

@@ -13,27 +13,31 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The keys that a limited reader has missed in its scopes. It may have merged documents without
- * them, and stopped before they came. A state record named {@code missed/} and the id of the log's
- * scope in hexadecimal holds for each the scope id (32 bytes) and the key id (4).
+ * The result of checking which content keys a limited reader lacks in its scopes. The reader may
+ * have merged documents without those keys, and may have stopped before the keys arrived, so the
+ * missing keys are persisted.
  *
- * @param mended the scopes of which such a key has come
- * @param record what is to be stored once these are merged anew; empty if nothing changes
+ * <p>The state record is named {@code missed/} plus the id of the member log's scope in
+ * hexadecimal. For each key, the record contains the scope id (32 bytes) and the key id (4 bytes).
+ *
+ * @param mended the scopes for which a missing key has arrived
+ * @param record the state record to store after these scopes are merged again; empty if the record
+ *     is unchanged
  */
 record MissedKeys(Set<ScopeId> mended, Optional<StateRecord> record) {
   private static final String MISSED = StoreSchema.Records.MISSING_KEYS;
   private static final int SCOPE_BYTES = 32;
   private static final int KEY_BYTES = SCOPE_BYTES + Integer.BYTES;
 
-  /** Of more, some are noted. */
+  /** The maximum number of keys in the record. Further keys are not recorded. */
   private static final int KEYS_MAX = StateRecord.VALUE_BYTES_MAX / KEY_BYTES;
 
   private record Key(ScopeId scope, int id) {}
 
   /**
-   * Compares what was missed with what this device has now.
+   * Compares the recorded missing keys with the keys that this device has now.
    *
-   * @param scopes where to look for further ones
+   * @param scopes the scopes to check for further missing keys
    */
   static MissedKeys of(LiveLog log, List<ScopeId> scopes, Store store) {
     String name = MISSED + log.name().scope().hex();

@@ -17,12 +17,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Finds the documents with changes of this device that do not count, since it may not write any
- * more. Only collections where that may be so are looked at, in tasks between which others have
- * their turns. For the engine's lane alone.
+ * Finds the documents with local writes that have no effect because this device has lost write
+ * access. Scans only the collections that may be affected, in time slices. Must be used only on the
+ * engine thread.
  */
 final class OwnUncounted {
-  /** Documents whose ids are read at a time. */
+  /** The number of document ids that are read at a time. */
   private static final int PAGE = 256;
 
   private final LocalStore local;
@@ -41,7 +41,9 @@ final class OwnUncounted {
     this.left = new ArrayDeque<>(searched);
   }
 
-  /** Returns them by collection; without those where there is none. */
+  /**
+   * Returns the documents grouped by collection. Collections without such a document are omitted.
+   */
   static CompletionStage<Map<ScopeId, List<DocumentId>>> in(
       JobRunner jobs, LocalStore local, Scopes scopes, List<ScopeId> searched) {
     OwnUncounted search = new OwnUncounted(local, scopes, searched);

@@ -20,19 +20,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands problems to listeners, none of which holds up the engine or another. For any thread. */
+/**
+ * Delivers each {@link Problem} to the application's listeners. Each listener has its own queue, so
+ * a slow listener blocks neither the engine nor another listener. Thread-safe.
+ */
 public final class Problems implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
-  /** Problems that wait for one listener; further ones are counted. */
+  /** The maximum number of queued problems per listener. Further problems are only counted. */
   public static final int WAITING_MAX = 1_024;
 
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-  /** The failure that was told last: it passes several places on its way up. */
+  /**
+   * The store failure that was reported last. One exception may be reported at several levels of
+   * the call stack.
+   */
   private volatile @Nullable Throwable lastOfStore;
 
-  /** Calls a listener by an executor, for one problem after the other. */
+  /** Registers a listener, which the executor calls for one problem at a time. */
   public Subscription watch(Executor executor, Consumer<Problem> listener) {
     Watcher watcher = new Watcher(executor, listener);
     watchers.add(watcher);
@@ -56,11 +62,13 @@ public final class Problems implements ReplicaEvents.Listener {
     problem(
         Problem.of(
                 Problem.Kind.DOCUMENT_DAMAGED,
-                "document " + document.hex() + " is damaged, and left out until a peer sends it")
+                "document "
+                    + document.hex()
+                    + " is corrupt, and is unavailable until a peer sends it again")
             .withDocument(scope, document));
   }
 
-  /** Returns a store that tells of each commit that fails. */
+  /** Returns a wrapper of a store that reports each failed commit as a problem. */
   public Store watched(Store store) {
     return new ForwardingStore() {
       @Override
@@ -99,13 +107,18 @@ public final class Problems implements ReplicaEvents.Listener {
         try {
           executor.execute(this::tell);
         } catch (RuntimeException e) {
-          LOG.warn("a listener of problems is dropped, as its executor refuses: {}", e.toString());
+          LOG.warn(
+              "a problem listener was removed because its executor rejected a task: {}",
+              e.toString());
           close();
         }
       }
     }
 
-    /** Returns true if nobody is telling yet. */
+    /**
+     * Queues a problem. Returns true if the caller must start the delivery, because no delivery is
+     * running.
+     */
     private synchronized boolean queue(Problem problem) {
       if (waiting.size() < WAITING_MAX) {
         noteMissed();
@@ -121,7 +134,9 @@ public final class Problems implements ReplicaEvents.Listener {
     private void noteMissed() {
       if (missed > 0) {
         waiting.add(
-            Problem.of(Problem.Kind.MISSED, missed + " problems came faster than they were heard")
+            Problem.of(
+                    Problem.Kind.MISSED,
+                    missed + " problems were dropped because the listener was too slow")
                 .withCount(missed));
         missed = 0;
       }
@@ -140,7 +155,7 @@ public final class Problems implements ReplicaEvents.Listener {
         try {
           listener.accept(next.get());
         } catch (RuntimeException e) {
-          LOG.error("a listener of problems failed", e);
+          LOG.error("a problem listener failed", e);
         }
       }
     }

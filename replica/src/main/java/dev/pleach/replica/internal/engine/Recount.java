@@ -36,17 +36,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has documents merged anew whose blocks count otherwise since a member log moved: somebody's right
- * to write was taken or given back, or keys have come. State records named {@code counted/} and the
- * id of the log's scope in hexadecimal hold the heads of the log (32 bytes each) for which that is
- * done. For the engine's lane alone.
+ * Finds the documents whose authorized blocks differ after a change to a member log, and has them
+ * merged again. This is necessary when write access was revoked or restored, or when content keys
+ * have arrived. Must be used only on the engine thread.
+ *
+ * <p>A state record named {@code counted/} plus the id of the log's scope in hexadecimal contains
+ * the heads of the log (32 bytes each) for which the reevaluation is complete.
  */
 final class Recount {
   private static final Logger LOG = LoggerFactory.getLogger(Recount.class);
   private static final String COUNTED = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
   private static final int ID = 32;
 
-  /** Documents that are looked at, and merged anew if need be, in one task. */
+  /** The number of documents that one task checks and, if necessary, merges again. */
   private static final int PAGE = 64;
 
   private final JobRunner jobs;
@@ -57,9 +59,9 @@ final class Recount {
   private final Consumer<List<DocumentId>> again;
 
   /**
-   * Begins with nothing to do.
+   * Creates an idle instance.
    *
-   * @param again merges documents anew and tells whoever shows them
+   * @param again merges documents again and notifies their subscribers and views
    */
   Recount(
       JobRunner jobs,
@@ -75,7 +77,7 @@ final class Recount {
     this.again = again;
   }
 
-  /** One run: from what the log said to what it says now. */
+  /** One reevaluation, from the previous state of the log to the current state. */
   private record Run(
       LiveLog log,
       Set<AuthorId> known,
@@ -85,7 +87,10 @@ final class Recount {
       MissedKeys missed,
       List<ScopeId> scopes) {
 
-    /** Whoever was not known before had a right when the first block came. */
+    /**
+     * Returns an author's previously authorized blocks. An author who was unknown had write access
+     * when its first block arrived.
+     */
     private Seen before(AuthorId author, ScopeId scope) {
       return known.contains(author) ? before.counting(author, scope) : Seen.ALL;
     }
@@ -169,7 +174,8 @@ final class Recount {
                     local.rows().tips(document).stream().anyMatch(tip -> run.isOtherwise(id, tip)))
             .toList();
     if (!found.isEmpty()) {
-      LOG.info("{} documents are merged anew: other blocks of them count now", found.size());
+      LOG.info(
+          "merging {} documents again because their authorized blocks have changed", found.size());
       again.accept(found);
       reportOwn(id, found);
     }
@@ -183,14 +189,16 @@ final class Recount {
     Problem problem =
         Problem.of(
             Problem.Kind.WRITES_UNCOUNTED,
-            "changes of this device do not count, since it may not write any more; ask an admin");
+            "changes of this device have no effect because it may not write any more; ask"
+                + " an admin");
     documents.stream()
         .filter(document -> local.rows().tips(document).stream().anyMatch(isUncounted))
         .forEach(document -> events.report(problem.withDocument(scope, document)));
   }
 
   /**
-   * Returns the newest blocks here of some members' devices, by scope: also where there is none.
+   * Returns the latest stored blocks of the selected members' devices, grouped by scope. A scope
+   * without such blocks maps to an empty list.
    */
   Map<ScopeId, List<Cid>> seen(LiveLog log, Predicate<Member> member, Predicate<Device> device) {
     Set<AuthorId> authors = new HashSet<>();
@@ -212,7 +220,7 @@ final class Recount {
     return seen;
   }
 
-  /** Returns the collections of a database that this device takes part in. */
+  /** Returns the collections of a database that this device has joined. */
   List<ScopeId> scopes(LiveLog log) {
     return scopes.of(log.database()).stream()
         .filter(scope -> !scope.equals(log.name().scope()))

@@ -32,17 +32,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The hashes by which replicas are compared. Programs ask for them again and again, until two are
- * equal or for a monitor. So whoever asks while nothing has moved has the answer of before, and
- * else only documents that have moved are read. Others have the lane for as long as this does. For
- * the engine's lane alone.
+ * Computes the hashes by which replicas are compared ({@link ReplicaRoots}). Applications request
+ * the hashes repeatedly, for monitoring or until two replicas are equal. The previous result is
+ * therefore reused if nothing has changed, and otherwise only the changed documents are read. The
+ * computation uses at most half of the engine thread's time. Must be used only on the engine
+ * thread.
  */
 final class Roots implements ReplicaEvents.Listener {
-  /** Bytes of hashes that are remembered, of 400,000 documents at most; the rest is read again. */
+  /**
+   * The maximum size of the cached content hashes, enough for at most 400,000 documents. Other
+   * documents are read every time.
+   */
   private static final long REMEMBERED_BYTES_MAX =
       Math.min(400_000L * KnownContents.ROW, Runtime.getRuntime().maxMemory() / 10);
 
-  /** Documents whose ids are read at a time. */
+  /** The number of document ids that are read at a time. */
   private static final int PAGE = 256;
 
   private final JobRunner jobs;
@@ -70,14 +74,15 @@ final class Roots implements ReplicaEvents.Listener {
     this.resting = resting;
   }
 
-  /** Looks at all documents, in tasks between which others have their turns. */
+  /** Computes the hashes over all documents, in time slices. */
   CompletionStage<ReplicaRoots> compute() {
     Optional<Answer> same = last.filter(this::isCurrent);
     if (same.isPresent()) {
       return same.get().result;
     }
     Optional<Answer> busy = last.filter(answer -> !answer.result.isDone());
-    if (busy.isPresent()) { // it may have passed what has moved since: all who wait share the next
+    if (busy.isPresent()) {
+      // The running computation may have missed recent changes, so all callers share the next one.
       return busy.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
     }
     long time = now();
@@ -98,17 +103,23 @@ final class Roots implements ReplicaEvents.Listener {
     return List.copyOf(scopes.all().keySet());
   }
 
-  /** The hashes, or whoever waits for them, and what they hold for. */
+  /**
+   * A finished or running computation, and the commit sequence number and scopes for which the
+   * result is valid.
+   */
   private record Answer(long time, List<ScopeId> scopes, CompletableFuture<ReplicaRoots> result) {}
 
-  /** True if whoever asks now would get the same. */
+  /** Returns true if a new computation would give the same result. */
   private boolean isCurrent(Answer answer) {
     return !answer.result.isCompletedExceptionally()
         && answer.time == now()
         && answer.scopes.equals(scopes());
   }
 
-  /** Documents show something else under the same heads. */
+  /**
+   * Clears the caches after a reevaluation, which changes the states of documents without changing
+   * their heads.
+   */
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.REEVALUATED) {
@@ -170,7 +181,7 @@ final class Roots implements ReplicaEvents.Listener {
     private void document(DocumentId id) {
       Frontier now = heads.heads(id);
       if (now.isEmpty() && local.rows().entry(id).isEmpty()) {
-        return; // it was erased since the page was read
+        return; // The document was erased after the page was read.
       }
       Digest content = known.find(id, now).orElseGet(() -> shown(id).contentHash());
       if (bytesSeen + known.bytes() < REMEMBERED_BYTES_MAX) {
@@ -184,14 +195,17 @@ final class Roots implements ReplicaEvents.Listener {
     }
 
     ReplicaRoots end() {
-      if (remembered == before) { // else some of it holds no longer
+      if (remembered == before) { // Otherwise some hashes are stale.
         remembered = seen;
       }
       return new ReplicaRoots(StateRoot.ofReplica(scopes), Digest.sha256(contents.toByteArray()));
     }
   }
 
-  /** What a long document shows may be written down; a short one is merged, and not kept. */
+  /**
+   * Returns a document's state. A long document may have a stored snapshot. A short document is
+   * merged without caching.
+   */
   private DocumentSnapshot shown(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
     if (RestingDocuments.isLong(entry)) {

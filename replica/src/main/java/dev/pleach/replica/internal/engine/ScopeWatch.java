@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells a listener which scopes move. For the engine's lane alone. */
+/** Notifies a listener of the scope of each commit. Must be used only on the engine thread. */
 public final class ScopeWatch implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
 
@@ -28,7 +28,7 @@ public final class ScopeWatch implements ReplicaEvents.Listener {
         scopes.find(change.scope()).ifPresent(listener);
       }
     } catch (RuntimeException e) { // The blocks are durable, so the commit must not fail.
-      LOG.error("a listener of scopes failed", e);
+      LOG.error("a scope listener failed", e);
     }
   }
 }

@@ -14,15 +14,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The joined scopes of a closed database that its member log does not name. It follows the log and
- * the joins, so a new collection costs no look at all others. For the engine's lane alone.
+ * Tracks the joined scopes of a private database that its member log does not list. The set is
+ * updated incrementally from the log and from joins, so a new collection does not require a scan of
+ * all collections. Must be used only on the engine thread.
  */
 final class UntoldScopes {
   private final Scopes scopes;
   private final DatabaseId database;
   private final Set<ScopeSecret> told = new HashSet<>();
 
-  /** All that are untold, and some that are not any more. */
+  /** All unlisted scopes, and possibly some scopes that have been listed since. */
   private final SortedSet<ScopeId> candidates = new TreeSet<>();
 
   private Optional<MemberState> followed = Optional.empty();
@@ -36,7 +37,7 @@ final class UntoldScopes {
     candidates.add(scope);
   }
 
-  /** Returns them by what the log says now, in the order of their ids. */
+  /** Returns the scopes that the given state of the log does not list, sorted by id. */
   List<ScopeMembership> by(MemberState now) {
     followed.flatMap(now::scopesAfter).ifPresentOrElse(told::addAll, () -> beginAnew(now));
     followed = Optional.of(now);

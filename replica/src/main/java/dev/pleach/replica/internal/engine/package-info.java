@@ -1,2 +1,2 @@
-/** The wiring of a replica, and the one lane that all of it runs on. */
+/** Creates and connects the components of a replica, which all run on the engine thread. */
 package dev.pleach.replica.internal.engine;
