@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the blocks of documents in the order in which they came here. For the engine's lane alone.
+ * Reads the blocks of a document in the order in which they arrived in this store. A block's
+ * position in that order is its <i>ordinal</i>. Must be used only on the engine thread.
  */
 public final class Arrivals {
   private final BlockStore records;
@@ -21,22 +22,22 @@ public final class Arrivals {
     this.rows = rows;
   }
 
-  /** Says which blocks are wanted. */
+  /** Selects the blocks to read. */
   public interface Wanted {
-    /** Returns true if the block of this author and ord is. */
+    /** Returns true if the block with this author and ordinal is to be read. */
     boolean isWanted(AuthorId author, long ord);
   }
 
-  /** A block and its ord. */
+  /** A block and its ordinal. */
   public record Arrived(SignedBlock block, long ord) {}
 
   /**
-   * Returns the next blocks.
+   * Returns the next page of selected blocks.
    *
-   * @param from ord of the first that may be among them
-   * @param max how many at most
-   * @param bytesMax they end with the one that reaches this
-   * @throws CorruptDataException if one cannot be read
+   * @param from the lowest ordinal to return
+   * @param max the maximum number of blocks
+   * @param bytesMax the size limit; the page ends with the block that reaches the limit
+   * @throws CorruptDataException if a block is unreadable
    */
   public List<Arrived> next(DocumentId document, long from, Wanted wanted, int max, long bytesMax) {
     Found found = new Found(max, bytesMax);

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads the blocks that are part of their documents: none that is kept as a voucher only, none that
- * is known to be damaged. For the engine's lane alone.
+ * Reads the blocks that are part of their documents. Excludes blocks that are stored only to
+ * authenticate others, and blocks that are known to be corrupt. Must be used only on the engine
+ * thread.
  */
 public final class BlockReader {
   private final Store store;
@@ -31,25 +32,29 @@ public final class BlockReader {
     this.damage = damage;
   }
 
-  /** Returns a block of a document, whatever it is kept for. */
+  /**
+   * Returns a stored block of a document, even if the block is stored only to authenticate others.
+   */
   public Optional<SignedBlock> get(DocumentId document, Cid cid) {
     return rows.packs().find(store.blocks(), document, cid);
   }
 
   /**
-   * True if a block is here; one that cannot be read is not, since it is to come again.
+   * Returns true if a block is stored and readable. An unreadable block is treated as missing, so
+   * that it is fetched again.
    *
-   * @throws CorruptDataException if it may be in a pack that cannot be read, until the document is
-   *     known to be damaged
+   * @throws CorruptDataException if the block may be in an unreadable pack, and the document is not
+   *     marked as corrupt yet
    */
   public boolean contains(DocumentId document, Cid cid) {
     return contains(document, cid, unsure -> {});
   }
 
   /**
-   * As above.
+   * Returns true if a block is stored and readable, and reports a failed lookup.
    *
-   * @param unsure is given the block if the store cannot even say whether it is there
+   * @param unsure receives the CID if corruption prevents the store from determining whether it has
+   *     the block
    */
   public boolean contains(DocumentId document, Cid cid, Consumer<Cid> unsure) {
     return isStored(document, cid, unsure) && !vouchers.contains(cid);
@@ -72,9 +77,10 @@ public final class BlockReader {
   }
 
   /**
-   * Returns all blocks of a document, each after those that it stands on.
+   * Returns all blocks of a document in topological order.
    *
-   * @throws CorruptDataException if one is missing or cannot be read; the damage is noted then
+   * @throws CorruptDataException if a block is missing or unreadable; the corruption is reported to
+   *     the tracker
    */
   public List<Block> history(DocumentId document) {
     Map<Cid, Block> read = new HashMap<>();
@@ -94,7 +100,10 @@ public final class BlockReader {
     }
   }
 
-  /** Returns a block if it stands on none: most documents have no other, and so no packs. */
+  /**
+   * Returns the head block if it has no links. Most documents consist of one block, and therefore
+   * have no packs.
+   */
   private Optional<Block> first(Cid head) {
     return store.blocks().get(head).map(SignedBlock::block).filter(one -> one.links().isEmpty());
   }

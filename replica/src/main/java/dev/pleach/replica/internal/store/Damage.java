@@ -29,34 +29,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Documents some of whose blocks the store cannot give back: bytes of a bad checksum, of another
- * hash, or none.
+ * Detects, marks and repairs corrupt documents. A document is corrupt if one of its blocks has a
+ * bad checksum, has the wrong hash or is missing. Must be used only on the engine thread.
  *
- * <p>Whoever meets such a block reports its document; between two pieces of work all blocks of the
- * document are read once, and it is marked, durably, as a state record named {@code damaged/} and
- * its id in hexadecimal. A marked document is left out of its scope: peers see that it is missing
- * here and send it whole. Of what they send, blocks that cannot be read here are written again; for
- * that they need no judging, since their names are those of blocks that were judged before, and
- * names are hashes. Once the last of them is there the mark goes. Nothing is ever deleted. For the
- * engine's lane alone.
+ * <p>Code that encounters such a block reports the document. A separate task reads all blocks of
+ * the document once, and marks the document durably with a state record named {@code damaged/} plus
+ * the id in hexadecimal. A marked document is excluded from its scope, so peers see the document as
+ * missing and send all of its blocks.
  *
- * <p>Of a pack that cannot be read nobody knows what was in it. What other blocks and the heads
- * name is wanted then, and what stands below that once it has come; meanwhile nothing else is taken
- * in.
+ * <p>The received blocks that are unreadable locally are written again. They need no validation,
+ * because their CIDs are hashes and belong to blocks that were validated earlier. The mark is
+ * removed when the last such block is restored. No block is ever deleted.
+ *
+ * <p>The content of an unreadable pack is unknown. In that case the repair first needs the blocks
+ * that the heads and the readable blocks link to, and then the ancestors of each block that
+ * arrives. No other block of the document is accepted in the meantime.
  */
 public final class Damage {
   static final String RECORD = StoreSchema.Records.CORRUPT_DOCUMENTS;
 
-  /** Marked documents that are listed; the rest is counted. */
+  /**
+   * The maximum number of corrupt documents that are listed. Further documents are only counted.
+   */
   static final int LISTED_MAX = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Damage.class);
 
   /**
-   * A mark.
+   * The mark of a corrupt document.
    *
-   * @param blocks those that are wanted
-   * @param lacksPack true if some were in a pack that cannot be read
+   * @param blocks the blocks that must be restored
+   * @param lacksPack whether some of the blocks were in an unreadable pack
    */
   private record Mark(ScopeId scope, Set<Cid> blocks, boolean lacksPack) {}
 
@@ -69,14 +72,17 @@ public final class Damage {
   private final Set<Long> doc8s = new HashSet<>();
   private final ReplicaEvents events;
 
-  /** Runs a task a moment later; before {@link #start} nothing is marked. */
+  /**
+   * Runs a task later. Empty before {@link #start} is called; no reported document is marked until
+   * then.
+   */
   private Optional<Consumer<Runnable>> lane = Optional.empty();
 
   public Damage(Store store, DocumentRows rows) {
     this(store, rows, new ReplicaEvents());
   }
 
-  /** As above, telling of documents that were marked, or are whole again. */
+  /** Creates a tracker that notifies {@code events} when a document is marked or repaired. */
   public Damage(Store store, DocumentRows rows, ReplicaEvents events) {
     this.events = events;
     this.store = store;
@@ -84,7 +90,7 @@ public final class Damage {
     this.moves = new MovedDocuments(store.indexes());
   }
 
-  /** Takes up the marks of before, as far as they are still true. */
+  /** Loads the stored marks, and removes the marks of documents that are readable again. */
   public void resume() {
     List<DocumentId> before = new ArrayList<>();
     store
@@ -95,7 +101,7 @@ public final class Damage {
     List<DocumentId> readable = new ArrayList<>();
     for (DocumentId document : before) {
       if (survey(document).isPresent()) {
-        LOG.warn("document {} is still damaged", document.hex());
+        LOG.warn("document {} is still corrupt", document.hex());
       } else {
         untrue.add(StateRecord.delete(name(document)));
         readable.add(document);
@@ -108,7 +114,7 @@ public final class Damage {
     return RECORD + document.hex();
   }
 
-  /** From now on what is found is marked, in tasks of their own. */
+  /** Starts checking and marking reported documents, in separate tasks. */
   public void start(Consumer<Runnable> runLater) {
     lane = Optional.of(runLater);
     suspectsAgain();
@@ -120,10 +126,10 @@ public final class Damage {
     }
   }
 
-  // ---- what is found
+  // ---- detection
 
   /**
-   * Reports a document of which something could not be read; it is looked through a moment later.
+   * Reports that a read of a document has failed. A later task checks all blocks of the document.
    */
   public void suspect(DocumentId document, CorruptDataException cause) {
     boolean isFirst = suspects.isEmpty();
@@ -135,7 +141,9 @@ public final class Damage {
     }
   }
 
-  /** As {@link #suspect}; returns what to throw at a session. */
+  /**
+   * Reports a document like {@link #suspect}, and returns the exception to throw to a sync session.
+   */
   public UnreadableDocumentException unreadable(DocumentId document, CorruptDataException cause) {
     suspect(document, cause);
     return new UnreadableDocumentException(document, cause);
@@ -150,15 +158,18 @@ public final class Damage {
       Optional<Mark> mark = survey(document);
       if (mark.isPresent()) {
         LOG.error(
-            "document {} is damaged and left out until a peer sends it again: {} of its blocks"
-                + " cannot be read, {}",
+            "document {} is corrupt and unavailable until a peer sends it again: {} of its"
+                + " blocks cannot be read, {}",
             document.hex(),
             mark.get().blocks().size(),
             suspect.getValue());
         records.add(StateRecord.put(name(document), new byte[] {1}));
         events.tell(any -> any.damaged(mark.get().scope(), document));
       } else {
-        LOG.warn("document {} could not be read once: {}", document.hex(), suspect.getValue());
+        LOG.warn(
+            "a read of document {} failed, but no corrupt block was found: {}",
+            document.hex(),
+            suspect.getValue());
       }
     }
     if (!records.isEmpty()) {
@@ -167,9 +178,11 @@ public final class Damage {
   }
 
   /**
-   * Writes marks. They are hints: if that fails, the damage is found again.
+   * Writes or deletes marks. A failure is only logged, because the corruption will be detected
+   * again.
    *
-   * @param readable what can be read again: it comes again to whoever reads changes
+   * @param readable the documents that are readable again, which are entered in the change log
+   *     again
    */
   private void write(List<StateRecord> records, List<DocumentId> readable) {
     try {
@@ -177,16 +190,18 @@ public final class Damage {
         store.commit(new Batch(List.of(), List.of(), moves.again(readable), records));
       }
     } catch (StoreException e) {
-      LOG.warn("the marks of damaged documents cannot be written: {}", e.getMessage());
+      LOG.warn("the marks of corrupt documents cannot be written: {}", e.getMessage());
     }
   }
 
-  /** Looks a document through at once; for whoever has it at hand whole. */
+  /**
+   * Checks documents immediately, for a caller that has all their blocks available for a repair.
+   */
   public void survey(Collection<DocumentId> documents) {
     documents.forEach(this::survey);
   }
 
-  /** Reads all blocks of a document; marks it in memory if some cannot be read. */
+  /** Reads all blocks of a document, and marks the document in memory if a block is unreadable. */
   private Optional<Mark> survey(DocumentId document) {
     Optional<Mark> mark = Optional.empty();
     try {
@@ -217,7 +232,7 @@ public final class Damage {
     return found;
   }
 
-  /** Returns what the heads and all readable blocks name and is not here. */
+  /** Returns the missing blocks that the heads and the readable blocks link to. */
   private Set<Cid> notHere(DocumentId document) {
     Set<Cid> named = new TreeSet<>(store.heads().heads(document).heads());
     Packed packed = rows.packs().of(document);
@@ -239,9 +254,9 @@ public final class Damage {
     }
   }
 
-  // ---- what is asked
+  // ---- queries
 
-  /** True if some document is damaged, or may be. */
+  /** Returns true if any document is corrupt or is suspected to be corrupt. */
   public boolean isAny() {
     return !marks.isEmpty() || !suspects.isEmpty();
   }
@@ -250,7 +265,10 @@ public final class Damage {
     return marks.containsKey(document);
   }
 
-  /** True if nobody knows which blocks of a document are here: none can be judged then. */
+  /**
+   * Returns true if a document has an unreadable pack. The set of its stored blocks is then
+   * unknown, so no new block can be validated.
+   */
   public boolean lacksPack(DocumentId document) {
     Mark mark = marks.get(document);
     return mark != null && mark.lacksPack();
@@ -260,7 +278,7 @@ public final class Damage {
     return unreadable.containsKey(cid);
   }
 
-  /** True if a damaged document has this prefix, in any scope. */
+  /** Returns true if the id of a corrupt document in any scope starts with these 8 bytes. */
   public boolean hasDoc8(long doc8) {
     return doc8s.contains(doc8);
   }
@@ -281,13 +299,14 @@ public final class Damage {
     return list;
   }
 
-  // ---- mending
+  // ---- repair
 
   /**
-   * Writes again those of these blocks that are here and cannot be read, and returns their names.
+   * Rewrites those of the received blocks that are unreadable in the store, and returns their CIDs.
    *
-   * @param authentic those that a signature covers: without it nobody would believe them here
-   * @throws StoreException if the store fails; nothing has changed then
+   * @param authentic the blocks that a signature authenticates. Other blocks are not restored,
+   *     because peers would reject them when they are forwarded
+   * @throws StoreException if the store fails; nothing is changed in that case
    */
   public List<Cid> mend(DocumentId document, List<SignedBlock> received, Set<Cid> authentic) {
     Mark mark = marks.get(document);
@@ -296,7 +315,7 @@ public final class Damage {
     }
     Set<Cid> missing = new TreeSet<>(mark.blocks());
     Map<Cid, SignedBlock> wanted = new LinkedHashMap<>();
-    for (int i = received.size() - 1; i >= 0; i--) { // what is named before what it names
+    for (int i = received.size() - 1; i >= 0; i--) { // Descendants before ancestors.
       SignedBlock signed = received.get(i);
       Cid cid = signed.block().cid();
       if (authentic.contains(cid) && missing.remove(cid)) {
@@ -333,7 +352,10 @@ public final class Damage {
     return rows.packs().of(document).readable(cid).isPresent() || isSound(cid);
   }
 
-  /** Blocks that were in a pack get rows of their own. When they had come is forgotten. */
+  /**
+   * Returns the index rows for restored blocks that were in a pack. Their original ordinals are
+   * lost.
+   */
   private List<IndexRow> unpacked(
       DocumentId document, Collection<SignedBlock> blocks, boolean isWhole) {
     List<IndexRow> changed = new ArrayList<>();
@@ -348,12 +370,12 @@ public final class Damage {
     return changed;
   }
 
-  /** Returns what deletes the mark of a document that leaves the store. */
+  /** Returns the record that deletes the mark of a document that is removed from the store. */
   public static StateRecord removal(DocumentId document) {
     return StateRecord.delete(name(document));
   }
 
-  /** A document is not here any more, or is whole. */
+  /** Clears the in-memory mark of a document that was removed or repaired. */
   public void forget(DocumentId document) {
     suspects.remove(document);
     Mark mark = marks.remove(document);
@@ -366,8 +388,7 @@ public final class Damage {
 
   private void unmark(DocumentId document, Mark mark) {
     forget(document);
-    LOG.warn(
-        "document {} is whole again: its damaged blocks have come from a peer", document.hex());
+    LOG.warn("document {} is repaired: a peer has sent its corrupt blocks again", document.hex());
     events.publish(ChangeEvent.of(ChangeCause.REPAIRED, mark.scope(), List.of(document)));
   }
 }

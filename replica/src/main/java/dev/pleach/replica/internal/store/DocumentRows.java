@@ -21,23 +21,28 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * The index rows of documents. Layouts, all numbers big-endian:
+ * Reads the index rows that describe documents and their blocks, and builds the writes of those
+ * rows. In the following layouts, sizes are in bytes, d is the document id, s is the sequence
+ * number, and all numbers are big-endian:
  *
  * <ul>
- *   <li>{@code doc}: d(32) → scope(32) root type(1) idHash(32) number of blocks(8) newest ord(8)
- *       number of states(8) time of its last move(8); without that last if it has not moved since
- *       moves are recorded
- *   <li>{@code scope}: scope(32) d(32) → nothing
- *   <li>{@code seq}: d(32) author(32) s(4) digest(32) → ord(8), one row per block that is in no
- *       pack ({@link Packs})
- *   <li>{@code tip}: d(32) author(32) s(4) digest(32) → ord(8), one row per tip
- *   <li>{@code out}: digest(32) → d(32), one row per block that is kept as a voucher only
- *   <li>{@code outback}: digest(32) digest of the voucher that points back at it(32) → nothing
- *   <li>{@code convicted}: d(32) author(32) → nothing, one row per author that forked its chain
+ *   <li>{@code doc}: d(32) → scope(32) root type(1) idHash(32) number of blocks(8) latest
+ *       ordinal(8) number of states(8) commit sequence number of the last change(8). The last field
+ *       is absent if the document has not changed since the change log was introduced.
+ *   <li>{@code scope}: scope(32) d(32) → empty
+ *   <li>{@code seq}: d(32) author(32) s(4) digest(32) → ordinal(8), one row per block that is not
+ *       in a pack ({@link Packs})
+ *   <li>{@code tip}: d(32) author(32) s(4) digest(32) → ordinal(8), one row per tip
+ *   <li>{@code out}: digest(32) → d(32), one row per signature block, which is stored only to
+ *       authenticate earlier blocks
+ *   <li>{@code outback}: digest(32) digest of the signature block whose {@code back} is this
+ *       block(32) → empty
+ *   <li>{@code convicted}: d(32) author(32) → empty, one row per author who has forked its chain
  * </ul>
  *
- * <p>The <i>ord</i> of a block is its place in the order in which this store took the blocks of the
- * document: the blocks with at most some ord are what was here at some time. It is never sent.
+ * <p>The <i>ordinal</i> of a block is its position in the order in which this store received the
+ * document's blocks. The blocks up to any ordinal are therefore an earlier state of the stored
+ * document. Ordinals are never sent to peers.
  */
 public final class DocumentRows {
   static final String DOC = StoreSchema.Tables.DOCUMENTS;
@@ -59,21 +64,22 @@ public final class DocumentRows {
     this.packs = new Packs(index);
   }
 
-  /** Returns where blocks lie that have no rows of their own. */
+  /** Returns the packs, which contain the blocks that have no rows of their own. */
   public Packs packs() {
     return packs;
   }
 
   /**
-   * The record of a document.
+   * The stored record of a document.
    *
-   * @param blockCount how many blocks there are
-   * @param ord the ord of the block that came last
-   * @param moved when it moved last, in the time of {@link StoreTime}; 0 if that is not recorded
+   * @param blockCount the number of blocks
+   * @param ord the ordinal of the block that arrived last
+   * @param moved the {@link StoreTime} number of the document's last change; 0 if it is not
+   *     recorded
    */
   public record Entry(DocumentName name, long blockCount, long ord, long moved) {}
 
-  /** A tip or block, and its ord. */
+  /** The author, sequence number and CID of a block, together with the block's ordinal. */
   public record Placed(Tip tip, long ord) {}
 
   public Optional<Entry> entry(DocumentId document) {
@@ -88,7 +94,7 @@ public final class DocumentRows {
             .put(entry.name().idHash().bytes())
             .putLong(entry.blockCount())
             .putLong(entry.ord())
-            .putLong(0) // states, which earlier releases counted
+            .putLong(0) // The number of states, used by earlier releases.
             .putLong(entry.moved())
             .array();
     return IndexRow.put(DOC, document.bytes(), value);
@@ -109,14 +115,14 @@ public final class DocumentRows {
     return IndexRow.put(SCOPE, join(scope.bytes(), document.bytes()), NOTHING);
   }
 
-  /** Takes a document out of the records; its blocks have no part in this. */
+  /** Returns the deletions of a document's record and scope row. The blocks are not affected. */
   public static List<IndexRow> deleteEntry(DocumentId document, ScopeId scope) {
     return List.of(
         IndexRow.delete(DOC, document.bytes()),
         IndexRow.delete(SCOPE, join(scope.bytes(), document.bytes())));
   }
 
-  /** Visits the documents of a scope in the order of their ids, beginning at {@code from}. */
+  /** Visits the documents of a scope in id order, starting at {@code from}. */
   public void forEachOfScope(ScopeId scope, byte[] from, BiPredicate<DocumentId, byte[]> visitor) {
     index.scan(
         SCOPE,
@@ -125,7 +131,7 @@ public final class DocumentRows {
         (key, value) -> visitor.test(DocumentId.of(tail(key, ID, ID)), value));
   }
 
-  /** Returns the next documents of a scope, at most {@code limit}, beginning at {@code from}. */
+  /** Returns at most {@code limit} documents of a scope, starting at {@code from}. */
   public List<DocumentId> pageOfScope(ScopeId scope, byte[] from, int limit) {
     List<DocumentId> page = new ArrayList<>();
     forEachOfScope(
@@ -151,13 +157,13 @@ public final class DocumentRows {
         });
   }
 
-  /** Visits documents in the order of their ids, beginning at {@code from}, until told to stop. */
+  /** Visits documents in id order, starting at {@code from}, until the visitor returns false. */
   public void forEachEntry(byte[] from, BiPredicate<DocumentId, Entry> visitor) {
     index.scan(
         DOC, NOTHING, from, (key, value) -> visitor.test(DocumentId.of(key), readEntry(value)));
   }
 
-  /** Visits every document that a scope lists, of all scopes. */
+  /** Visits the listed documents of all scopes. */
   public void forEachMember(BiConsumer<ScopeId, DocumentId> visitor) {
     index.scan(
         SCOPE,
@@ -195,12 +201,12 @@ public final class DocumentRows {
     return join(back.digest().bytes(), block.cid().digest().bytes());
   }
 
-  /** True if a block is kept as a voucher only. */
+  /** Returns true if a block is stored only as a signature block. */
   boolean isVoucher(Cid cid) {
     return index.get(OUT, cid.digest().bytes()).isPresent();
   }
 
-  /** Visits all vouchers, each with its document. */
+  /** Visits all signature blocks, each with its document. */
   public void forEachVoucher(BiConsumer<DocumentId, Cid> visitor) {
     index.scan(
         OUT,
@@ -229,7 +235,10 @@ public final class DocumentRows {
     return !first.isEmpty();
   }
 
-  /** True if an author has any block here that counts; it may have forked without end. */
+  /**
+   * Returns true if a document contains a block of an author. Reads only one row, because an author
+   * may have any number of forks.
+   */
   public boolean hasTip(DocumentId document, AuthorId author) {
     return isAny(TIP, join(document.bytes(), author.bytes()));
   }
@@ -243,7 +252,7 @@ public final class DocumentRows {
     return index.get(CONVICTED, join(document.bytes(), author.bytes())).isPresent();
   }
 
-  /** Returns what deletes the notes that authors have forked their chains in a document. */
+  /** Returns the deletions of a document's fork rows. */
   public List<IndexRow> deleteForked(DocumentId document) {
     List<IndexRow> found = new ArrayList<>();
     byte[] own = document.bytes();
@@ -251,7 +260,7 @@ public final class DocumentRows {
     return found;
   }
 
-  /** Visits the authors that forked their chains, document by document. */
+  /** Visits the authors who have forked their chains, with one entry per document and author. */
   public void forEachForked(Consumer<Conviction> visitor) {
     index.scan(
         CONVICTED,
@@ -272,7 +281,7 @@ public final class DocumentRows {
     return IndexRow.delete(TIP, blockKey(tip, document));
   }
 
-  /** Returns the vouchers that point back at a block. */
+  /** Returns the signature blocks whose {@code back} is the given block. */
   List<Cid> vouchersAbove(Cid back) {
     List<Cid> found = new ArrayList<>();
     byte[] prefix = back.digest().bytes();
@@ -284,12 +293,15 @@ public final class DocumentRows {
     return found;
   }
 
-  /** Returns the blocks of an author with this number: more than one if the author forked. */
+  /**
+   * Returns an author's blocks with a sequence number. There is more than one block if the author
+   * has forked its chain.
+   */
   public List<Cid> at(DocumentId document, AuthorId author, long seq) {
     return placedAt(document, author, seq).stream().map(placed -> placed.tip().cid()).toList();
   }
 
-  /** As {@link #at}, with the blocks' ords. */
+  /** Returns the blocks of {@link #at} with their ordinals. */
   public List<Placed> placedAt(DocumentId document, AuthorId author, long seq) {
     List<Placed> found = collectPlaced(SEQ, numberKey(document, author, seq));
     found.addAll(packs.of(document).of(author, seq, seq + 1));
@@ -304,14 +316,14 @@ public final class DocumentRows {
         .array();
   }
 
-  /** Returns all blocks of an author with their ords. */
+  /** Returns all blocks of an author with their ordinals. */
   public List<Placed> placedOf(DocumentId document, AuthorId author) {
     List<Placed> found = collectPlaced(SEQ, join(document.bytes(), author.bytes()));
     found.addAll(packs.of(document).of(author, 0, Block.SEQ_MAX + 1));
     return found;
   }
 
-  /** Returns all tips with their ords. */
+  /** Returns all tips with their ordinals. */
   public List<Placed> placedTips(DocumentId document) {
     return collectPlaced(TIP, document.bytes());
   }
@@ -324,21 +336,21 @@ public final class DocumentRows {
     return collect(TIP, document.bytes());
   }
 
-  /** Returns every block of a document as its author's numbered entry. */
+  /** Returns the author, sequence number and CID of every block of a document. */
   public List<Tip> allBlocks(DocumentId document) {
     List<Tip> found = collect(SEQ, document.bytes());
     packs.of(document).places().forEach(placed -> found.add(placed.tip()));
     return found;
   }
 
-  /** Returns the blocks of a document that are in no pack, in the order in which they came. */
+  /** Returns the blocks of a document that are not in a pack, in the order of their arrival. */
   public List<Placed> loose(DocumentId document) {
     List<Placed> found = collectPlaced(SEQ, document.bytes());
     found.sort(Comparator.comparingLong(Placed::ord));
     return found;
   }
 
-  /** True if a block counts and is in no pack. */
+  /** Returns true if a block is part of its document and is not in a pack. */
   public boolean isLoose(DocumentId document, Tip tip) {
     return index.get(SEQ, blockKey(tip, document)).isPresent();
   }
@@ -372,7 +384,9 @@ public final class DocumentRows {
         .array();
   }
 
-  /** Returns the block that a key of {@code seq}, or of one built like it, ends with. */
+  /**
+   * Returns the CID at the end of a key of the table {@code seq}, or of a key with the same layout.
+   */
   public static Cid cidOfBlockKey(byte[] key) {
     return readBlockKey(key).cid();
   }
@@ -403,7 +417,9 @@ public final class DocumentRows {
     return joined;
   }
 
-  /** Returns how long the longest chain of an author is in a document; 0 if there is none. */
+  /**
+   * Returns the length of an author's longest chain in a document, or 0 if the author has no block.
+   */
   public long seq(DocumentId document, AuthorId author) {
     long seq = 0;
     for (Tip tip : tips(document)) {

@@ -18,38 +18,41 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The names that hold nothing any more, and the names that stand in their place.
+ * Stores the tombstones of erased and replaced documents, and resolves a name to the name that has
+ * replaced it.
  *
- * <p>A document whose history is forgotten goes on as its next <i>edition</i>; one that is erased
- * may begin a new <i>life</i>. Both have names that follow from the one before, so everybody comes
- * to the same without being told.
+ * <p>After a history purge, a document continues as its next <i>history generation</i>. After an
+ * erasure, the document's key may be reused for a new <i>incarnation</i>. Both names are derived
+ * from the previous name, so all devices compute the same name without coordination. The stored
+ * data, with sizes in bytes, is:
  *
  * <ul>
- *   <li>table {@code erased}: d(32) → 0 if it is erased, 1 if its next edition has replaced it
- *   <li>state record {@code erased/} and a scope in hexadecimal: {@link Losses} as erasures(8)
- *       discards(8), and the scope's secret(32) if all of it is erased
+ *   <li>Table {@code erased}: document id(32) → 0 if the document is erased, 1 if its next
+ *       generation has replaced it
+ *   <li>State record {@code erased/} plus a scope id in hexadecimal: the {@link Losses} as
+ *       erasures(8) discards(8), followed by the scope's secret(32) if the whole scope is erased
  * </ul>
  *
- * <p>Read by any thread, written on the engine's lane alone. Nothing is looked up for a scope
- * without such a record.
+ * <p>May be read from any thread, but is written only on the engine thread. The table is not
+ * queried for a scope without such a state record.
  */
 public final class Erased {
   private static final String TABLE = StoreSchema.Tables.TOMBSTONES;
   private static final String RECORD = StoreSchema.Records.SCOPE_REMOVALS;
   private static final int COUNTS = 2 * Long.BYTES;
 
-  /** Why a name holds nothing. */
+  /** The reason why a name no longer refers to a document. */
   public enum Mark {
     ERASED,
     REPLACED
   }
 
   /**
-   * What has left a scope.
+   * The counters of the removals from one scope.
    *
-   * @param erasures rises whenever names of it are marked
-   * @param discards rises whenever documents leave that may come back
-   * @param whole the scope's secret, if all of it is erased
+   * @param erasures increases whenever names in the scope get tombstones
+   * @param discards increases whenever documents are removed that may be received again
+   * @param whole the scope's secret, if the whole scope is erased
    */
   public record Losses(long erasures, long discards, Optional<ScopeSecret> whole) {
     public static final Losses NONE = new Losses(0, 0, Optional.empty());
@@ -70,7 +73,10 @@ public final class Erased {
   private final Store store;
   private final Map<ScopeId, Losses> losses = new ConcurrentHashMap<>();
 
-  /** Marks of the batch that is being made: views that follow it are to see them. */
+  /**
+   * The tombstone changes of the batch that is being built. Views that are updated in the same
+   * batch must see these changes.
+   */
   private final Map<DocumentId, Optional<Mark>> upcoming = new ConcurrentHashMap<>();
 
   public Erased(Store store) {
@@ -96,17 +102,17 @@ public final class Erased {
     return losses.getOrDefault(scope, Losses.NONE);
   }
 
-  /** True if some name of a scope may be marked. */
+  /** Returns true if a name in the scope may have a tombstone. */
   public boolean isAny(ScopeId scope) {
     return !upcoming.isEmpty() || losses(scope).erasures() > 0;
   }
 
-  /** True if all of a scope is erased. */
+  /** Returns true if the whole scope is erased. */
   public boolean isWhole(ScopeId scope) {
     return losses(scope).whole().isPresent();
   }
 
-  /** Returns the scopes of which all is erased, with their secrets. */
+  /** Returns the scopes that are erased completely, with their secrets. */
   public SortedMap<ScopeId, ScopeSecret> wholeScopes() {
     SortedMap<ScopeId, ScopeSecret> found = new TreeMap<>();
     losses.forEach((scope, lost) -> lost.whole().ifPresent(secret -> found.put(scope, secret)));
@@ -127,12 +133,15 @@ public final class Erased {
             .map(value -> value[0] == 0 ? Mark.ERASED : Mark.REPLACED);
   }
 
-  /** True if no block of a document is taken in any more. */
+  /**
+   * Returns true if a document has a tombstone or its scope is erased. No block of such a document
+   * is accepted.
+   */
   public boolean isGone(ScopeId scope, DocumentId document) {
     return isWhole(scope) || isAny(scope) && mark(document).isPresent();
   }
 
-  /** True if a marked name begins with these 8 bytes. */
+  /** Returns true if the id of a document with a tombstone starts with these 8 bytes. */
   public boolean hasDoc8(ScopeId scope, long doc8) {
     boolean[] isFound = {false};
     if (isAny(scope)) {
@@ -151,14 +160,17 @@ public final class Erased {
     return isFound[0];
   }
 
-  // ---- what stands in the place of a name
+  // ---- successor names
 
-  /** Returns the name under which a document goes on once its history is forgotten. */
+  /** Returns the name under which a document continues after its history is purged. */
   public static DocumentName nextEdition(DocumentName name) {
     return after(name, "edition1");
   }
 
-  /** Returns the name that the same key has once the document of this first edition is erased. */
+  /**
+   * Returns the name that a key gets after an erasure, given the first generation of the erased
+   * document.
+   */
   public static DocumentName nextLife(DocumentName first) {
     return after(first, "life1");
   }
@@ -169,7 +181,7 @@ public final class Erased {
     return new DocumentName(name.scope(), name.rootType(), idHash);
   }
 
-  /** Returns the first edition of the life that is not erased. */
+  /** Returns the name of the first generation of the incarnation that is not erased. */
   public DocumentName life(DocumentName name) {
     DocumentName first = name;
     while (mark(first).equals(Optional.of(Mark.ERASED))) {
@@ -178,7 +190,7 @@ public final class Erased {
     return first;
   }
 
-  /** Returns the name that holds the document now. */
+  /** Returns the current name of a document. */
   public DocumentName current(DocumentName name) {
     DocumentName at = name;
     for (Optional<Mark> mark = mark(at); mark.isPresent(); mark = mark(at)) {
@@ -189,7 +201,9 @@ public final class Erased {
 
   // ---- writing
 
-  /** Marks a name, or takes its mark, from now on; returns the row that makes it last. */
+  /**
+   * Sets or clears a tombstone in memory immediately, and returns the row that persists the change.
+   */
   public IndexRow put(DocumentId document, Optional<Mark> mark) {
     upcoming.put(document, mark);
     return mark.map(one -> IndexRow.put(TABLE, document.bytes(), new byte[] {(byte) one.ordinal()}))
@@ -203,17 +217,20 @@ public final class Erased {
     return StateRecord.put(RECORD + scope.hex(), value.array());
   }
 
-  /** True if the store has this record of a scope. */
+  /** Returns true if the store contains exactly these counters for the scope. */
   public boolean isStored(ScopeId scope, Losses lost) {
     return store.states().get(RECORD + scope.hex()).map(Erased::read).equals(Optional.of(lost));
   }
 
-  /** These records are in the store. */
+  /** Updates the counters in memory after their records were stored. */
   public void written(Map<ScopeId, Losses> records) {
     losses.putAll(records);
   }
 
-  /** The batch is written, or has failed: the store alone says what is marked. */
+  /**
+   * Drops the pending tombstone changes after the batch was written or has failed. Lookups then use
+   * only the store.
+   */
   public void settled() {
     upcoming.clear();
   }

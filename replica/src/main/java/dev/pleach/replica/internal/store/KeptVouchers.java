@@ -7,9 +7,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The vouchers in a store ({@link Vouchers}): blocks that are no part of their document yet, since
- * something that they stand on is missing, and that alone prove others which are. Nearly no store
- * has any, and where there are none nothing is looked up. For the engine's lane alone.
+ * Looks up the signature blocks in a store. A signature block is not part of its document yet,
+ * because one of its ancestors is missing. It is stored because it is the only way to authenticate
+ * earlier blocks that are part of the document (see {@link Vouchers}). Almost no store has
+ * signature blocks, and lookups in a store without any are skipped. Must be used only on the engine
+ * thread.
  */
 public final class KeptVouchers {
   private final DocumentRows rows;
@@ -24,17 +26,17 @@ public final class KeptVouchers {
     return mayBeAny;
   }
 
-  /** True if a block is here as a voucher only. */
+  /** Returns true if a block is stored only as a signature block. */
   public boolean contains(Cid cid) {
     return mayBeAny && rows.isVoucher(cid);
   }
 
-  /** Some are about to be written. */
+  /** Enables the lookups, because signature blocks are about to be written. */
   public void added() {
     mayBeAny = true;
   }
 
-  /** Returns the search among them. */
+  /** Returns a finder that searches the stored signature blocks. */
   public Vouchers search(Function<Cid, Optional<SignedBlock>> blocks) {
     return new Vouchers(
         block ->

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The documents in this replica's store: their rows, blocks, tombstones and corruption marks. Only
- * tasks of the engine may call.
+ * Provides access to the documents in this replica's store: their rows, blocks, tombstones and
+ * corruption marks. Must be used only on the engine thread.
  */
 public final class LocalStore {
   private final Store store;

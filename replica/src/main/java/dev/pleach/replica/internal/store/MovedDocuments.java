@@ -14,16 +14,19 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The documents of each scope in the order of their last moves, one row for each, so that whoever
- * remembers a position finds what has moved since.
+ * Lists the documents of each scope in the order of their last change, with one row per document. A
+ * reader that has saved a position can find all documents that have changed since. Sizes are in
+ * bytes:
  *
  * <ul>
- *   <li>{@code moved}: scope(32) time of the last move(8) d(32) → nothing
+ *   <li>Table {@code moved}: scope(32) commit sequence number of the last change(8) document id(32)
+ *       → empty
  * </ul>
  *
- * <p>A position is round(1) time(8) d(32). In round 0 all documents there are come in the order of
- * their ids, those that have no row among them, and the time is that of its beginning; in round 1,
- * what has moved since.
+ * <p>A position is encoded as phase(1) commit sequence number(8) document id(32). Phase 0 returns
+ * all existing documents in id order, including documents without a row in this table. Its commit
+ * sequence number is the one at which the phase began. Phase 1 returns the documents that have
+ * changed since.
  */
 public final class MovedDocuments {
   static final String MOVED = StoreSchema.Tables.CHANGE_LOG;
@@ -51,7 +54,9 @@ public final class MovedDocuments {
     }
   }
 
-  /** Returns what notes that a document moves, and all else that is recorded of it. */
+  /**
+   * Returns the writes that record a change to a document, including the document's updated record.
+   */
   public static List<IndexRow> move(DocumentId document, DocumentRows.Entry entry, long time) {
     ScopeId scope = entry.name().scope();
     List<IndexRow> changes = new ArrayList<>();
@@ -65,13 +70,19 @@ public final class MovedDocuments {
     return changes;
   }
 
-  /** Returns true if a document is listed at the time that is recorded of it, if one is. */
+  /**
+   * Returns true if a document is listed under the commit sequence number in its record, or if the
+   * record has no such number.
+   */
   public boolean isListed(DocumentId document, DocumentRows.Entry entry) {
     byte[] key = key(entry.name().scope(), entry.moved(), document.bytes());
     return entry.moved() == 0 || index.get(MOVED, key).isPresent();
   }
 
-  /** Returns what lets documents come again that are as they were and could not be read. */
+  /**
+   * Returns the writes that list documents again although they have no new blocks, for example
+   * after a repair.
+   */
   public List<IndexRow> again(Collection<DocumentId> documents) {
     StoreTime time = StoreTime.read(index).next();
     List<IndexRow> changes = new ArrayList<>();
@@ -84,7 +95,7 @@ public final class MovedDocuments {
     return changes;
   }
 
-  /** Returns what deletes all rows of a document. */
+  /** Returns the deletions of all index rows of a document. */
   public static List<IndexRow> forget(DocumentRows rows, DocumentId document) {
     List<IndexRow> changes = new ArrayList<>();
     rows.entry(document)
@@ -103,12 +114,12 @@ public final class MovedDocuments {
     return changes;
   }
 
-  /** Returns what tells readers of changes that a document is erased. */
+  /** Returns the row that reports an erased document to the readers of the change log. */
   public static IndexRow gone(DocumentName name, long time) {
     return IndexRow.put(MOVED, key(name.scope(), time, name.documentId().bytes()), new byte[0]);
   }
 
-  /** Returns the position after all that a batch of this time moves. */
+  /** Returns the position after all changes of the commit with the given sequence number. */
   public static Position after(long time) {
     return behind(time).position();
   }
@@ -119,7 +130,10 @@ public final class MovedDocuments {
     return new Place(SINCE, time, last);
   }
 
-  /** Returns up to so many documents behind a position; none only if there is none. */
+  /**
+   * Returns at most {@code max} documents after a position. The result is empty only if there is no
+   * such document.
+   */
   public Changes changes(ScopeId scope, Position after, int max) {
     Place place = read(after);
     if (place.round() == ALL) {
@@ -132,7 +146,10 @@ public final class MovedDocuments {
     return since(scope, place, max);
   }
 
-  /** A position that this store has not come to yet is of another one, and worth nothing. */
+  /**
+   * Decodes a position. A position that this store has not reached belongs to another store, so
+   * reading restarts from the beginning.
+   */
   private Place read(Position position) {
     StoreTime time = StoreTime.read(index);
     ByteBuffer in = ByteBuffer.wrap(position.bytes());

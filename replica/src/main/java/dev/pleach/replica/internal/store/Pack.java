@@ -13,26 +13,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One pack of blocks, read. For the engine's lane alone. */
+/**
+ * The decoded blocks of one pack, with lookups by CID and by author and sequence number. Must be
+ * used only on the engine thread.
+ */
 final class Pack {
-  /** Memory that a block takes besides its bytes: a rough estimate. */
+  /** A rough estimate of the memory that a block uses in addition to its encoded bytes. */
   private static final int BLOCK_WEIGHT = 400;
 
-  /** No CID stands before it. */
+  /** The lowest possible CID. */
   private static final Cid FIRST = Cid.ofBlock(Digest.of(new byte[32]));
 
   private final long first;
   private final List<SignedBlock> blocks;
 
-  /** By name and by number; made when somebody first asks so. */
+  /** The indexes by CID and by sequence number. Each index is built at its first use. */
   private final Map<Cid, SignedBlock> byName = new HashMap<>();
 
   private final TreeMap<Tip, Placed> byNumber = new TreeMap<>();
 
   /**
-   * Makes a pack.
+   * Creates a pack.
    *
-   * @param first the ord of its first block
+   * @param first the ordinal of the first block
    */
   Pack(long first, List<SignedBlock> blocks) {
     this.first = first;
@@ -47,7 +50,7 @@ final class Pack {
     return new Placed(blocks.get(index).block().tip(), first + index);
   }
 
-  /** Returns about how much memory this takes, bytes. */
+  /** Returns the estimated memory use in bytes. */
   int weight() {
     long bytes = 0;
     for (SignedBlock signed : blocks) {
@@ -63,7 +66,10 @@ final class Pack {
     return Optional.ofNullable(byName.get(cid));
   }
 
-  /** Returns the blocks of an author from one number on and below another. */
+  /**
+   * Returns an author's blocks with sequence numbers from {@code from}, inclusive, to {@code to},
+   * exclusive.
+   */
   Collection<Placed> of(AuthorId author, long from, long below) {
     if (byNumber.isEmpty()) {
       for (int i = 0; i < blocks.size(); i++) {

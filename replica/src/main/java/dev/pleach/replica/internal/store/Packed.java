@@ -16,14 +16,15 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Which blocks of a document lie in which of its packs: some bytes for each, so that long histories
- * need not be in memory whole. For the engine's lane alone.
+ * Records which blocks of one document are in which of the document's packs. The index needs only a
+ * few bytes per block, so a long history need not be in memory completely. Must be used only on the
+ * engine thread.
  */
 public final class Packed {
   private static final int DOCUMENT_WEIGHT = 256;
   private static final int AUTHOR_WEIGHT = 128;
 
-  /** The lowest and the highest number of an author's blocks in a pack. */
+  /** The lowest and the highest sequence number of an author's blocks in a pack. */
   private record Numbers(long lowest, long highest) {
     Numbers and(Numbers other) {
       return new Numbers(Math.min(lowest, other.lowest), Math.max(highest, other.highest));
@@ -31,12 +32,12 @@ public final class Packed {
   }
 
   /**
-   * What is in a pack.
+   * The summary of one pack.
    *
-   * @param first the ord of its first block
-   * @param names the first 8 bytes of the digests, sorted
+   * @param first the ordinal of the pack's first block
+   * @param names the first 8 bytes of each block's digest, sorted
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Part(long first, long[] names, Map<AuthorId, Numbers> authors) {}
 
   private final LongFunction<Pack> packs;
@@ -44,9 +45,9 @@ public final class Packed {
   private boolean isWhole = true;
 
   /**
-   * Begins with none.
+   * Creates an empty index.
    *
-   * @param packs reads one by the ord of its first block
+   * @param packs loads a pack by the ordinal of its first block
    */
   Packed(LongFunction<Pack> packs) {
     this.packs = packs;
@@ -66,17 +67,17 @@ public final class Packed {
     parts.add(new Part(first, names, authors));
   }
 
-  /** There is a pack that cannot be read. */
+  /** Records that one of the packs is unreadable. */
   void lacksSome() {
     isWhole = false;
   }
 
-  /** False if there is a pack that cannot be read; it is left out. */
+  /** Returns false if a pack is unreadable. The index omits such a pack. */
   public boolean isWhole() {
     return isWhole;
   }
 
-  /** Returns about how much memory this takes, bytes. */
+  /** Returns the estimated memory use in bytes. */
   int weight() {
     long bytes = DOCUMENT_WEIGHT;
     for (Part part : parts) {
@@ -85,19 +86,19 @@ public final class Packed {
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 
-  /** Visits all blocks in the order in which they came here. */
+  /** Visits all blocks in the order of their arrival. */
   public void forEach(Consumer<SignedBlock> visitor) {
     parts.forEach(part -> packs.apply(part.first).blocks().forEach(visitor));
   }
 
-  /** Is given a block and its ord. */
+  /** Receives blocks with their ordinals. */
   interface Visitor {
-    /** Returns false to stop. */
+    /** Receives one block, and returns false to stop the iteration. */
     boolean visit(SignedBlock block, long ord);
   }
 
   /**
-   * Visits the blocks from some ord on, in the order in which they came here.
+   * Visits the blocks in the order of their arrival, starting at an ordinal.
    *
    * @throws CorruptDataException if a pack cannot be read
    */
@@ -116,7 +117,7 @@ public final class Packed {
   }
 
   /**
-   * Returns where all of them stand, in that order.
+   * Returns the positions of all blocks, in the order of their arrival.
    *
    * @throws CorruptDataException if a pack cannot be read
    */
@@ -133,10 +134,10 @@ public final class Packed {
   }
 
   /**
-   * Returns a block, or empty if it is in no pack.
+   * Returns a block, or empty if the block is not in any pack.
    *
-   * @throws CorruptDataException if it may be in one that cannot be read: a block that is here must
-   *     not be taken for a new one
+   * @throws CorruptDataException if the block may be in an unreadable pack, because a stored block
+   *     must not be mistaken for a new block
    */
   public Optional<SignedBlock> get(Cid cid) {
     Optional<SignedBlock> found = readable(cid);
@@ -152,12 +153,12 @@ public final class Packed {
     }
   }
 
-  /** True if a block is in a pack that can be read. */
+  /** Returns true if a block is in a readable pack. */
   public boolean has(Cid cid) {
     return readable(cid).isPresent();
   }
 
-  /** Returns a block from what can be read. */
+  /** Returns a block if it is in a readable pack. */
   Optional<SignedBlock> readable(Cid cid) {
     long name = cid.digest().prefix64();
     return parts.stream()
@@ -167,7 +168,8 @@ public final class Packed {
   }
 
   /**
-   * Returns the blocks of an author from one number on and below another.
+   * Returns an author's blocks with sequence numbers from {@code from}, inclusive, to {@code to},
+   * exclusive.
    *
    * @throws CorruptDataException if a pack cannot be read
    */

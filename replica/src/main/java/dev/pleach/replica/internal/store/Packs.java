@@ -20,27 +20,29 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The packs of documents: many blocks together, as columns ({@link BlockColumns}), instead of a
- * record and a row each.
+ * Reads and caches the packs of documents, and builds the writes of packs. A pack stores many
+ * blocks together in a columnar format ({@link BlockColumns}), instead of one record and one row
+ * per block. Must be used only on the engine thread.
  *
- * <p>Table {@code pack}: d(32) ord of the first block(8) → columns. What does not fit into the row
- * goes on in further ones, whose keys end with the number of the part(1), from 1. The blocks of a
- * pack follow each other in the order of their ords, without a gap. For the engine's lane alone.
+ * <p>Table {@code pack}, with sizes in bytes: document id(32) ordinal of the first block(8) →
+ * columns. Data that does not fit into one row continues in further rows, whose keys end with a
+ * part number(1) that starts at 1. The blocks of a pack have consecutive ordinals and are stored in
+ * that order.
  */
 public final class Packs {
   static final String PACK = StoreSchema.Tables.PACKS;
 
-  /** Memory for packs that were read lately, bytes: less where there is little. */
+  /** The cache size for recently read packs, in bytes. The cache is smaller on a small heap. */
   private static final long PACKS_BYTES_MAX =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-  /** The same for what is known of documents: which blocks are in which pack. */
+  /** The cache size for the pack indexes of documents, in bytes. */
   private static final long DOCUMENTS_BYTES_MAX = PACKS_BYTES_MAX / 2;
 
   private static final int ID = 32;
   private static final int KEY = ID + Long.BYTES;
 
-  /** The name of a pack. */
+  /** The cache key of a pack. */
   private record Name(DocumentId document, long first) {}
 
   private final IndexStore index;
@@ -72,27 +74,29 @@ public final class Packs {
   }
 
   /**
-   * A pack as it lies in the store.
+   * A pack in its stored form.
    *
-   * @param first the ord of its first block
-   * @param columns what {@link BlockColumns} reads
-   * @param parts the rows that it takes, at most 256
+   * @param first the ordinal of the pack's first block
+   * @param columns the encoded blocks, which {@link BlockColumns} decodes
+   * @param parts the number of rows that the pack occupies, at most 256
    */
-  @SuppressWarnings("ArrayRecordComponent") // rows, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   public record Row(long first, byte[] columns, int parts) {
-    /** A pack that is to be written. */
+    /** Creates a pack to be written, and computes its number of rows. */
     public Row(long first, byte[] columns) {
       this(first, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
     }
   }
 
-  /** Returns a block of a document, which lies in a record of its own or in a pack. */
+  /** Returns a block of a document, from the block's own record or from a pack. */
   public Optional<SignedBlock> find(BlockStore records, DocumentId document, Cid cid) {
     Optional<SignedBlock> own = records.get(cid);
     return own.isPresent() ? own : of(document).get(cid);
   }
 
-  /** Returns the packed blocks of a document: none for nearly all. */
+  /**
+   * Returns the index of a document's packed blocks. The index is empty for almost all documents.
+   */
   public Packed of(DocumentId document) {
     if (!mayBeAny) {
       return none;
@@ -133,8 +137,8 @@ public final class Packs {
       packs.put(name, read);
       return read;
     } catch (MalformedException e) {
-      documents.invalidate(document); // it could be read a while ago
-      throw new CorruptDataException("a pack of document " + document + " is damaged", e);
+      documents.invalidate(document); // The pack was readable when it was indexed.
+      throw new CorruptDataException("a pack of document " + document + " is corrupt", e);
     }
   }
 
@@ -143,7 +147,10 @@ public final class Packs {
     return rows(document, 0, Long.MAX_VALUE);
   }
 
-  /** Returns those that begin with an ord from one on and below another. */
+  /**
+   * Returns the packs whose first ordinal is from {@code from}, inclusive, to {@code to},
+   * exclusive.
+   */
   public List<Row> rows(DocumentId document, long from, long below) {
     List<Row> found = new ArrayList<>();
     forEachRow(document, from, below, found::add);
@@ -166,7 +173,9 @@ public final class Packs {
     parts.end();
   }
 
-  /** Joins the parts of packs as they are scanned. One that is missing shows when it is read. */
+  /**
+   * Joins the rows of each pack during a scan. A missing row is detected when the pack is decoded.
+   */
   private static final class Parts {
     private final Consumer<Row> visitor;
     private final ByteArrayOutputStream columns = new ByteArrayOutputStream();
@@ -195,7 +204,10 @@ public final class Packs {
     }
   }
 
-  /** Returns the next document that has packs, or the first, in the order of their ids. */
+  /**
+   * Returns the next document with packs in id order, or the first such document if no document is
+   * given.
+   */
   public Optional<DocumentId> documentAfter(Optional<DocumentId> before) {
     List<DocumentId> found = new ArrayList<>();
     byte[] from = before.map(document -> key(document, -1, 0)).orElse(new byte[0]);
@@ -204,14 +216,14 @@ public final class Packs {
     return found.stream().findFirst();
   }
 
-  /** The packs of a document have changed. */
+  /** Invalidates the cached data of a document whose packs have changed. */
   public void changed(DocumentId document) {
     mayBeAny = true;
     documents.invalidate(document);
     packs.asMap().keySet().removeIf(name -> name.document().equals(document));
   }
 
-  /** Returns what deletes the packs of a document that cannot be read. */
+  /** Returns the deletions of a document's unreadable packs. */
   List<IndexRow> deleteUnreadable(DocumentId document) {
     return rows(document).stream()
         .filter(row -> !isReadable(document, row))
@@ -227,7 +239,7 @@ public final class Packs {
     }
   }
 
-  /** Returns what writes a pack. */
+  /** Returns the rows that store a pack. */
   public static List<IndexRow> put(DocumentId document, Row row) {
     List<IndexRow> rows = new ArrayList<>();
     for (int part = 0; part < row.parts(); part++) {
@@ -239,7 +251,7 @@ public final class Packs {
     return rows;
   }
 
-  /** Returns what deletes a pack. */
+  /** Returns the deletions of a pack's rows. */
   public static List<IndexRow> delete(DocumentId document, Row row) {
     List<IndexRow> rows = new ArrayList<>();
     for (int part = 0; part < row.parts(); part++) {

@@ -11,34 +11,40 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Tells the parts of a replica what happens in it, in the order in which they began to listen. For
- * the engine's lane alone.
+ * Dispatches internal events to the components of a replica, in the order in which the listeners
+ * were registered. Must be used only on the engine thread.
  */
 public final class ReplicaEvents {
-  /** Told of what happens; each method that is not wanted does nothing. */
+  /** Receives internal events. Each method does nothing by default. */
   public interface Listener {
     /** Called after documents have changed durably, for any cause. */
     default void changed(ChangeEvent change) {}
 
-    /** A document is about to leave the store, and can still be read. */
+    /** Called before a document is removed from the store, while the document can still be read. */
     default void removing(DocumentName document) {}
 
-    /** A document cannot be read whole, and is left out. */
+    /** Called when a document is found to be corrupt and is excluded from its scope. */
     default void damaged(ScopeId scope, DocumentId document) {}
 
-    /** Chunks have come that any document may name. */
+    /** Called after chunks were imported that any document may refer to. */
     default void chunksRestored() {}
 
-    /** A peer has the same in a scope as this replica. */
+    /** Called when a peer is found to be in sync with this replica in a scope. */
     default void agreed(ScopeId scope) {}
 
-    /** This replica takes part in a scope from now on. */
+    /** Called when this replica has joined a scope. */
     default void joined(ScopeId scope) {}
 
-    /** A peer has all that is here of a scope, durably, but for damaged documents. */
+    /**
+     * Called when a peer durably stores everything that this replica has in a scope, except for
+     * corrupt documents.
+     */
     default void held(PeerId peer, ScopeId scope) {}
 
-    /** A peer has all that was here of a document when it had so many blocks, durably. */
+    /**
+     * Called when a peer durably stores the local version of a document that had the given number
+     * of blocks.
+     */
     default void held(PeerId peer, DocumentId document, long blocks) {}
 
     /** Called when a dial of a replicator has succeeded or failed. */
@@ -47,7 +53,7 @@ public final class ReplicaEvents {
     /** Called when the member log of a database has been loaded into memory. */
     default void memberLogLoaded(DatabaseId database) {}
 
-    /** Something went wrong that the application is to be told of. */
+    /** Called for a failure that must be reported to the application. */
     default void problem(Problem problem) {}
   }
 

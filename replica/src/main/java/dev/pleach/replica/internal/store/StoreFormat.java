@@ -4,9 +4,10 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 
 /**
- * The state record that says which format a store has, from format 4 on. It lies among the records
- * of scopes, which every release reads at its start, in whatever kind of store: earlier ones take
- * it for a damaged scope, and refuse the store with its name as the reason.
+ * Writes and checks the state record that identifies the store format, from format 4 on. The record
+ * is stored among the records of scopes, which every release reads at startup from every kind of
+ * store. An earlier release treats the record as a corrupt scope, and refuses to open the store
+ * with an error that quotes the record's name.
  */
 public final class StoreFormat {
   private static final String PREFIX = StoreSchema.Records.FORMAT;
@@ -14,15 +15,15 @@ public final class StoreFormat {
 
   private StoreFormat() {}
 
-  /** Returns what goes into each batch that releases of format 3 would misread. */
+  /** Returns the record to include in every batch that releases of format 3 would misread. */
   public static StateRecord record() {
     return StateRecord.put(OWN, new byte[] {4});
   }
 
   /**
-   * Returns true if a state record is about the format.
+   * Returns true if a state record is the format record.
    *
-   * @throws StoreException if it names a later one
+   * @throws StoreException if the record specifies a later format
    */
   public static boolean isNamedBy(String record) {
     if (record.startsWith(PREFIX) && !record.equals(OWN)) {

@@ -5,17 +5,20 @@ import dev.pleach.port.IndexStore;
 import java.nio.ByteBuffer;
 
 /**
- * The time of a store: it goes on with each batch that moves documents. Table {@code time}: one
- * byte 00 → now (8), since (8).
+ * The commit sequence number of a store, which increases with each batch that changes documents.
+ * The table {@code time} has one row: the byte 00 → current (8 bytes), changeLogStart (8 bytes).
  *
- * @param now the number of batches that have moved documents
- * @param since from when on {@link MovedDocuments} knows all moves
+ * @param now the number of batches that have changed documents
+ * @param since the number from which {@link MovedDocuments} contains all changes
  */
 public record StoreTime(long now, long since) {
   private static final String TABLE = StoreSchema.Tables.COMMIT_SEQUENCE;
   private static final byte[] ONLY_KEY = {0};
 
-  /** Reads the time. Whoever wrote 8 bytes, an earlier release, has recorded no moves. */
+  /**
+   * Reads the sequence number. A value of only 8 bytes comes from an earlier release, which did not
+   * write the change log.
+   */
   public static StoreTime read(IndexStore index) {
     return index
         .get(TABLE, ONLY_KEY)
@@ -24,12 +27,12 @@ public record StoreTime(long now, long since) {
         .orElse(new StoreTime(0, 0));
   }
 
-  /** Returns the time of the next batch. */
+  /** Returns the sequence number of the next batch. */
   public StoreTime next() {
     return new StoreTime(now + 1, since);
   }
 
-  /** Returns what writes it. */
+  /** Returns the row that stores this sequence number. */
   public IndexRow row() {
     byte[] value = ByteBuffer.allocate(2 * Long.BYTES).putLong(now).putLong(since).array();
     return IndexRow.put(TABLE, ONLY_KEY, value);

@@ -18,27 +18,32 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Searches the blocks that prove one without a signature of its own, where none above it in its
- * author's chain is part of the document: those above it, up to the first that is signed. They
- * still lack something that they stand on, and are kept, sent and archived along with it until they
- * have it.
+ * Finds the blocks that authenticate an unsigned block whose successors in the author's chain are
+ * not part of the document. These <i>signature blocks</i> are the successors up to and including
+ * the first signed one. They are not part of the document because some of their ancestors are
+ * missing. Until the ancestors arrive, signature blocks are stored, sent and archived together with
+ * the block that they authenticate.
  */
 public final class Vouchers {
-  /** Most bytes of a chain that one signature proves; a longer one would be believed by nobody. */
+  /**
+   * The maximum size in bytes of a chain that one signature authenticates. No peer accepts a longer
+   * chain.
+   */
   public static final long BYTES_MAX = 8 << 20;
 
   private final Function<Block, Stream<SignedBlock>> above;
 
   /**
-   * A search.
+   * Creates a finder.
    *
-   * @param above gives candidates for the next block of a chain, each read when it is asked for
+   * @param above returns the candidates for the next block of a chain, as a stream that reads each
+   *     block lazily
    */
   public Vouchers(Function<Block, Stream<SignedBlock>> above) {
     this.above = above;
   }
 
-  /** The search among these blocks. */
+  /** Returns a finder that searches the given blocks. */
   public static Vouchers among(Collection<SignedBlock> blocks) {
     Map<Cid, List<SignedBlock>> above = new HashMap<>();
     for (SignedBlock signed : blocks) {
@@ -50,15 +55,15 @@ public final class Vouchers {
     return new Vouchers(block -> above.getOrDefault(block.cid(), List.of()).stream());
   }
 
-  /** Returns the search among all that two find. */
+  /** Returns a finder that searches the blocks of both this finder and the other one. */
   public Vouchers and(Vouchers other) {
     return new Vouchers(block -> Stream.concat(above.apply(block), other.above.apply(block)));
   }
 
   /**
-   * Returns a chain of blocks above {@code end} whose last is signed, the lowest first; empty if
-   * there is none. Goes up one branch at a time: nearly each leads to a signature, and an author
-   * who forks may have more of them than can be read.
+   * Returns a chain of successors of {@code end} that ends with a signed block, oldest first, or an
+   * empty list if there is no such chain. The search is depth-first, because almost every branch
+   * leads to a signature, and an author may have forked more often than can be read.
    */
   public List<SignedBlock> of(Block end) {
     Set<Cid> seen = new HashSet<>();
@@ -85,7 +90,10 @@ public final class Vouchers {
     return List.of();
   }
 
-  /** True if there is any block above one; whether it leads to a signature is not looked at. */
+  /**
+   * Returns true if a block has a successor. Does not check whether the successor leads to a
+   * signature.
+   */
   public boolean isPointedAt(Block block) {
     return above(block).hasNext();
   }

@@ -1,5 +1,5 @@
 /**
- * Rows that stand in the store beside the blocks, and what is told from them: documents and their
- * past states, vouchers, damage.
+ * Maintains the index rows and state records that the engine stores with the blocks: documents and
+ * their history, packs, signature blocks, tombstones and corruption marks.
  */
 package dev.pleach.replica.internal.store;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas one of whose stores has damaged blocks. */
+/** Tests the detection and repair of corrupt blocks in the store of one of several replicas. */
 class DamageTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
@@ -74,7 +74,7 @@ class DamageTest {
       return Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
     }
 
-    /** Whatever was in memory is gone. */
+    /** Restarts the replica, which drops all state in memory. */
     void restart() {
       lane.await(replica.closeAsync());
       transport.close();
@@ -129,7 +129,9 @@ class DamageTest {
     return "d" + number;
   }
 
-  /** Both have all documents; then each writes on. */
+  /**
+   * Syncs all documents between Alice and Bob, disconnects them, and lets each edit every document.
+   */
   private void diverge(int documents) {
     for (int i = 0; i < documents; i++) {
       alice.write(document(i));
@@ -185,7 +187,7 @@ class DamageTest {
     connect(alice, bob);
     seconds(20);
     assertAllEqualBut(documents, 2);
-    assertThat(bob.count(document(2))).as("nothing damaged is served").isEqualTo(2);
+    assertThat(bob.count(document(2))).as("the corrupt block is not served").isEqualTo(2);
     assertThat(alice.marked())
         .singleElement()
         .satisfies(
@@ -198,23 +200,23 @@ class DamageTest {
         .hasMessageContaining(id(document(2)).toString())
         .hasMessageContaining(lost.toString());
     assertThat(lane.await(alice.replica.status()).peers())
-        .as("the connection of the beginning")
+        .as("the original connection")
         .singleElement()
         .satisfies(peer -> assertThat(peer.faults()).isZero());
     assertThat(lane.await(bob.replica.status()).offenders()).isEmpty();
     bob.write(document(0));
     seconds(1);
-    assertThat(alice.count(document(0))).as("the live path goes on").isEqualTo(4);
+    assertThat(alice.count(document(0))).as("live updates continue").isEqualTo(4);
     assertQuietForAnHour();
   }
 
-  /** Two peers that cannot help each other do not talk about it for ever. */
+  /** Asserts that two peers that cannot repair a document stop exchanging messages about it. */
   private void assertQuietForAnHour() {
     seconds(3_600);
     long readings = alice.store.readings();
     long bytes = bytesIn();
     seconds(3_600);
-    assertThat(alice.store.readings() - readings).as("readings in an hour").isLessThan(10);
+    assertThat(alice.store.readings() - readings).as("reads in an hour").isLessThan(10);
     assertThat(bytesIn() - bytes).as("bytes in an hour").isLessThan(200_000);
   }
 
@@ -236,7 +238,7 @@ class DamageTest {
     lane.turn();
     assertThat(alice.marked()).hasSize(1);
     alice.restart();
-    assertThat(alice.marked()).as("marked before anybody reads it").hasSize(1);
+    assertThat(alice.marked()).as("marked before the first read").hasSize(1);
     connect(alice, bob);
     seconds(20);
     assertThat(alice.marked()).hasSize(1);
@@ -266,13 +268,15 @@ class DamageTest {
     seconds(20);
     assertThat(alice.marked()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(41);
-    assertThat(alice.changes).as("who watches is shown it").isNotEmpty();
+    assertThat(alice.changes).as("subscribers are notified").isNotEmpty();
     assertThat(alice.changes.get(alice.changes.size() - 1).after().toValue().toString())
         .contains("41");
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
   }
 
-  /** What is written meanwhile, here in memory and there, is kept. */
+  /**
+   * Local edits to the cached document and remote edits are retained while the document is corrupt.
+   */
   @Test
   void writesMeanwhile_areKept() {
     alice.write("d");
@@ -294,7 +298,7 @@ class DamageTest {
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
   }
 
-  /** The author's own last block is damaged, and somebody else's stands on it. */
+  /** The author's own last block is corrupt, and a block of another author depends on it. */
   @Test
   void writeAboveADamagedBlock_isKept() {
     alice.write("d");
@@ -318,7 +322,7 @@ class DamageTest {
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
   }
 
-  /** What cannot be read for a moment fails whoever needs it then, and nobody later. */
+  /** A temporary read failure fails only the edit that needs the rows at that time. */
   @Test
   void writeWhileRowsCannotBeRead_failsAlone() {
     alice.write("d");
@@ -334,7 +338,7 @@ class DamageTest {
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
   }
 
-  /** Nobody would believe this replica when it passes on a block that has lost its signature. */
+  /** Peers would reject a block that this replica forwards without its signature. */
   @Test
   void damagedBlockThatComesWithoutItsSignature_isNotTakenForWhole() {
     DamagedStore store = new DamagedStore(InMemStore.create());
@@ -358,7 +362,7 @@ class DamageTest {
     assertThat(side.findings()).isEmpty();
   }
 
-  /** A mark that is not true any more is taken back when the store is opened. */
+  /** An obsolete corruption mark is removed when the store is opened. */
   @Test
   void documentThatCanBeReadAgain_isTakenInAtTheStart() {
     alice.write("d");

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The search for what proves an unsigned block. */
+/** Tests the search for the blocks that authenticate an unsigned block. */
 class VouchersTest {
-  /** Blocks of author 1 above one, of which only the last is signed. */
+  /** Returns a chain of blocks of author 1 after the given block. Only the last block is signed. */
   private static List<SignedBlock> branch(Optional<Block> on, int length, int content) {
     List<SignedBlock> branch = new ArrayList<>();
     Optional<Block> back = on;
@@ -35,7 +35,10 @@ class VouchersTest {
     return branch;
   }
 
-  /** A peer may send the lowest block of a long chain that waits as often as it likes. */
+  /**
+   * The check must be cheap, because a peer may resend the first block of a long buffered chain any
+   * number of times.
+   */
   @Test
   void whetherABlockIsPointedAt_isSeenFromTheNextOne() {
     List<SignedBlock> chain = branch(Optional.empty(), 40, 0);
