@@ -136,7 +136,8 @@ public final class EngineExecutor implements ForwardingScheduler {
   public void assertOnEngineThread() {
     if (Thread.currentThread() != currentThread) {
       throw new IllegalStateException(
-          "this method must be called from a task of the engine, such as a listener of the replica");
+          "this method must be called from a task of the engine, such as a listener of the"
+              + " replica");
     }
   }
 
@@ -181,11 +182,11 @@ public final class EngineExecutor implements ForwardingScheduler {
     if (nanos >= INFO_LOG_NANOS && now - lastInfoLogNanos >= INFO_LOG_INTERVAL_NANOS) {
       lastInfoLogNanos = now;
       LOG.info(
-          "{} held the engine for {} ms, and all calls waited meanwhile",
+          "{} blocked the engine thread for {} ms, and all calls waited meanwhile",
           name(origin),
           nanos / 1_000_000);
     } else if (nanos >= DEBUG_LOG_NANOS) {
-      LOG.debug("{} held the engine for {} ms", name(origin), nanos / 1_000_000);
+      LOG.debug("{} blocked the engine thread for {} ms", name(origin), nanos / 1_000_000);
     }
   }
 

@@ -9,32 +9,40 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of one connection's frames and events, from the transport to the engine's lane. It is
- * bounded by the transport, which lets a peer send on only once its frames are dealt with. As a
- * listener it may be called by any thread; the rest is for {@link Turns}, on the engine's lane.
+ * Queues the frames and events of one connection until the engine thread processes them. The
+ * transport bounds the queue, because it lets a peer send more only after the peer's frames are
+ * consumed.
+ *
+ * <p>The {@link ConnectionListener} methods may be called from any thread. The other methods are
+ * for {@link Turns}, and must be used only on the engine thread.
  */
 public final class Inbox implements ConnectionListener {
-  /** Deals with the events, on the lane. */
+  /** Processes the events of a connection on the engine thread. */
   public interface Handler {
     void frame(byte[] frame);
 
-    /** True if frames have brought something that may wait for the next of them. */
+    /**
+     * Returns true if the handler has received data that it can batch with the following frames.
+     */
     default boolean isGathering() {
       return false;
     }
 
-    /** The turn ends: nothing waits for more frames any longer. */
+    /** Called at the end of a time slice. The handler must not wait for more frames. */
     default void turnEnds() {}
 
     void writable();
 
     void closed(String reason);
 
-    /** Returns what has come of the events; whoever charges the peer for them clears it. */
+    /**
+     * Returns the outcome of the processed events. The scheduler clears the result after charging
+     * the peer.
+     */
     TurnResult turnResult();
   }
 
-  /** An event that waits; frameBytes is 0 for what is no frame. */
+  /** A queued event. {@code frameBytes} is 0 if the event is not a frame. */
   record Event(int frameBytes, boolean isEnd, Runnable action) {}
 
   private final Turns turns;
@@ -54,7 +62,7 @@ public final class Inbox implements ConnectionListener {
     this.connection = connection;
   }
 
-  // ---- as a listener
+  // ---- listener methods
 
   @Override
   public void frame(byte[] frame) {
@@ -71,7 +79,10 @@ public final class Inbox implements ConnectionListener {
     add(new Event(0, true, () -> end(reason)));
   }
 
-  /** Queues a task of this side behind the frames already received, at the peer's cost. */
+  /**
+   * Queues a local task after the frames that were already received. The task's time is charged to
+   * the peer.
+   */
   public void runBehind(Runnable task) {
     add(new Event(0, false, task));
   }
@@ -101,22 +112,24 @@ public final class Inbox implements ConnectionListener {
     }
   }
 
-  // ---- on the lane
+  // ---- on the engine thread
 
-  /** The connection is known on the lane; returns how its peer stands. */
+  /** Registers the connection with the scheduler, and returns the peer's budget. */
   public PeerAccount begin() {
     PeerAccount found = turns.begin(connection.remote());
     account = found;
     return found;
   }
 
-  /** Makes the handler at the peer's cost; its events can have their turns from now on. */
+  /**
+   * Creates the handler and charges the time to the peer. Queued events are processed from now on.
+   */
   public void open(Supplier<Handler> made) {
     handler = new Nobody(new TurnResult());
     try {
       turns.spend(this, new Event(0, false, () -> handler = made.get()));
     } catch (RuntimeException e) {
-      connection.close("failure here"); // nobody would take in what comes
+      connection.close("failure here"); // No handler would process the frames.
       throw e;
     } finally {
       synchronized (turns.lock()) {
@@ -127,7 +140,10 @@ public final class Inbox implements ConnectionListener {
     }
   }
 
-  /** The connection was ended here: nothing of it is heard any more but its end. */
+  /**
+   * Drops all queued and future events except for the close event, after this side has closed the
+   * connection.
+   */
   public void discard() {
     synchronized (turns.lock()) {
       isDeaf = true;
@@ -151,14 +167,17 @@ public final class Inbox implements ConnectionListener {
     events.removeIf(event -> !event.isEnd());
   }
 
-  // ---- under the lock of the turns
+  // ---- under the scheduler's lock
 
-  /** True once the connection has ended. */
+  /** Returns true once the connection has ended. */
   boolean isEnding() {
     return isEnding;
   }
 
-  /** Its turn may come; a peer that had nothing waiting has let time pass. */
+  /**
+   * Returns the peer's budget when the inbox is considered for a time slice. A peer whose inbox was
+   * empty gets no credit for the idle time.
+   */
   PeerAccount arrived(long had) {
     if (isNew) {
       isNew = false;
@@ -167,7 +186,10 @@ public final class Inbox implements ConnectionListener {
     return account();
   }
 
-  /** Takes the next event; what a peer in debt has left behind when it went is dropped. */
+  /**
+   * Removes and returns the next event. The queued frames of a penalized peer are dropped once its
+   * connection has ended.
+   */
   Event take() {
     if (isEnding && account().isInDebt()) {
       dropFrames();
@@ -175,24 +197,27 @@ public final class Inbox implements ConnectionListener {
     return events.remove();
   }
 
-  /** Takes the next event if it is a frame. */
+  /** Removes and returns the next event if the event is a frame. */
   Optional<Event> takeFrame() {
     Event next = events.peek();
     return next != null && next.frameBytes() > 0 ? Optional.of(events.remove()) : Optional.empty();
   }
 
-  /** True if there is nothing more; it is listed again when something comes. */
+  /**
+   * Returns true if no event is queued. An empty inbox registers as ready again when an event
+   * arrives.
+   */
   boolean isEmpty() {
     isListed = !events.isEmpty();
     return events.isEmpty();
   }
 
   PeerAccount account() {
-    return Objects.requireNonNull(account, "it has begun");
+    return Objects.requireNonNull(account, "the inbox is not registered");
   }
 
   private Handler handler() {
-    return Objects.requireNonNull(handler, "it is open");
+    return Objects.requireNonNull(handler, "the inbox is not open");
   }
 
   TurnResult turnResult() {
@@ -207,7 +232,7 @@ public final class Inbox implements ConnectionListener {
     handler().turnEnds();
   }
 
-  /** Ignores the events of a connection that is not wanted. */
+  /** A handler that ignores the events of an unwanted connection. */
   public record Nobody(TurnResult turnResult) implements Handler {
     @Override
     public void frame(byte[] frame) {}

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the engine's background jobs. Each step of a job is a separate task, so that calls and peers
  * wait for one step at most. The runner owns the scheduling, the retries and the shutdown of all
- * jobs. Only tasks of the engine may call.
+ * jobs. Must be used only on the engine thread.
  */
 public final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);

@@ -1,38 +1,45 @@
 package dev.pleach.replica.internal.turns;
 
 /**
- * How a peer stands with the lane, over its connections: the lane's time that it has had, and how
- * much of that it owes because nothing came of it. For the engine's lane alone.
+ * Accounts for the engine time that one peer has used over all its connections, and for the peer's
+ * <i>penalty</i>: the part of that time that achieved nothing. Must be used only on the engine
+ * thread.
  *
- * <p>Work counts in nanoseconds. What brings blocks or agreement pays, blocks that a peer lacks are
- * given to it for nothing, what else is sent pays for itself, since that costs the peer credit, and
- * the rest is owed. Debts are forgotten slowly, so that a peer who meets much loss, or whose blocks
- * others have always brought already, is in no debt for long.
+ * <p>Work is measured in nanoseconds. Work that yields new blocks or newly agreed states reduces
+ * the penalty. Preparing blocks that the peer lacks is free. Other sent bytes offset their own
+ * cost, because they use up the peer's flow control credit. All remaining work adds to the penalty.
+ * The penalty decays slowly, so a peer is not penalized for long because of heavy message loss, or
+ * because other peers always deliver its blocks first.
  */
 public final class PeerAccount {
-  /** Debt without consequences, nanoseconds: a few messages may come to nothing. */
+  /** The penalty that has no consequences, in nanoseconds. A few useless messages are tolerated. */
   static final long DEBT_FREE = 5_000_000L;
 
   /**
-   * Greatest debt, nanoseconds; without it one turn on a machine that slept would last for ever.
+   * The maximum penalty, in nanoseconds. Without a limit, one time slice during which the machine
+   * slept would penalize a peer indefinitely.
    */
   static final long DEBT_MAX = 10_000_000_000L;
 
-  /** Debt paid by each turn that brings something, besides its own cost; nanoseconds. */
+  /**
+   * The penalty reduction for each time slice that makes progress, in nanoseconds. The slice's own
+   * cost is waived in addition.
+   */
   static final long GAIN_PAYS = 1_000_000L;
 
-  /** Useless work that useful work pays for, in times of it. */
+  /** Useful work reduces the penalty by this multiple of its duration. */
   static final int USE_PAYS = 4;
 
-  /** Debt paid by each byte sent, nanoseconds: about what it costs to read, pack and send it. */
+  /**
+   * The penalty reduction per sent byte, in nanoseconds. This is about the cost of reading, packing
+   * and sending the byte.
+   */
   static final long BYTE_SENT_PAYS = 100L;
 
-  /** Debt added by a fault, nanoseconds; no honest peer is known for one. */
+  /** The penalty for a protocol violation, in nanoseconds. An honest peer commits none. */
   static final long FAULT_COSTS = 50_000_000L;
 
-  /**
-   * Part of the time that passes by which the debts of all peers together shrink: one in so many.
-   */
+  /** The penalties of all peers together decay by the elapsed time divided by this number. */
   static final long FORGOTTEN_PART = 128;
 
   private static final long REFUSED_FIRST = 1_000_000_000L;
@@ -52,40 +59,53 @@ public final class PeerAccount {
     refusedUntil = nowNanos;
   }
 
-  // ---- its turns
+  // ---- used time
 
-  /** Returns the lane's time that the peer has had, or has let pass. */
+  /**
+   * Returns the peer's virtual time: the engine time that the peer has used or has left unused
+   * while idle.
+   */
   long taken() {
     return taken;
   }
 
-  /** The peer had nothing for the lane: what it did not take meanwhile is not kept for it. */
+  /**
+   * Advances the virtual time of a peer that was idle, so that the peer cannot save up unused time.
+   */
   void catchUp(long others) {
     taken = Math.max(taken, others);
   }
 
-  /** Returns what it took in turns of peers in debt, which compete among themselves. */
+  /**
+   * Returns the virtual time that the peer has used while penalized. Penalized peers compete only
+   * with each other.
+   */
   long takenInDebt() {
     return takenInDebt;
   }
 
-  /** As above, among peers in debt. */
+  /**
+   * Advances the penalized virtual time, like {@link #catchUp} does for the regular virtual time.
+   */
   void catchUpInDebt(long others) {
     takenInDebt = Math.max(takenInDebt, others);
   }
 
-  /** What it has had beyond these times, out of debt and in debt, is not held against it. */
+  /**
+   * Limits the regular and the penalized virtual time. Time that the peer has used beyond the
+   * limits is not charged.
+   */
   void fallBack(long most, long mostInDebt) {
     taken = Math.min(taken, most);
     takenInDebt = Math.min(takenInDebt, mostInDebt);
   }
 
-  // ---- what it owes
+  // ---- penalty
 
-  /** A turn took so long, and this came of it. */
+  /** Charges the peer for a time slice with the given duration and outcome. */
   void charge(long spent, TurnResult turnResult) {
     if (isInDebt()) {
-      takenInDebt += spent; // what it had alone is not held against it once it owes nothing
+      takenInDebt += spent; // Not charged after the penalty ends.
     } else {
       taken += spent;
     }
@@ -109,14 +129,14 @@ public final class PeerAccount {
   }
 
   /**
-   * Time has passed.
+   * Reduces the penalty for the time that has elapsed.
    *
-   * @param debtors peers in debt, who share what is forgotten
+   * @param debtors the number of penalized peers, which share the decay
    */
   void forget(long nowNanos, int debtors) {
     long passed = Math.max(0, nowNanos - forgottenAt);
     long forgotten = passed / FORGOTTEN_PART / Math.max(1, debtors);
-    if (forgotten > 0) { // or many short times would amount to nothing
+    if (forgotten > 0) { // Otherwise short intervals would round to zero.
       forgottenAt = nowNanos;
       debt = Math.max(0, debt - forgotten);
     }
@@ -130,7 +150,7 @@ public final class PeerAccount {
     return debt;
   }
 
-  // ---- its connections
+  // ---- connections
 
   void connected() {
     connections++;
@@ -140,7 +160,7 @@ public final class PeerAccount {
     connections--;
   }
 
-  /** True if there is nothing to remember of the peer. */
+  /** Returns true if the budget contains no information that must be retained. */
   boolean isIdle(long nowNanos) {
     return connections == 0 && debt == 0 && thrownOut == 0 && refusedUntil <= nowNanos;
   }
@@ -150,8 +170,9 @@ public final class PeerAccount {
   }
 
   /**
-   * A session begins, which costs something: a peer in debt has one in a while. Who is known for no
-   * fault may owe because this machine is busy, and a connection that broke is made again at once.
+   * Records the start of a session. A session is expensive, so a penalized peer must wait before
+   * its next one. The wait is short for a peer without a protocol violation, whose penalty may
+   * result from load on this machine, and which reconnects immediately after a broken connection.
    */
   public void admitted(long nowNanos) {
     if (isInDebt()) {
@@ -160,13 +181,16 @@ public final class PeerAccount {
     }
   }
 
-  /** The peer was thrown out for what no honest peer does: it is not let in for a while. */
+  /**
+   * Records that the peer was disconnected for a protocol violation, and refuses its connections
+   * for a while.
+   */
   public void thrownOut(long nowNanos) {
     refusedUntil = nowNanos + (REFUSED_FIRST << Math.min(thrownOut, REFUSED_DOUBLINGS));
     thrownOut++;
   }
 
-  /** True while the peer is not let in. */
+  /** Returns true while the peer's connections are refused. */
   public boolean isRefused(long nowNanos) {
     return nowNanos < refusedUntil;
   }

@@ -5,17 +5,21 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 
 /**
- * How peers stand, by their ids: who comes back owes what it owed. Of those that are not connected
- * the last ones are remembered. For the engine's lane alone.
+ * Stores the budgets of peers by id, so that a peer cannot clear its penalty by reconnecting. Of
+ * the disconnected peers, only the most recent ones are retained. Must be used only on the engine
+ * thread.
  */
 final class PeerAccounts {
-  /** Peers that are remembered besides those connected; so many keys cost a stranger little. */
+  /**
+   * The maximum number of retained budgets of disconnected peers. An untrusted peer can generate
+   * keys cheaply.
+   */
   static final int AWAY_MAX = 1_024;
 
   private final LinkedHashMap<PeerId, PeerAccount> byPeer = new LinkedHashMap<>();
   private int connected;
 
-  /** A connection of the peer begins; returns how the peer stands. */
+  /** Records a new connection of a peer, and returns the peer's budget. */
   PeerAccount connected(PeerId peer, long nowNanos) {
     PeerAccount account = byPeer.remove(peer);
     PeerAccount found = account == null ? new PeerAccount(nowNanos) : account;
@@ -25,7 +29,7 @@ final class PeerAccounts {
     return found;
   }
 
-  /** One of its connections has ended. */
+  /** Records that one of a peer's connections has ended. */
   void disconnected(PeerId peer, long nowNanos) {
     PeerAccount account = byPeer.remove(peer);
     if (account == null) {
@@ -45,7 +49,7 @@ final class PeerAccounts {
     }
   }
 
-  /** Returns how many peers are connected. */
+  /** Returns the number of connected peers. */
   int connected() {
     return connected;
   }

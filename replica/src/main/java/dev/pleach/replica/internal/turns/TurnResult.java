@@ -1,6 +1,9 @@
 package dev.pleach.replica.internal.turns;
 
-/** The outcome of one turn of a peer, by which it is charged. For the engine's lane alone. */
+/**
+ * Collects the outcome of one peer's time slice, which determines what the peer is charged. Must be
+ * used only on the engine thread.
+ */
 public final class TurnResult {
   private long blocksJudged;
   private long blocksAdded;
@@ -10,29 +13,30 @@ public final class TurnResult {
   private long givingNanos;
 
   /**
-   * Counts blocks of the peer that were judged, and those that became durable, earlier ones too.
+   * Counts the peer's blocks that were validated, and the blocks that became durable, including
+   * blocks that were buffered earlier.
    */
   public void delivered(int judged, int added) {
     blocksJudged += judged;
     blocksAdded += added;
   }
 
-  /** Counts something that both agree on and did not before. */
+  /** Counts a state on which both sides newly agree. */
   public void agreed() {
     agreements++;
   }
 
-  /** Counts a fault, which no honest peer commits. */
+  /** Counts a protocol violation. */
   public void fault() {
     faults++;
   }
 
-  /** Counts bytes sent to the peer, which cost it credit. */
+  /** Counts bytes sent to the peer, which use up the peer's flow control credit. */
   public void sent(int bytes) {
     bytesSent += bytes;
   }
 
-  /** Counts nanoseconds in which blocks were made ready that the peer lacks. */
+  /** Counts the nanoseconds spent on preparing blocks that the peer lacks. */
   public void gave(long nanos) {
     givingNanos += nanos;
   }
@@ -45,7 +49,10 @@ public final class TurnResult {
     return blocksAdded > 0 || agreements > 0;
   }
 
-  /** Returns true if it brought blocks, of which what came before or comes next may make use. */
+  /**
+   * Returns true if the time slice delivered blocks, which may be useful together with earlier or
+   * later deliveries.
+   */
   public boolean isDelivery() {
     return blocksJudged > 0;
   }
@@ -59,8 +66,8 @@ public final class TurnResult {
   }
 
   /**
-   * Returns how much of the turn was of use: 1 if all blocks were news, more if some came along
-   * that had waited, 0 if none was.
+   * Returns the useful fraction of the time slice. The fraction is 1 if all blocks were new, more
+   * than 1 if buffered blocks were stored too, and 0 if nothing was new.
    */
   double share() {
     if (blocksAdded == 0) {
@@ -69,7 +76,7 @@ public final class TurnResult {
     return (double) blocksAdded / Math.max(1, blocksJudged);
   }
 
-  /** Begins a turn: bytes sent before it do not count. */
+  /** Starts a time slice. Bytes that were sent earlier are not counted. */
   void begin() {
     bytesSent = 0;
   }

@@ -13,62 +13,82 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose turn it is on the engine's lane. What connections report waits in an {@link Inbox} of each,
- * and the lane is given one event at a time, so that nothing of our own waits for more than one.
- * Frames that bring blocks share a turn, and a disk sync, for as long as a task may take.
+ * Shares the engine thread fairly among peers. The events of each connection wait in an {@link
+ * Inbox}. The scheduler submits one event at a time, so a local task waits for at most one event.
+ * Consecutive frames that deliver blocks share one time slice and one disk sync, up to the time
+ * limit of a task.
  *
- * <p>Among peers it is the turn of the one that has had the least of the lane's time (start-time
- * fair queueing: Goyal, Vin, Cheng 1996). Peers in debt ({@link PeerAccount}) together get a small
- * part of it while there are others, even where these have nothing waiting for a moment: between
- * two frames of an honest peer one that costs a lot would hold it up each time. In a crowd they get
- * what the others leave: there one pause of the machine puts an honest peer in debt, and many of
- * them would share that small part.
+ * <p>The next time slice goes to the peer that has used the least engine time (start-time fair
+ * queueing: Goyal, Vin, Cheng 1996). While other peers are active, all penalized peers ({@link
+ * PeerAccount}) together get only a small share of the time. This applies even if the other peers
+ * briefly have nothing queued, because an expensive peer would otherwise delay an honest peer
+ * between any two of its frames.
  *
- * <p>For the engine's lane alone, except for inboxes as listeners.
+ * <p>With many connected peers, penalized peers get all the time that the others leave unused.
+ * Under that load a single pause of the machine can penalize an honest peer, and many honest peers
+ * would have to divide the small share.
+ *
+ * <p>Must be used only on the engine thread, except for the listener methods of the inboxes.
  */
 public final class Turns {
-  /** Rest of all peers in debt after a turn of one, in times of that turn. */
+  /**
+   * After a penalized peer's time slice, all penalized peers pause for this multiple of the slice's
+   * duration.
+   */
   static final int REST_TIMES = 31;
 
   /**
-   * Pause without other peers after which those in debt have the lane to themselves, nanoseconds.
+   * Penalized peers run without pauses once no other peer has been active for this many
+   * nanoseconds.
    */
   static final long OTHERS_AWAITED = 10_000_000L;
 
-  /** Peers without debt beyond which there is no such pause, and none is awaited. */
+  /**
+   * With more unpenalized peers than this, the others are never all inactive, so penalized peers do
+   * not wait for that.
+   */
   static final int FEW_MAX = 64;
 
   /**
-   * In a crowd nobody is further ahead of the others, nanoseconds: whom a pause of the machine was
-   * charged to would wait until each of them has had as much.
+   * The maximum lead of a peer's virtual time when many peers are connected, in nanoseconds.
+   * Without a limit, a peer that was charged for a pause of the machine would wait until every
+   * other peer had used as much time.
    */
   static final long LEAD_MAX = 10_000_000L;
 
-  /** Of those who wait so many are compared for a turn, the others after them. */
+  /**
+   * The maximum number of ready inboxes that are compared for one time slice. The others are
+   * compared later.
+   */
   static final int COMPARED_MAX = 32;
 
-  /** The longest that one turn counts, nanoseconds: a machine may sleep in the midst of one. */
+  /**
+   * The maximum charge for one time slice, in nanoseconds. The machine may sleep during a slice.
+   */
   static final long TURN_MAX = 1_000_000_000L;
 
-  /** Frames that share a turn at most. */
+  /** The maximum number of frames that share one time slice. */
   static final int FRAMES_MAX = 64;
 
-  /** Cost of an event besides its time, which stands still in a simulation; nanoseconds. */
+  /**
+   * The fixed charge per event, in nanoseconds. It is added to the measured time, which is zero in
+   * a simulation.
+   */
   static final long EVENT_COSTS = 10_000L;
 
-  /** Cost of each byte of a frame, nanoseconds. */
+  /** The charge per byte of a frame, in nanoseconds. */
   static final long BYTE_COSTS = 2L;
 
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final PeerAccounts accounts = new PeerAccounts();
 
-  /** Guards what inboxes hold and the three that follow. */
+  /** Guards the contents of the inboxes and the next three fields. */
   private final Object lock = new Object();
 
   private final Set<Inbox> ready = new LinkedHashSet<>();
 
-  /** Ready too, and found to be of peers in debt. */
+  /** The ready inboxes whose peers were found to be penalized. */
   private final Set<Inbox> owing = new LinkedHashSet<>();
 
   private boolean isAsked;
@@ -78,7 +98,7 @@ public final class Turns {
   private long hadInDebt;
   private long othersSeen;
 
-  /** The peer whose turn ran last; null after a local commit. */
+  /** The peer whose time slice ran last; null after a local commit. */
   private @Nullable PeerAccount lastSeen;
 
   private long restUntil;
@@ -94,7 +114,7 @@ public final class Turns {
     return lock;
   }
 
-  /** Something can be done for an inbox; by any thread, under the lock. */
+  /** Records that an inbox has an event. May be called from any thread, with the lock held. */
   void isReady(Inbox inbox) {
     ready.add(inbox);
   }
@@ -104,7 +124,10 @@ public final class Turns {
     owing.remove(inbox);
   }
 
-  /** Asks the lane for a turn, unless that has been done; by any thread. */
+  /**
+   * Submits a task for the next time slice, unless one is already submitted. May be called from any
+   * thread.
+   */
   void ask() {
     synchronized (lock) {
       if (isAsked || (ready.isEmpty() && owing.isEmpty())) {
@@ -115,7 +138,7 @@ public final class Turns {
     scheduler.run(this::turn);
   }
 
-  /** The replica's own user is at work: peers in debt rest meanwhile. */
+  /** Records local activity, during which penalized peers pause. */
   public void ownWork() {
     seen(null);
   }
@@ -135,7 +158,7 @@ public final class Turns {
     accounts.disconnected(peer, ticker.nanos());
   }
 
-  // ---- a turn
+  // ---- time slices
 
   private record Turn(Inbox inbox, Inbox.Event event, boolean isOfDebtor) {}
 
@@ -154,7 +177,7 @@ public final class Turns {
     }
   }
 
-  /** Under the lock. */
+  /** Selects the next time slice. The caller must hold the lock. */
   private Optional<Turn> choose(long now) {
     if (isCrowded()) {
       restUntil = Math.min(restUntil, now + REST_TIMES * LEAD_MAX);
@@ -175,7 +198,7 @@ public final class Turns {
     return Optional.empty();
   }
 
-  /** Lets those go who owe nothing any more. */
+  /** Moves the inboxes whose penalty has ended back to the ready set. */
   private void lookAtOwing(long now, int debtors) {
     for (int i = Math.min(debtors, COMPARED_MAX); i > 0; i--) {
       Inbox inbox = owing.iterator().next();
@@ -219,12 +242,15 @@ public final class Turns {
       account.fallBack(had + LEAD_MAX, hadInDebt + LEAD_MAX);
     }
     if (account.isInDebt() || owing.contains(inbox)) {
-      account.catchUp(had); // the time that it rests is not kept for it either
+      account.catchUp(had); // The peer cannot save up the paused time either.
     }
     return account.isInDebt() && !inbox.isEnding();
   }
 
-  /** True if no other peer was seen of late, or so many are there that one always was. */
+  /**
+   * Returns true if no other peer was active recently, or if so many peers are connected that one
+   * always is.
+   */
   private boolean isAlone(Inbox debtor, long now) {
     return lastSeen == debtor.account() || now - othersSeen >= OTHERS_AWAITED || isCrowded();
   }
@@ -233,7 +259,10 @@ public final class Turns {
     return accounts.connected() - owing.size() > FEW_MAX;
   }
 
-  /** In a crowd each who is in debt has the small part, and all together half at most. */
+  /**
+   * Returns the pause factor. With many peers, each penalized peer gets the small share, and all
+   * together get at most half of the time.
+   */
   private int restTimes() {
     synchronized (lock) {
       return isCrowded() ? Math.max(1, REST_TIMES / Math.max(1, owing.size())) : REST_TIMES;
@@ -252,7 +281,7 @@ public final class Turns {
     if (inbox.isEmpty()) {
       isReadyNoMore(inbox);
     } else if (ready.size() > COMPARED_MAX && ready.remove(inbox)) {
-      ready.add(inbox); // behind those who were not compared
+      ready.add(inbox); // Move behind the inboxes that were not compared.
     }
     return new Turn(inbox, event, isOfDebtor);
   }
@@ -283,7 +312,7 @@ public final class Turns {
     }
   }
 
-  /** Runs an event at the cost of a peer; returns what it cost. */
+  /** Runs an event, charges the peer, and returns the charged nanoseconds. */
   long spend(Inbox inbox, Inbox.Event event) {
     long began = ticker.nanos();
     long spent = costOf(event);
@@ -305,8 +334,7 @@ public final class Turns {
   }
 
   /**
-   * Runs the frames that follow one that brought blocks, so that all their blocks share a disk
-   * sync.
+   * Runs the frames that follow a frame with blocks, so that all their blocks share one disk sync.
    */
   private long gather(Inbox inbox) {
     long spent = 0;

@@ -1,5 +1,7 @@
 /**
- * Frames wait in the {@code Inbox} of their connection until {@code Turns} gives their peer the
- * lane; a {@code PeerAccount} holds what that peer has had of it and owes.
+ * Schedules the work of the engine thread. {@code EngineExecutor} runs all tasks, and {@code
+ * JobRunner} runs background jobs. Received frames wait in the {@code Inbox} of their connection
+ * until the {@code FairScheduler} gives their peer a time slice. A {@code PeerBudget} records the
+ * engine time that a peer has used and the peer's penalty.
  */
 package dev.pleach.replica.internal.turns;

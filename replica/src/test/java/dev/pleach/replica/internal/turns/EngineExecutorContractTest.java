@@ -4,7 +4,10 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.port.Ticker;
 import dev.pleach.testkit.tck.SchedulerTck;
 
-/** Checks the executor together with {@link Scheduler#onOwnThread}, which all workers use too. */
+/**
+ * Tests {@link EngineExecutor} against the scheduler contract, on top of {@link
+ * Scheduler#onOwnThread}, which all workers use too.
+ */
 class EngineExecutorContractTest extends SchedulerTck {
   @Override
   protected Scheduler create() {

@@ -7,7 +7,7 @@ import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a peer owes the lane. */
+/** Tests how {@link PeerAccount} computes a peer's penalty and refuses its connections. */
 class PeerAccountTest {
   private static final long MS = 1_000_000L;
   private static final long SECOND = 1_000 * MS;
@@ -45,7 +45,7 @@ class PeerAccountTest {
     assertThat(account.isInDebt()).isFalse();
   }
 
-  /** A long history takes few bytes, and long to make ready. */
+  /** A long history takes few bytes to send, but a long time to prepare. */
   @Test
   void peerThatIsGivenALongHistory_isInNoDebt() {
     for (int i = 0; i < 100; i++) {

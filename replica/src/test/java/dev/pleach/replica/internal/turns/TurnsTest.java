@@ -14,13 +14,18 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whose turn it is, on a lane turned by hand. */
+/**
+ * Tests the order in which {@link Turns} gives peers time slices, on a manually driven scheduler.
+ */
 class TurnsTest {
   private final HandTurnedLane lane = new HandTurnedLane();
   private final Turns turns = new Turns(lane, lane);
   private final List<String> log = new ArrayList<>();
 
-  /** A connected peer each of whose frames takes so long, and brings blocks or nothing. */
+  /**
+   * A connected peer whose frames each take a fixed time and deliver either new blocks or nothing
+   * new.
+   */
   private final class Peer implements Inbox.Handler {
     private final PeerId id;
     private final String name;
@@ -135,7 +140,7 @@ class TurnsTest {
     assertThat(log).hasSize(11);
   }
 
-  /** It has brought blocks. */
+  /** Returns a peer that has delivered blocks and whose handler batches frames. */
   private Peer gatherer() {
     Peer a = honest("a", 1).sends(1);
     lane.turn();
@@ -144,7 +149,7 @@ class TurnsTest {
     return a;
   }
 
-  /** A disk sync for each would take longer than all else that a frame with one block needs. */
+  /** A disk sync per frame would take longer than all other work for a frame with one block. */
   @Test
   void framesThatBringBlocks_shareATurn_asFarAsTheyHaveCome() {
     Peer a = gatherer();
@@ -175,7 +180,10 @@ class TurnsTest {
     assertThat(bad.frames).isEqualTo(before + 1);
   }
 
-  /** A timer that overtook the answer it was set for asked again, and gave the peer more to do. */
+  /**
+   * Regression test: a timeout that ran before the already queued response repeated the request,
+   * which caused more work for the peer.
+   */
   @Test
   void whatIsDueInTime_comesBehindWhatThePeerHasSaid() {
     Peer a = honest("a", 1).sends(3);
@@ -220,7 +228,7 @@ class TurnsTest {
     assertThat(good.frames).isEqualTo(10);
   }
 
-  /** In a crowd there is never a pause without others. */
+  /** With many peers, the other peers are never all inactive. */
   @Test
   void peerInDebt_inACrowd_hasTheTimeThatOthersLeave() {
     List<Peer> crowd =
@@ -391,7 +399,7 @@ class TurnsTest {
     int before = peer.frames;
     lane.turnSome(900);
     assertThat(peer.frames - before)
-        .as("of 900 turns, each eight times as long")
+        .as("of 900 time slices, each eight times as long")
         .isBetween(80, 120);
     assertThat(other.frames).isPositive();
   }
