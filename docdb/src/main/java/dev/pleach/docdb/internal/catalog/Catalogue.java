@@ -24,6 +24,7 @@ import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.write.Writer;
 import dev.pleach.port.PeerAddress;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.MembersHandle;
@@ -314,7 +315,7 @@ public final class Catalogue {
 
   /** On the lane. */
   private void erased(DocumentChange change) {
-    if (change.heads().isEmpty() && !isLeft) {
+    if (change.cause() == ChangeCause.ERASED && !isLeft) {
       Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::renew);
     }
   }

@@ -4,6 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import java.nio.ByteBuffer;
@@ -24,7 +25,7 @@ import java.util.function.BiConsumer;
  * @param hasAttachments whether all attachments were brought here
  */
 public record LeftAs(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments) {
-  private static final String RECORD = "docdb/left/";
+  private static final String RECORD = StoreSchema.UNLOAD_CHECKPOINTS;
   private static final int HEAD_BYTES = Sum128.BYTES + 1;
   private static final int ID_BYTES = 32;
 

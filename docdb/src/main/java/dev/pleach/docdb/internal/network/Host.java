@@ -11,6 +11,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.Databases;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
-  private static final String RECORD = "docdb/hosted/";
+  private static final String RECORD = StoreSchema.HOSTED_DATABASES;
   private static final Duration WRITE_AFTER = Duration.ofSeconds(5);
   private static final int NAME_BYTES_MAX = 255;
 

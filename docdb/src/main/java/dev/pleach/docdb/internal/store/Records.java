@@ -51,17 +51,17 @@ import java.util.stream.Collectors;
  * </ul>
  */
 public final class Records {
-  private static final String DATABASE = "docdb/database/";
-  private static final String CLOSED = "docdb/closed/";
-  private static final String NAMED = "docdb/named/";
-  private static final String ARCHIVED = "docdb/archived/";
-  private static final String INDEXES = "docdb/indexes/";
-  private static final String WORDS = "docdb/words/";
-  private static final String SCHEMA = "docdb/schema/";
-  private static final String DROPPED = "docdb/dropped/";
-  private static final String KEPT = "docdb/kept/";
-  private static final String ASKED = "docdb/asked/";
-  private static final String HOSTS = "docdb/hosts/";
+  private static final String DATABASE = StoreSchema.PUBLIC_DATABASES;
+  private static final String CLOSED = StoreSchema.PRIVATE_DATABASES;
+  private static final String NAMED = StoreSchema.DATABASE_NAMES;
+  private static final String ARCHIVED = StoreSchema.ARCHIVE_SECRETS;
+  private static final String INDEXES = StoreSchema.INDEXES;
+  private static final String WORDS = StoreSchema.TEXT_INDEXES;
+  private static final String SCHEMA = StoreSchema.SCHEMAS;
+  private static final String DROPPED = StoreSchema.EVICTED_COLLECTIONS;
+  private static final String KEPT = StoreSchema.SYNC_PATTERNS;
+  private static final String ASKED = StoreSchema.REQUESTED_COLLECTIONS;
+  private static final String HOSTS = StoreSchema.HOSTS;
   private static final int VALUE_BYTES_MAX = 2_048;
   private static final int ID_BYTES = 32;
 

@@ -18,6 +18,7 @@ import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.CorruptDataException;
+import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.Replica;
 import java.util.List;
@@ -64,12 +65,12 @@ public final class CollectionObservers {
       return;
     }
     DocumentId document = change.document();
-    if (change.heads().isEmpty()) {
+    if (change.cause() == ChangeCause.ERASED) {
       erased(change);
       return;
     }
     Optional<Document> after = shown(document, change.after());
-    if (!change.added().isEmpty()) {
+    if (change.cause() != ChangeCause.REEVALUATED && change.cause() != ChangeCause.REPAIRED) {
       tell(shown(document, change.before()), after, change.isLocal());
       return;
     }

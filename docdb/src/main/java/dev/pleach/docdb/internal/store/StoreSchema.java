@@ -1,0 +1,50 @@
+package dev.pleach.docdb.internal.store;
+
+/**
+ * The name prefixes of all state records that this module stores. A name must never change.
+ *
+ * <p>{@code docs/spec/store-format.md} specifies the layouts, and {@code StoreSchemaTest} checks
+ * that the specification lists the same names.
+ */
+public final class StoreSchema {
+  /** The public databases that this device has joined. */
+  public static final String PUBLIC_DATABASES = "docdb/database/";
+
+  /** The private databases that this device has joined. */
+  public static final String PRIVATE_DATABASES = "docdb/closed/";
+
+  /** The database that each local name stands for. */
+  public static final String DATABASE_NAMES = "docdb/named/";
+
+  /** The secret with which devices join from an archive of a database. */
+  public static final String ARCHIVE_SECRETS = "docdb/archived/";
+
+  /** The index definitions of each collection. */
+  public static final String INDEXES = "docdb/indexes/";
+
+  /** The text index definition of each collection. */
+  public static final String TEXT_INDEXES = "docdb/words/";
+
+  /** The schema of each collection. */
+  public static final String SCHEMAS = "docdb/schema/";
+
+  /** The collections that were removed from this device only. */
+  public static final String EVICTED_COLLECTIONS = "docdb/dropped/";
+
+  /** The patterns of the collections that sync automatically. */
+  public static final String SYNC_PATTERNS = "docdb/kept/";
+
+  /** The collections that sync although they match no pattern. */
+  public static final String REQUESTED_COLLECTIONS = "docdb/asked/";
+
+  /** The nodes that host each database. */
+  public static final String HOSTS = "docdb/hosts/";
+
+  /** The databases that this node hosts, with their users and sizes. */
+  public static final String HOSTED_DATABASES = "docdb/hosted/";
+
+  /** Cache: the digest of each database when the database was unloaded. */
+  public static final String UNLOAD_CHECKPOINTS = "docdb/left/";
+
+  private StoreSchema() {}
+}
