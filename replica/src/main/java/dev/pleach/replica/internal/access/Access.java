@@ -11,29 +11,37 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What the members of a scope may do there. For the engine's lane alone. */
+/**
+ * Decides who may read, write and erase in a scope, and encrypts and decrypts the scope's blocks.
+ * Must be used only on the engine thread.
+ */
 public interface Access {
-  /** Whoever holds the address reads and writes. */
+  /** The rules of a public database: everyone who has the address may read and write. */
   Access OPEN = new Access() {};
 
   /**
-   * Returns false while nobody can say what a block is worth: it is taken another time.
+   * Returns false if the block cannot be validated yet. Such a block is received again later.
    *
-   * @param from the peer that sends it
+   * @param from the peer that sent the block
    */
   default boolean canJudge(Block block, PublicKey from) {
     return true;
   }
 
-  /** Returns false if the block's author had no right to write it: for good, and everywhere. */
+  /**
+   * Returns false if the block's author was not allowed to write the block. The result is permanent
+   * and is the same on every replica.
+   */
   default boolean isAllowed(Block block) {
     return true;
   }
 
-  /** A block that was allowed is about to be written: later ones may stand on it. */
+  /**
+   * Records that an allowed block is about to be written, so that later blocks may depend on it.
+   */
   default void entered(Block block) {}
 
-  /** What has entered may not have been written. */
+  /** Records that the blocks passed to {@link #entered} may not have been written. */
   default void failed() {}
 
   /**
@@ -43,13 +51,13 @@ public interface Access {
    */
   default void requireWrite() {}
 
-  /** Returns a block that was made here as it is stored and sent. */
+  /** Converts a locally created block to the form in which it is stored and sent. */
   default Block sealed(Block clear) {
     return clear;
   }
 
   /**
-   * Returns a block of an erasure list that was made here as it is stored and sent.
+   * Converts a locally created block of an erasure list to the form in which it is stored and sent.
    *
    * @throws dev.pleach.replica.NotAllowedException if this device may not erase
    */
@@ -58,64 +66,74 @@ public interface Access {
   }
 
   /**
-   * Returns what says whether a block of the scope's erasure list is obeyed now.
+   * Returns a predicate that tests whether a block of the scope's erasure list currently takes
+   * effect.
    *
-   * @param history all blocks of the list, in causal order; asked for once at most
+   * @param history supplies all blocks of the list in causal order; called at most once
    */
   default Predicate<Block> erasing(Supplier<List<Block>> history) {
     return block -> true;
   }
 
-  /** Returns a block as its readers see it, or as it is if this device cannot read it. */
+  /** Decrypts a block. Returns the block unchanged if this device cannot decrypt it. */
   default Block opened(Block block) {
     return block;
   }
 
-  /** Returns those blocks of a document, given in causal order, that do not count now. */
+  /**
+   * Returns the blocks of a document that currently have no effect. The blocks must be given in
+   * causal order.
+   */
   default Set<Cid> uncounted(List<Block> blocks) {
     return Set.of();
   }
 
   /**
-   * Returns those that this device does not show. What it has written itself it goes on showing,
-   * also where it counts for nobody else.
+   * Returns the blocks that this device excludes from the document. If this device loses write
+   * access, its own blocks remain visible locally, although they have no effect on other devices.
    */
   default Set<Cid> hidden(List<Block> blocks) {
     return uncounted(blocks);
   }
 
   /**
-   * Returns what finds documents with changes of this device that do not count, by their tips;
-   * empty if all of them count.
+   * Returns a predicate on tips that finds the documents in which changes of this device have no
+   * effect. Returns empty if all changes of this device take effect.
    */
   default Optional<Predicate<Tip>> ownUncounted() {
     return Optional.empty();
   }
 
   /**
-   * Returns true if a block says that others before it count, which may have been merged as if they
-   * did not.
+   * Returns true if a block proves that earlier blocks are authorized. Those earlier blocks may
+   * already have been merged as unauthorized.
    */
   default boolean changesOthers(Block block) {
     return false;
   }
 
-  /** Sets a rule of the program about which writes count. */
+  /** Sets an application-defined rule that decides which writes take effect. */
   default void rule(MemberRule rule) {
-    throw new IllegalArgumentException("an open scope has no members to make a rule about");
+    throw new IllegalArgumentException(
+        "a write rule requires members, and a public scope has none");
   }
 
-  /** Returns true if there is such a rule: what documents show is no function of heads alone. */
+  /**
+   * Returns true if a write rule is set. The visible state of a document then does not depend on
+   * its heads alone.
+   */
   default boolean isRuled() {
     return false;
   }
 
-  /** Returns true if a peer may know that the scope is here. */
+  /** Returns true if a peer may learn that this replica has the scope. */
   default boolean isOffered(PublicKey peer) {
     return true;
   }
 
-  /** Returns what has to stand in the member log before this device writes anything else. */
+  /**
+   * Returns the entry that must be added to the member log before this device writes anything else.
+   */
   default Optional<OwnEntry> due() {
     return Optional.empty();
   }

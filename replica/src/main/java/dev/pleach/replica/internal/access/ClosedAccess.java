@@ -25,12 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A scope of a closed database: its member log says who may do what. */
+/** Enforces the permissions that the member log defines for one scope of a private database. */
 final class ClosedAccess implements Access {
   private final LiveLog log;
   private final ScopeId scope;
 
-  /** Of each author in turn whether all of its blocks count, until the log moves. */
+  /** Caches which blocks of each author are authorized. Cleared when the member log changes. */
   private final Map<AuthorId, Seen> counting = new HashMap<>();
 
   private @Nullable MemberState countingAt;
@@ -42,7 +42,10 @@ final class ClosedAccess implements Access {
     this.scope = scope;
   }
 
-  /** Blocks come in runs of one author and state, and the verdict on those never changes. */
+  /**
+   * The cached result of a permission check. Blocks arrive in runs with the same author and member
+   * log state, and the result for such a pair never changes.
+   */
   private record Verdict(List<Cid> state, AuthorId author, boolean isAllowed) {
     boolean isOn(Block block) {
       return state.equals(block.fields().authority()) && author.equals(block.author());
@@ -70,10 +73,11 @@ final class ClosedAccess implements Access {
     Optional<Role> role = log.role();
     if (role.isEmpty()) {
       throw new NotAllowedException(
-          "this device is no member of the database, or no longer: ask an admin for an invite");
+          "this device is not, or is no longer, a member of the database: ask an admin"
+              + " for an invite");
     }
     if (!log.isJoined()) {
-      throw new NotAllowedException(log.trouble().orElse("no member has taken this device yet"));
+      throw new NotAllowedException(log.trouble().orElse("no member has accepted this device yet"));
     }
     if (!role.get().mayWrite()) {
       throw new NotAllowedException(
@@ -88,16 +92,20 @@ final class ClosedAccess implements Access {
     return log.due().map(entry -> new OwnEntry(log.name(), entry, log.heads()));
   }
 
-  /** Whoever may write some collections alone is told so here, where the collection is known. */
+  /**
+   * Checks the permission for this collection, and encrypts the block. A member who may write only
+   * some collections is rejected here, because the collection is known here.
+   */
   @Override
   public Block sealed(Block clear) {
     if (!log.state().mayWrite(clear.author(), scope)) {
       throw new NotAllowedException(
-          "this device may write in other collections of the database, and not in this one");
+          "this device may write in other collections of the database, but not in this one");
     }
     if (isAgainstRule(clear, log.state())) {
       throw new NotAllowedException(
-          "the rule of this database does not let this device write that; its role is '"
+          "the write rule of this database does not allow this device to make this"
+              + " change; its role is '"
               + log.role().map(Role::word).orElse("none")
               + "'");
     }
@@ -108,7 +116,7 @@ final class ClosedAccess implements Access {
   public Block erasure(Block made) {
     if (log.role().filter(Role::mayInvite).isEmpty()) {
       throw new NotAllowedException(
-          "erasing takes an admin, and this device's role is '"
+          "erasing requires an admin, and this device's role is '"
               + log.role().map(Role::word).orElse("none")
               + "'; delete the document, or ask an admin");
     }
@@ -128,7 +136,10 @@ final class ClosedAccess implements Access {
             was.payloadType()));
   }
 
-  /** The rule of the program has no say: relays, which know none, come to the same. */
+  /**
+   * Ignores the application's write rule, so that relays, which do not know the rule, get the same
+   * result.
+   */
   @Override
   public Predicate<Block> erasing(Supplier<List<Block>> history) {
     List<Set<Cid>> unseen = new ArrayList<>(1);
@@ -188,8 +199,8 @@ final class ClosedAccess implements Access {
   }
 
   /**
-   * A device whose blocks do not count may not write, so nothing that others take in ever stands on
-   * what it alone shows.
+   * Keeps this device's own revoked blocks visible. A device whose blocks are revoked may not
+   * write, so no block that other devices accept ever depends on state that is visible only here.
    */
   @Override
   public Set<Cid> hidden(List<Block> blocks) {
@@ -228,7 +239,10 @@ final class ClosedAccess implements Access {
     return all;
   }
 
-  /** Blocks of those who may not write now that nobody had seen who took that right away. */
+  /**
+   * Returns the blocks whose author has lost write access and that the revoking member had not
+   * received.
+   */
   private Set<Cid> unseen(List<Block> blocks, Predicate<AuthorId> some) {
     if (blocks.stream().allMatch(block -> counting(block.author()).isAll())) {
       return Set.of();
@@ -253,7 +267,10 @@ final class ClosedAccess implements Access {
     return !own.isAll() && own.names(block.cid()) && block.back().isPresent();
   }
 
-  /** A limited reader keeps the catalogue without reading it: erasures stand there. */
+  /**
+   * Also makes the catalogue visible to a member who may read only some collections. That member
+   * cannot read the catalogue, but stores it because it contains the erasures.
+   */
   @Override
   public boolean isOffered(PublicKey peer) {
     MemberState now = log.state();

@@ -42,11 +42,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member log of one closed database, as this device reads and writes it. State records named
- * {@code invite/}, the id of the log's scope, {@code /} and SHA-256 of the secret in hexadecimal
- * keep the secret (32 bytes) of each invite that was accepted here, since keys may be sealed to it
- * still, and the name that this device gave itself; one named {@code taken/} and the id of that
- * scope is there once another member has taken this device's join. For the engine's lane alone.
+ * Maintains this device's copy of the member log of one private database, with the keys and the
+ * join status that follow from the log.
+ *
+ * <p>Each invite that was accepted here has a state record named {@code invite/}, the id of the
+ * log's scope, {@code /} and the SHA-256 of the secret in hexadecimal. The record contains the
+ * secret (32 bytes), because keys may still be encrypted to the secret, and the name that this
+ * device chose for itself. A record named {@code taken/} and the id of that scope exists once
+ * another member has confirmed this device's join.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class LiveLog {
   private static final Logger LOG = LoggerFactory.getLogger(LiveLog.class);
@@ -54,7 +59,10 @@ public final class LiveLog {
   private static final String TAKEN = StoreSchema.Records.CONFIRMED_JOINS;
   private static final int SECRET_BYTES = 32;
 
-  /** Documents are noted that this device could not read when they were merged; of more, some. */
+  /**
+   * The maximum number of documents that are remembered as not decryptable when they were merged.
+   * Further documents are not remembered.
+   */
   private static final int UNREAD_MAX = 100_000;
 
   private final DatabaseId database;
@@ -76,24 +84,28 @@ public final class LiveLog {
   private boolean wasMember;
   private boolean wasLimited;
 
-  /** Entries have come that were not read: many come at a time. */
+  /**
+   * True if entries were added that the derived state does not reflect yet. The state is recomputed
+   * lazily, because many entries arrive at a time.
+   */
   private boolean isBehind;
 
-  /** What is in memory may not be what the store holds. */
+  /** True if the log in memory may differ from the log in the store. */
   private boolean isUnsure = true;
 
   private boolean isUsed;
   private boolean wasRead;
   private final Runnable whenRead;
 
-  /** An invite that was accepted here. */
-  @SuppressWarnings("ArrayRecordComponent") // read at once, never compared
+  /** An invite that was accepted on this device. */
+  @SuppressWarnings("ArrayRecordComponent") // used immediately, never compared
   private record Accepted(byte[] secret, String name) {}
 
   /**
-   * Reads nothing yet: whoever deals with a failure of the store must be able to get at a log.
+   * Creates the object without reading the store, because the code that handles a store failure
+   * must be able to obtain a log.
    *
-   * @param whenRead runs once it has been read for the first time
+   * @param whenRead runs after the log has been loaded for the first time
    */
   LiveLog(
       DatabaseId database,
@@ -129,18 +141,19 @@ public final class LiveLog {
   }
 
   /**
-   * Has what the store holds taken up before the log is looked at again: a batch with entries that
-   * were in already may have failed. Not at once, since the store may be away.
+   * Marks the log to be reloaded from the store before its next use, because a batch with entries
+   * that were already added may have failed. The log is not reloaded immediately, since the store
+   * may be unavailable.
    */
   public void readAgain() {
     isUnsure = true;
   }
 
   /**
-   * Takes the entries out of memory, unless they were looked at since the last call; they are read
-   * again when they are needed.
+   * Evicts the entries from memory, unless they were used since the last call. They are reloaded
+   * when they are needed.
    *
-   * @return true if they have gone by this call
+   * @return true if this call evicted the entries
    */
   public boolean unloadIfUnused() {
     boolean isToGo = !isUsed && !isUnsure;
@@ -164,10 +177,10 @@ public final class LiveLog {
     try {
       blocks.history(name.documentId()).forEach(stored::add);
     } catch (CorruptDataException e) {
-      LOG.error("nobody is a member until the log is whole again: {}", e.getMessage());
+      LOG.error("nobody is a member until the member log is repaired: {}", e.getMessage());
     }
     log = stored;
-    keys = new Keyring(ports.keys().peerKey()); // it remembers how far it has read the log
+    keys = new Keyring(ports.keys().peerKey()); // a keyring remembers how far it has read the log
     invites.forEach(invite -> keys.addInvite(invite.secret()));
     isUnsure = false;
     isBehind = false;
@@ -182,7 +195,7 @@ public final class LiveLog {
     return wasRead;
   }
 
-  /** Takes an entry in that was judged; again does no harm. */
+  /** Adds a validated entry. Adding the same entry again has no effect. */
   public void add(Block entry) {
     log().add(entry);
     isBehind = true;
@@ -203,8 +216,9 @@ public final class LiveLog {
     keys.read(log);
     wasLimited = !now.readsOnly(self()).isEmpty();
     Optional<Role> role = now.role(self());
-    // An invite that somebody else has used opens the keys as well.
-    // A device that has renewed its author key since its removal is known only by its peer key.
+    // An invite that another device has used also decrypts the keys, so membership is checked as
+    // well. A device that has renewed its author key since its removal is known only by its peer
+    // key.
     wasMember = now.member(self()).isPresent() || now.memberId(author.get()).isPresent();
     names = wasMember ? keys.names() : Optional.empty();
     messages = keys.current(now).map(ContentKey::messages);
@@ -220,7 +234,7 @@ public final class LiveLog {
     return name;
   }
 
-  /** Returns the heads of the log that this device names in what it writes. */
+  /** Returns the heads of the log that this device references in the blocks that it writes. */
   public List<Cid> heads() {
     return log().heads(author.get());
   }
@@ -233,7 +247,7 @@ public final class LiveLog {
     return log;
   }
 
-  /** Returns what the log says now. */
+  /** Returns the current members and permissions. */
   public MemberState state() {
     catchUp();
     return now;
@@ -248,12 +262,14 @@ public final class LiveLog {
     return state().role(self());
   }
 
-  /** Returns true if this device reads some collections alone. */
+  /** Returns true if this device may read only some collections. */
   public boolean isLimited() {
     return !state().readsOnly(self()).isEmpty();
   }
 
-  /** As {@link #isLimited}, when the log was last read; it is not read for this. */
+  /**
+   * Returns the value of {@link #isLimited} when the log was last read, without loading the log.
+   */
   public boolean wasLimited() {
     return wasLimited;
   }
@@ -264,7 +280,7 @@ public final class LiveLog {
     return keys;
   }
 
-  /** Returns the scope that the catalogue has in a database with a key per collection. */
+  /** Returns the id of the catalogue's scope in a database with a key per collection. */
   ScopeId catalogue() {
     return catalogue;
   }
@@ -273,20 +289,26 @@ public final class LiveLog {
     return ports.wallClock().millis();
   }
 
-  /** Returns what writes entries, signed by the author key that this device has at present. */
+  /** Returns a factory for entries that are signed by this device's current author key. */
   public MemberEntries entries() {
     catchUp();
     return new MemberEntries(
         database, ports.keys().peerKey(), author.get(), keys, ports.entropy()::fill);
   }
 
-  /** Returns the secret below which collections are named, once this device can read. */
+  /**
+   * Returns the secret from which the identifiers of collections are derived, or empty until this
+   * device can read.
+   */
   public Optional<DatabaseId> names() {
     catchUp();
     return names;
   }
 
-  /** Returns by what this device finds collections, but for erased ones. */
+  /**
+   * Returns the secrets with which this device finds collections, except those of erased
+   * collections.
+   */
   public ReadAccess readAccess(Predicate<ScopeId> isErased) {
     boolean readsAll = role().filter(Role::mayRead).isPresent() && !isLimited();
     List<CollectionSecret> shared = new ArrayList<>();
@@ -303,27 +325,30 @@ public final class LiveLog {
     return ScopeMembership.closed(secret, database).scopeId();
   }
 
-  /** Returns the secret of messages among readers, if this device is one. */
+  /** Returns the secret for messages among readers, or empty if this device is not a reader. */
   public Optional<byte[]> messages() {
     catchUp();
     return messages.map(byte[]::clone);
   }
 
-  /** Returns why this device has not joined yet, if it was invited. */
+  /** Returns the reason why this device has not joined yet, if it was invited. */
   public Optional<String> trouble() {
     return trouble;
   }
 
-  /** Returns true if this device is a member, as far as it can know that others agree. */
+  /**
+   * Returns true if this device is a member and, as far as it can know, the other members agree.
+   */
   public boolean isJoined() {
     catchUp();
     return isJoined;
   }
 
   /**
-   * A peer has the same log: if this device's join is in it, it was not too late.
+   * Records that a peer has the same log. If the log contains this device's join, the join was not
+   * too late and is now confirmed.
    *
-   * @return true if that is news
+   * @return true if this call confirmed the join
    */
   public boolean agreed() {
     if (isJoined() || role().isEmpty()) {
@@ -336,7 +361,10 @@ public final class LiveLog {
     return true;
   }
 
-  /** Begins anew after a join that nobody has taken: its invite is worth nothing. */
+  /**
+   * Deletes the accepted invites after a join that no member has confirmed, because its invite is
+   * no longer usable.
+   */
   public void beginAnew() {
     List<StateRecord> gone = new ArrayList<>();
     ports.store().states().forEach(records(), (record, v) -> gone.add(StateRecord.delete(record)));
@@ -345,7 +373,10 @@ public final class LiveLog {
     readAgain();
   }
 
-  /** Accepts an invite, durably: this device joins by it as soon as the log is here. */
+  /**
+   * Stores an accepted invite durably. This device joins with the invite as soon as it has received
+   * the log.
+   */
   public void accept(byte[] secret, String ownName) {
     byte[] text = ownName.getBytes(StandardCharsets.UTF_8);
     byte[] value = Arrays.copyOf(secret, SECRET_BYTES + text.length);
@@ -358,23 +389,26 @@ public final class LiveLog {
     }
   }
 
-  /** Returns the words for it if this device was a member's and is no longer. */
+  /** Returns an error message if this device belonged to a member and was removed. */
   private Optional<String> takenOut() {
     return role().isEmpty() && state().member(self()).isPresent()
         ? Optional.of(
-            "this device was taken out of the database; it needs a new invite to come back")
+            "this device was removed from the database; it needs a new invite to join again")
         : Optional.empty();
   }
 
-  /** Returns true if this device was invited and has not joined. */
+  /**
+   * Returns true if this device was invited and has not joined. Otherwise updates the reason for a
+   * join failure.
+   */
   public boolean isToJoin() {
     if (role().isPresent() || invites.isEmpty()) {
       trouble =
           role().isEmpty() || isJoined()
               ? takenOut()
               : Optional.of(
-                  "waiting for a member to take this device in; if that lasts, another device may"
-                      + " have used the invite, or it has expired by their clocks"
+                  "waiting for a member to accept this device; if this persists, another device"
+                      + " may have used the invite, or it has expired according to the members' clocks"
                       + expiry()
                       + ": ask for a new one");
       return false;
@@ -387,20 +421,23 @@ public final class LiveLog {
         invites.stream().flatMapToLong(invite -> state().expiry(invite.secret()).stream()).max();
     return last.isEmpty()
         ? ""
-        : " (it holds until "
+        : " (it is valid until "
             + Instant.ofEpochMilli(last.getAsLong())
-            + "; the clock here says "
+            + "; the local time is "
             + Instant.ofEpochMilli(millis())
             + ")";
   }
 
-  /** Returns the entry by which this device joins, if it was invited and has not joined. */
+  /**
+   * Creates the entry with which this device joins. Returns empty unless this device was invited
+   * and can join now.
+   */
   public Optional<byte[]> joining() {
     if (!isToJoin()) {
       return Optional.empty();
     }
     if (log().heads().isEmpty()) {
-      trouble = Optional.of("no member of the database was met yet");
+      trouble = Optional.of("no member of the database has been reached yet");
       return Optional.empty();
     }
     for (Accepted invite : invites) {
@@ -414,10 +451,10 @@ public final class LiveLog {
   }
 
   /**
-   * Checks an entry that was made here, and takes it in. Whether an invite has expired is for those
-   * to say whom this device meets: its own clock may be wrong.
+   * Validates a locally created entry and adds it. The local clock may be wrong, so the peers that
+   * this device connects to decide whether an invite has expired.
    *
-   * @throws NotAllowedException if the log does not allow it
+   * @throws NotAllowedException if the log does not allow the entry
    */
   public void enter(Block entry) {
     Optional<String> refusal = log().refusal(entry);
@@ -432,47 +469,52 @@ public final class LiveLog {
   }
 
   /**
-   * Returns an entry that has to stand in the log before this device writes anything else: that its
-   * author key is its own, or a new key of the contents.
+   * Returns the entry that must be added to the log before this device writes anything else. The
+   * entry either binds the author key to this device or introduces a new content key.
    */
   Optional<byte[]> due() {
     return authorDue().or(this::keyDue);
   }
 
-  /** Returns the entry that a fresh author key of this device is its own, if it is a member. */
+  /**
+   * Returns the entry that binds a new author key to this device, if this device is a member and
+   * the key is not bound yet.
+   */
   public Optional<byte[]> authorDue() {
     return role().isPresent() && state().role(author.get()).isEmpty()
         ? Optional.of(entries().author())
         : Optional.empty();
   }
 
-  /**
-   * Returns the entry of a new key of the contents, if one is needed and this device can make it.
-   */
+  /** Returns the entry for a new content key, if a key is needed and this device can create it. */
   public Optional<byte[]> keyDue() {
     Optional<byte[]> due = state().needsKey() ? entries().newKey(now, millis()) : Optional.empty();
-    // A share is judged by its links, so heads are joined until it can name all of them.
+    // An entry that shares keys is validated against its links, so heads are merged until the entry
+    // can link to all of them.
     return due.isPresent() && now.hasKeyPerCollection() && heads().size() == Block.LINKS_MAX
         ? Optional.of(entries().author())
         : due;
   }
 
   /**
-   * Returns the key for what is written now in a scope.
+   * Returns the content key for new blocks of a scope.
    *
-   * @throws NotAllowedException if this device does not have it
+   * @throws NotAllowedException if this device does not have the key
    */
   ContentKey current(ScopeId scope) {
-    MemberState state = state(); // may make another keyring
+    MemberState state = state(); // may replace the keyring
     return keys.current(state, scope)
         .orElseThrow(
             () ->
                 new NotAllowedException(
-                    "this device has not got the database's key yet; it comes from any member that"
-                        + " may write"));
+                    "this device has not received the database's key yet; any member that may write"
+                        + " can send it"));
   }
 
-  /** Returns a block as its readers see it; its document is remembered if this device is none. */
+  /**
+   * Decrypts a block. If this device lacks the key, remembers the document and returns the block
+   * unchanged.
+   */
   Block opened(ScopeId scope, Block block) {
     if (block.isOpened() || ContentKey.idOf(block).isEmpty()) {
       return block;
@@ -485,7 +527,7 @@ public final class LiveLog {
     return read.orElse(block);
   }
 
-  /** Returns the documents that could not be read whole, once. */
+  /** Returns and clears the set of documents that could not be decrypted completely. */
   public Set<DocumentId> takeUnread() {
     Set<DocumentId> taken = Set.copyOf(unread);
     unread.clear();

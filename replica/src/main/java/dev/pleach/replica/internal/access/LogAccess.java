@@ -7,8 +7,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The scope of a member log. Whoever knows the database gets it: a new device reads there that it
- * is invited, and one that was taken out that it is.
+ * Enforces the access rules of the scope that contains a member log. Everyone who knows the
+ * database may read this scope, so that a new device can find its invite and a removed device can
+ * learn of its removal.
  */
 final class LogAccess implements Access {
   private final LiveLog log;
@@ -17,7 +18,10 @@ final class LogAccess implements Access {
     this.log = log;
   }
 
-  /** Whether an invite is too old is for those to say whom the new device meets. */
+  /**
+   * Accepts a late join only from a member. The peers that the new device connects to decide
+   * whether its invite has expired.
+   */
   @Override
   public boolean canJudge(Block block, PublicKey from) {
     return log.state().role(from).isPresent() || !log.log().isLateJoin(block, log.millis());

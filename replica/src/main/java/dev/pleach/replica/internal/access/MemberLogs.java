@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The member logs of the closed databases of this replica, each read when it is first needed. For
- * the engine's lane alone.
+ * Provides the member logs of this replica's private databases, and loads each log when it is first
+ * needed. Must be used only on the engine thread.
  */
 public final class MemberLogs {
-  /** Logs in all up to which each is read at the start, and none leaves memory. */
+  /** The number of logs up to which all logs are loaded at startup and none is evicted. */
   public static final int FEW = 64;
 
   private final ReplicaPorts ports;
@@ -36,7 +36,7 @@ public final class MemberLogs {
     this.blocks = blocks;
   }
 
-  /** Returns what the members of a scope may do. */
+  /** Returns the access rules of a scope. */
   public Access of(ScopeMembership membership) {
     Optional<LiveLog> log = membership.closedDatabase().map(this::log);
     if (log.isEmpty()) {
@@ -47,7 +47,7 @@ public final class MemberLogs {
         : new ClosedAccess(log.get(), membership.scopeId());
   }
 
-  /** Returns the log of a closed database; it may have no entry here yet. */
+  /** Returns the log of a private database. The local copy of the log may still be empty. */
   public LiveLog log(DatabaseId database) {
     return logs.computeIfAbsent(
         database,
@@ -61,12 +61,15 @@ public final class MemberLogs {
     return logs.values().stream().filter(LiveLog::wasRead).map(LiveLog::database).toList();
   }
 
-  /** Returns those that were asked for. */
+  /** Returns all logs that have been requested. */
   public Collection<LiveLog> all() {
     return Collections.unmodifiableCollection(logs.values());
   }
 
-  /** A batch has failed: what is in memory of the logs may be ahead of the store. */
+  /**
+   * Marks all logs to be reloaded after a batch has failed, because the logs in memory may be ahead
+   * of the store.
+   */
   public void readAgain() {
     logs.values().forEach(LiveLog::readAgain);
   }

@@ -5,11 +5,11 @@ import dev.pleach.dag.DocumentName;
 import java.util.List;
 
 /**
- * An entry that this device is to write into a member log.
+ * An entry that this device must add to a member log.
  *
  * @param log the log's document
- * @param payload of the block
- * @param upon the heads of the log that it stands on
+ * @param payload the payload of the entry's block
+ * @param upon the heads of the log that the entry depends on
  */
-@SuppressWarnings("ArrayRecordComponent") // written at once, never compared
+@SuppressWarnings("ArrayRecordComponent") // written immediately, never compared
 public record OwnEntry(DocumentName log, byte[] payload, List<Cid> upon) {}

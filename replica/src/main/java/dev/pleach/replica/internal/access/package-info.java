@@ -1,5 +1,5 @@
 /**
- * Who may read and write in a scope: {@code Access} is asked wherever blocks are made, taken in,
- * read or offered; {@code MemberLogs} has that of closed databases.
+ * Access control for scopes. {@code ScopeAccess} is consulted wherever blocks are created,
+ * received, read or offered. {@code MemberLogs} provides the access rules of private databases.
  */
 package dev.pleach.replica.internal.access;
