@@ -38,9 +38,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Gives the blocks of one archive to a running replica, through an intake like that of peers. A
- * scope that is not joined takes them too, and shows them once it is. Throws a {@link
- * MalformedException} for blocks that are refused. For one thread, which is not the engine's.
+ * Imports the blocks of one archive into a running replica, with the same validation as blocks from
+ * peers. Blocks of a scope that is not joined are stored too, and become visible once the scope is
+ * joined. Methods throw {@link MalformedException} if blocks are rejected.
+ *
+ * <p>Not thread-safe. Must not be used on the engine thread.
  */
 public final class ArchiveIntake implements AutoCloseable {
   private static final int BLOCKS_PER_TURN = 128;
@@ -53,13 +55,16 @@ public final class ArchiveIntake implements AutoCloseable {
   private final DeliveryIntake intake;
   private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
 
-  /** Blocks that a member log has to judge, which may stand behind them in the archive. */
+  /** Blocks whose validation needs a member log, which may come after them in the archive. */
   private final Spool later;
 
-  /** Of the documents that are under way: blocks that wait for others, or for a signature. */
+  /** For each unfinished document, the blocks that wait for other blocks or for a signature. */
   private final Map<DocumentName, List<Cid>> waiting = new HashMap<>();
 
-  /** Of documents that lie here in a pack that cannot be read: mending takes all at once. */
+  /**
+   * The blocks of documents that have a corrupt pack in the local store. The repair needs all
+   * blocks at once.
+   */
   private final Map<DocumentName, List<SignedBlock>> unreadable = new LinkedHashMap<>();
 
   private final List<Piece> turn = new ArrayList<>();
@@ -69,9 +74,10 @@ public final class ArchiveIntake implements AutoCloseable {
   private long added;
 
   /**
-   * Begins.
+   * Creates an importer.
    *
-   * @param databases those of the archive: nobody gets a right that their members have not given
+   * @param databases the databases of the archive; the import grants no permission that their
+   *     members have not granted
    */
   public ArchiveIntake(
       LaneCalls lane,
@@ -112,12 +118,12 @@ public final class ArchiveIntake implements AutoCloseable {
         : scopes.logs().of(log);
   }
 
-  /** Returns how many blocks were not here. */
+  /** Returns the number of imported blocks that were new to this replica. */
   public long added() {
     return added;
   }
 
-  /** Takes the pieces of a list. */
+  /** Imports the block runs of one list of the archive. */
   public void take(List<Piece> pieces) {
     Set<ScopeId> judgedByLog = lane.call(() -> judgedByLog(pieces));
     for (Piece piece : pieces) {
@@ -142,7 +148,7 @@ public final class ArchiveIntake implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Takes what was left for the end; then all is durable. */
+  /** Imports the deferred blocks. All blocks are durable when this method returns. */
   public void finish() {
     for (long place = 0; place < later.end(); ) {
       place = later.read(place, this::add);
@@ -192,8 +198,9 @@ public final class ArchiveIntake implements AutoCloseable {
       added += result.added();
       if (result.isRefused()) {
         throw new StoreException(
-            "the store has not taken blocks of the archive, and the log says why; what came"
-                + " before is kept, and repeating goes on there");
+            "the store refused blocks of the archive, and the log has the reason; the"
+                + " blocks imported so far are kept, and repeating the import continues from"
+                + " there");
       }
       if (!result.rejections().isEmpty()) {
         throw new MalformedException(result.rejections().get(0).reason());
@@ -212,7 +219,8 @@ public final class ArchiveIntake implements AutoCloseable {
   private Delivery delivery(int number, Piece piece) {
     Access access = access(piece.name().scope());
     if (!piece.blocks().stream().allMatch(one -> access.canJudge(one.block(), self.key()))) {
-      throw new MalformedException("its blocks name members that neither it nor this device has");
+      throw new MalformedException(
+          "its blocks refer to members that are missing from both the archive and this device");
     }
     return new Delivery(
         number,
@@ -229,11 +237,14 @@ public final class ArchiveIntake implements AutoCloseable {
     DocumentId document = name.documentId();
     return !local.erased().isGone(name.scope(), document)
         && !local.damage().isDamaged(document)
-        && !local.vouchers().contains(cid) // it lacks something where it comes from, too
+        && !local.vouchers().contains(cid) // also incomplete on the exporting replica
         && !local.blocks().contains(document, cid);
   }
 
-  /** Nothing more comes of a document once another has followed it. */
+  /**
+   * Checks that every finished document is complete. A document gets no more blocks once another
+   * document has followed it in the archive.
+   */
   private void requireWhole(Set<DocumentName> unfinished) {
     long lacking = 0;
     for (Map.Entry<DocumentName, List<Cid>> one : waiting.entrySet()) {
@@ -243,7 +254,8 @@ public final class ArchiveIntake implements AutoCloseable {
     }
     waiting.keySet().retainAll(unfinished);
     if (lacking > 0) {
-      throw new MalformedException(lacking + " blocks lack a signature or something they stand on");
+      throw new MalformedException(
+          lacking + " blocks lack a signature or a block that they depend on");
     }
   }
 

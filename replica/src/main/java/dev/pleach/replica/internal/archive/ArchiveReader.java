@@ -17,13 +17,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads an archive from its beginning to its end, and checks hashes, form and order; signatures and
- * rules are left to whoever takes the blocks. All methods throw a {@link MalformedException} where
- * it is not what it should be. For one thread.
+ * Reads an archive sequentially, and checks its hashes, format and order. The caller must check
+ * signatures and permissions. All methods throw {@link MalformedException} if the archive is
+ * invalid.
+ *
+ * <p>Not thread-safe.
  */
 public final class ArchiveReader {
   private static final int CHUNK_SECTION_BYTES_MAX = ChunkTable.BYTES_MAX + 8;
-  private static final String NOT_AS_SAID = "it holds something else than its manifest says";
+  private static final String NOT_AS_SAID = "its contents do not match its manifest";
 
   private final CarReader car;
   private final Bundle.Manifest manifest;
@@ -38,7 +40,7 @@ public final class ArchiveReader {
     this.car = car;
     CarBlock root = require("manifest");
     if (!car.roots().equals(List.of(root.cid()))) {
-      throw new MalformedException("it does not begin with its one root");
+      throw new MalformedException("it does not begin with its only root");
     }
     manifest = accepted("manifest", Bundle.Manifest.decode(root.bytes()));
   }
@@ -47,12 +49,15 @@ public final class ArchiveReader {
     return manifest;
   }
 
-  /** Returns how many blocks of documents have been read. */
+  /** Returns the number of document blocks that have been read. */
   public long blocksRead() {
     return read;
   }
 
-  /** Returns true if a list is left; once none is, all must have been as the manifest says. */
+  /**
+   * Returns true if another list follows. After the last list, checks that the contents match the
+   * manifest.
+   */
   public boolean hasList() {
     if (lists < manifest.lists()) {
       return true;
@@ -65,12 +70,12 @@ public final class ArchiveReader {
     return false;
   }
 
-  /** Returns the blocks that the next list names. */
+  /** Reads the next list, and returns the blocks that it references. */
   public List<Piece> nextList() throws IOException {
     CarBlock section = require("list");
     Bundle.Names list = accepted("list", Bundle.Names.decode(section.bytes()));
     if (!list.previous().equals(previous)) {
-      throw new MalformedException("list " + lists + " does not follow the one before");
+      throw new MalformedException("list " + lists + " does not follow the previous list");
     }
     previous = Optional.of(section.cid());
     lists++;
@@ -94,11 +99,11 @@ public final class ArchiveReader {
     long bytes = bytesBefore;
     for (Cid link : part.links()) {
       if (bytes >= Bundle.BYTES_CLOSING) {
-        throw new MalformedException("a list of too many bytes");
+        throw new MalformedException("a list has too many bytes");
       }
       Block block = block(link);
       if (!block.document().equals(part.name().documentId())) {
-        throw new MalformedException("block " + block.cid() + " is of another document");
+        throw new MalformedException("block " + block.cid() + " belongs to another document");
       }
       bytes += block.length();
       blocks.add(new SignedBlock(block, Optional.empty()));
@@ -110,7 +115,10 @@ public final class ArchiveReader {
     return new Piece(part.name(), blocks);
   }
 
-  /** Returns some of the chunks that stand behind all lists; none at the end. */
+  /**
+   * Reads the next group of the chunks that follow the last list. Returns an empty list at the end
+   * of the archive.
+   */
   public List<byte[]> nextChunks() throws IOException {
     List<byte[]> together = new ArrayList<>();
     while (together.size() < ChunkTable.TOGETHER) {
@@ -128,7 +136,10 @@ public final class ArchiveReader {
     return together;
   }
 
-  /** Documents stand in the order of their ids, each in one piece. */
+  /**
+   * Counts a document, and checks that documents are ordered by id and that the blocks of each are
+   * contiguous.
+   */
   private void countDocument(DocumentId document) {
     int order = last.map(before -> document.compareTo(before)).orElse(1);
     if (order < 0) {
@@ -141,7 +152,8 @@ public final class ArchiveReader {
   private Block block(Cid named) throws IOException {
     CarBlock section = require("block");
     if (!section.cid().equals(named)) {
-      throw new MalformedException(section.cid() + " does not stand where its list names it");
+      throw new MalformedException(
+          section.cid() + " is not at the position that its list specifies");
     }
     return accepted("block " + section.cid(), Block.decode(section.bytes()));
   }

@@ -21,11 +21,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Writes an archive. It begins with its root, and the root names everything, so the documents are
- * walked twice and nothing is kept but one list. For one thread and one archive.
+ * Writes documents and chunks as an archive. An archive begins with its root, which references
+ * everything else, so the writer traverses the documents twice and buffers only one list at a time.
+ *
+ * <p>Not thread-safe. An instance writes one archive.
  */
 public final class ArchiveWriter {
-  /** Blocks that are the same each time they are walked. */
+  /** A source of blocks that returns the same blocks in every traversal. */
   public interface Documents {
     /** Visits documents in the order of their ids, and their blocks ancestors first. */
     void forEach(BiConsumer<DocumentName, SignedBlock> visitor);
@@ -40,11 +42,11 @@ public final class ArchiveWriter {
   }
 
   /**
-   * Writes all of it and flushes.
+   * Writes the complete archive and flushes the stream.
    *
-   * @param chunks hands each chunk to a visitor
-   * @param blocksExpected about how many blocks there are, for the progress
-   * @param chunksExpected the same of chunks
+   * @param chunks passes each chunk to a visitor
+   * @param blocksExpected the approximate number of blocks, for progress reports
+   * @param chunksExpected the approximate number of chunks, for progress reports
    */
   public Bundle.Manifest write(
       List<DatabaseId> databases,
@@ -67,7 +69,7 @@ public final class ArchiveWriter {
       new Pass(Optional.of(car), survey.blocks, total).run();
       AtomicLong written = new AtomicLong(survey.blocks);
       chunks.accept(
-          bytes -> { // each is a section of its own behind all else: a string of bytes
+          bytes -> { // Each chunk is a separate section after all blocks, encoded as a byte string.
             byte[] section = DagCbor.encode(Value.of(bytes));
             write(car, Cid.ofDagCbor(section), section);
             progress.at(Math.min(total, written.incrementAndGet()), total);
@@ -88,7 +90,10 @@ public final class ArchiveWriter {
     }
   }
 
-  /** One walk over all documents, which writes lists or only names them: half of the work. */
+  /**
+   * One traversal of all documents, which either writes the lists or only computes their CIDs. Each
+   * pass counts as half of the progress.
+   */
   private final class Pass {
     private final Optional<CarWriter> car;
     private final long before;

@@ -22,24 +22,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The two kinds of blocks that stand in an archive beside documents' own: one manifest, the root,
- * and one list of names before each run of documents' blocks. Both are canonical DAG-CBOR maps.
+ * Encodes and decodes the two kinds of metadata blocks in an archive: the manifest, which is the
+ * root, and the list that precedes each run of document blocks. Both are canonical DAG-CBOR maps.
  *
- * <p>Manifest: {@code kind} "pleach", {@code last} link to the last list or null, {@code blocks},
- * {@code chunks} how many lists there are, {@code version} 1, {@code databases} list of ids (32
- * bytes; of a closed one 02, its id, and the secret of an invite if there is one), {@code
- * documents}.
+ * <p>The manifest has the keys {@code kind} ("pleach"), {@code last} (a link to the last list, or
+ * null), {@code blocks}, {@code chunks} (the number of lists), {@code version} (1), {@code
+ * databases} and {@code documents}. {@code databases} is a list of ids of 32 bytes. A private
+ * database is written as the byte 02, its id, and the secret of an invite if there is one.
  *
- * <p>List of names: {@code parts}, a list of [scope id, root type, idHash, links of blocks, list of
- * [position in links, signature]], and {@code previous}, link to the list before or null. Archives
- * of earlier releases have {@code proofs} between them, lists of [links, signature, links,
- * signature] whose blocks stand before the parts'; they are passed over.
+ * <p>A list has the keys {@code parts}, a list of [scope id, root type, idHash, links of blocks,
+ * list of [position in links, signature]], and {@code previous}, a link to the previous list or
+ * null. Archives of earlier releases have the key {@code proofs} between these two. Its value
+ * contains lists of [links, signature, links, signature], whose blocks precede the blocks of the
+ * parts. The reader skips those blocks.
  */
 public final class Bundle {
-  /** Most documents' blocks that one list names. */
+  /** The maximum number of document blocks that one list references. */
   public static final int BLOCKS_MAX = 1_024;
 
-  /** A list closes once its blocks have so many bytes. */
+  /** A list ends once its blocks have this many bytes. */
   public static final int BYTES_CLOSING = 4 << 20;
 
   private static final int PROOF_BLOCKS_MAX = 4_096;
@@ -54,7 +55,7 @@ public final class Bundle {
 
   private Bundle() {}
 
-  /** The contents of an archive, named in its first block. */
+  /** The summary of an archive's contents, stored in its first block. */
   public record Manifest(
       Optional<Cid> last,
       long blocks,
@@ -104,7 +105,8 @@ public final class Bundle {
       }
       boolean isKnown = written.length == 1 + ID_BYTES || written.length == 1 + 2 * ID_BYTES;
       if (!isKnown || written[0] != CLOSED) {
-        throw new MalformedException("a database of a later version of Pleach: update this device");
+        throw new MalformedException(
+            "a database from a later version of Pleach: update this device");
       }
       DatabaseId id = DatabaseId.closed(Arrays.copyOfRange(written, 1, 1 + ID_BYTES));
       databases.add(id);
@@ -150,7 +152,7 @@ public final class Bundle {
     }
   }
 
-  /** Blocks of one document, as a list names them. */
+  /** The CIDs and signatures of consecutive blocks of one document in a list. */
   public record Part(DocumentName name, List<Cid> links, List<Signed> signatures) {
     public Part {
       links = List.copyOf(links);
@@ -167,13 +169,13 @@ public final class Bundle {
     }
   }
 
-  /** The signature of a block of a part. */
+  /** The signature of the block at a position in a part. */
   public record Signed(int position, Signature signature) {}
 
   /**
-   * The names and signatures of a run of blocks, which follows it.
+   * A list of the CIDs and signatures of the blocks that follow it in the archive.
    *
-   * @param passedOver blocks that stand before those of the parts and are of no use
+   * @param passedOver obsolete blocks that precede the blocks of the parts and are skipped
    */
   public record Names(List<Cid> passedOver, List<Part> parts, Optional<Cid> previous) {
     public Names(List<Part> parts, Optional<Cid> previous) {
@@ -227,7 +229,8 @@ public final class Bundle {
         Part part = readPart(reader);
         blocks += part.links().size();
         if (blocks > BLOCKS_MAX || part.links().isEmpty()) {
-          throw new MalformedException("a list names 1 to " + BLOCKS_MAX + " blocks a part");
+          throw new MalformedException(
+              "a list must reference 1 to " + BLOCKS_MAX + " blocks per part");
         }
         parts.add(part);
       }

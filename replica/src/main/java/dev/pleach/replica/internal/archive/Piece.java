@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.SignedBlock;
 import java.util.List;
 
-/** Blocks of one document that follow each other, ancestors first. */
+/** A run of consecutive blocks of one document, ancestors first. */
 public record Piece(DocumentName name, List<SignedBlock> blocks) {
   public Piece {
     blocks = List.copyOf(blocks);

@@ -22,8 +22,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Documents of a running replica as they were at one moment, put aside to be written. For one
- * thread, which is not the engine's.
+ * A consistent copy of documents of a running replica, buffered so that it can be written to an
+ * archive.
+ *
+ * <p>Not thread-safe. Must not be used on the engine thread.
  */
 public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
   private final LaneCalls lane;
@@ -33,7 +35,10 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
   private final Spool first;
   private final Spool again;
 
-  /** The places of the pieces that stand for all that was read of a document at first. */
+  /**
+   * For each document that was read again, the spool positions of the runs that replace everything
+   * from the first read.
+   */
   private final TreeMap<DocumentId, List<Long>> replaced = new TreeMap<>();
 
   private final Map<Digest, ChunkSet> sets = new LinkedHashMap<>();
@@ -49,12 +54,14 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
     again = new Spool(entropy);
   }
 
-  /** Takes all documents of some scopes, and notes the chunks that they name. */
+  /**
+   * Copies all documents of the selected scopes, and records the chunk sets that they reference.
+   */
   public void takeScopes(Predicate<ScopeId> isWanted, ChunkSet.Finder finder) {
     take(SnapshotWalk.ofScopes(local, scopes, isWanted, finder));
   }
 
-  /** Takes some documents, as far as they are here. */
+  /** Copies the given documents, skipping those that are not stored here. */
   public void takeDocuments(List<DocumentName> names) {
     take(SnapshotWalk.ofDocuments(local, scopes, names));
   }
@@ -86,7 +93,7 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
     }
   }
 
-  /** Returns about how many blocks it has. */
+  /** Returns the approximate number of blocks in the snapshot. */
   public long blocks() {
     return blocks;
   }

@@ -30,21 +30,23 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Reads documents of a running replica, a slice at a turn, so that in the end they are those of one
- * moment: first all in the order of their ids, then round by round those that have moved meanwhile,
- * until a turn leaves none. Slices grow with the rounds, so that no writer keeps it going for ever.
- * For the engine's lane alone.
+ * Reads documents of a running replica in slices, so that the result is consistent as of one
+ * moment. The reader first reads all documents in the order of their ids. It then rereads, round by
+ * round, the documents that changed in the meantime, until a slice ends with no changed document
+ * left. Slices grow with each round, so that a writer cannot keep the reader running forever. Must
+ * be used only on the engine thread.
  */
 final class SnapshotWalk implements ReplicaEvents.Listener {
   private static final int BLOCKS_PER_SLICE = 256;
   private static final int ENTRIES_PER_PAGE = 1_024;
 
   /**
-   * What a turn has read.
+   * The blocks that were read in one time slice.
    *
-   * @param first pieces of the walk in order
-   * @param again later pieces; one without blocks takes back all of its document that came before
-   * @param sets the chunks that these blocks name
+   * @param first the runs of the first round, in order
+   * @param again the runs of later rounds; an empty run invalidates all earlier runs of its
+   *     document
+   * @param sets the chunk sets that these blocks reference
    */
   record Slice(List<Piece> first, List<Piece> again, List<ChunkSet> sets, boolean isLast) {}
 
@@ -60,10 +62,10 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   private final List<Piece> takenBack = new ArrayList<>();
   private final Set<DocumentId> moved = new HashSet<>();
 
-  /** Of documents that were read again: up to where. */
+  /** For each document that was read again, the tips up to which it has been read. */
   private final Map<DocumentId, List<Cid>> tips = new HashMap<>();
 
-  /** The wanted documents that a removal is about to delete. */
+  /** The selected documents that a removal is about to delete. */
   private final Map<DocumentId, DocumentName> removing = new HashMap<>();
 
   private Optional<byte[]> from;
@@ -190,7 +192,10 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
     reading = Optional.of(new Reading(name, DocumentBlocks.above(view, known)));
   }
 
-  /** Returns how much work it was, in blocks of a usual length. */
+  /**
+   * Reads the next blocks of a document, and returns the amount of work in blocks of typical
+   * length.
+   */
   private long read(Reading document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
     Access access = scopes.access(document.name().scope());

@@ -21,21 +21,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Pieces that are put aside: in memory while they are few, then in a temporary file. The file is
- * sealed under a key that is written nowhere, since the store may be an encrypted one. Methods
- * throw {@link UncheckedIOException} if the file fails. For one thread.
+ * Buffers block runs, first in memory and then, if there are many, in a temporary file. The file is
+ * encrypted with a key that is never stored, because the store may be encrypted. Methods throw
+ * {@link UncheckedIOException} if file I/O fails.
+ *
+ * <p>Not thread-safe.
  */
 final class Spool implements AutoCloseable {
   private static final int MEMORY_BYTES_MAX = 8 << 20;
 
-  /** About what a block takes in memory beside its bytes. */
+  /** The approximate memory overhead of a block, in addition to its bytes. */
   private static final int BLOCK_BYTES_HELD = 512;
 
   private static final int ID_BYTES = 32;
 
   private final SealingKey key;
 
-  /** Places below the size of this are in memory; from there on they are offsets in the file. */
+  /**
+   * The runs in memory. A position below the size of this list is an index into the list. Higher
+   * positions are offsets in the file, plus that size.
+   */
   private final List<Piece> held = new ArrayList<>();
 
   private long heldBytes;
@@ -48,7 +53,7 @@ final class Spool implements AutoCloseable {
     key = SealingKey.of(bytes);
   }
 
-  /** Returns the place of the next piece; that of the first is 0. */
+  /** Returns the position of the next run that is added. The first position is 0. */
   long end() {
     return end;
   }
@@ -72,7 +77,7 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  /** Hands over the piece at a place, and returns the place of the next. */
+  /** Passes the run at a position to the consumer, and returns the position of the next run. */
   long read(long place, Consumer<Piece> taker) {
     if (place < held.size()) {
       taker.accept(held.get((int) place));
@@ -81,7 +86,7 @@ final class Spool implements AutoCloseable {
     int length = ByteBuffer.wrap(bytes(place, Integer.BYTES)).getInt();
     byte[] opened =
         key.open(nonce(place), bytes(place + Integer.BYTES, length))
-            .orElseThrow(() -> failed(new IOException("it has changed")));
+            .orElseThrow(() -> failed(new IOException("it was modified")));
     taker.accept(decode(ByteBuffer.wrap(opened)));
     return place + Integer.BYTES + length;
   }
@@ -118,9 +123,9 @@ final class Spool implements AutoCloseable {
         new IOException(
             "a temporary file in '"
                 + System.getProperty("java.io.tmpdir")
-                + "' fails ("
+                + "' failed ("
                 + e.getMessage()
-                + "): make room there, or name another folder by the property java.io.tmpdir",
+                + "): free disk space there, or choose another folder with the property java.io.tmpdir",
             e));
   }
 

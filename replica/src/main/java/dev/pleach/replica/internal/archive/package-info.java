@@ -1,2 +1,5 @@
-/** The blocks of an archive that name those of its documents. */
+/**
+ * Export and import of archives, including the metadata blocks that reference the blocks of
+ * documents.
+ */
 package dev.pleach.replica.internal.archive;

@@ -30,11 +30,12 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Archives whose hashes are all right and whose parts somebody has left out, doubled, moved or
- * changed: they are refused or taken in, and either way the store is sound and takes the right one.
+ * Tests the import of archives whose hashes are valid but whose parts were omitted, duplicated,
+ * moved or changed. Such an archive is either rejected or imported. In both cases the store stays
+ * consistent and can still import the original archive.
  */
 class RearrangedArchiveTest {
-  /** A list and the sections behind it. */
+  /** A list and the sections that follow it. */
   private record Run(Bundle.Names list, List<CarBlock> sections) {}
 
   private static Store original(long seed) {
@@ -82,7 +83,7 @@ class RearrangedArchiveTest {
     return runs;
   }
 
-  /** Cuts each list into two for each part. */
+  /** Splits each part of each list into two lists. */
   private static List<Run> cut(List<Run> runs) {
     List<Run> cut = new ArrayList<>();
     for (Run run : runs) {
