@@ -7,12 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What is asked for and answered over one connection. Whoever knows the hash of a chunk may have
- * it: the hashes stand in documents alone, and the chunks are encrypted. For the engine's lane
- * alone.
+ * Sends and answers chunk requests over one connection. Any peer that knows the hash of a chunk may
+ * fetch the chunk, because the hashes appear only in documents and the chunks are encrypted. Must
+ * be used only on the engine thread.
  */
 public final class ChunkExchange {
-  /** Answers that wait for the connection at most; whoever asks for more asks again. */
+  /**
+   * The maximum number of queued responses. Further requests are dropped, and the peer repeats
+   * them.
+   */
   private static final int ANSWERS_MAX = 2 * ChunkFetches.ASKED_OF_ONE;
 
   private static final int OTHERS_MAX = 256;
@@ -25,7 +28,7 @@ public final class ChunkExchange {
   private final Deque<byte[]> questions = new ArrayDeque<>();
   private final Deque<Answer> answers = new ArrayDeque<>();
 
-  /** The rest of the chunk that is being sent. */
+  /** The remaining frames of the chunk that is being sent. */
   private Deque<byte[]> parts = new ArrayDeque<>();
 
   private final Runnable whenAsking;
@@ -44,19 +47,22 @@ public final class ChunkExchange {
     this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEAD_BYTES;
   }
 
-  /** Sends such a frame, unless the peer has not read very many. */
+  /**
+   * Queues a frame that is not about a chunk. Drops the frame if too many frames are still waiting
+   * for the peer.
+   */
   public void sendOther(byte[] frame) {
     if (questions.size() < OTHERS_MAX) {
       ask(frame);
     }
   }
 
-  /** True if a frame is one of this exchange, and none of the session's. */
+  /** Returns true if a frame belongs to the chunk exchange rather than to the sync session. */
   public static boolean isFrame(byte[] frame) {
     return ChunkFrame.is(frame);
   }
 
-  /** Takes a frame; returns true if it brought something that was asked for. */
+  /** Handles a received frame. Returns true if the frame contained requested bytes. */
   public boolean take(byte[] bytes) {
     Optional<ChunkFrame> read = ChunkFrame.read(bytes);
     if (read.isEmpty()) {
@@ -81,7 +87,7 @@ public final class ChunkExchange {
     }
   }
 
-  /** Asks the peer for a chunk, from a place on. */
+  /** Requests a chunk from the peer, starting at an offset. */
   void want(Digest chunk, int from) {
     ask(ChunkFrame.want(chunk, from));
   }

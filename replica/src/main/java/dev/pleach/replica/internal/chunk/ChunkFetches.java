@@ -22,32 +22,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks that are wanted from peers. Each is asked of one peer after the other until one has
- * it; several are on their way at a time. For the engine's lane alone.
+ * Fetches chunks from peers. Each chunk is requested from one peer after another until a peer has
+ * it. Several chunks are in flight at a time. Must be used only on the engine thread.
  */
 public final class ChunkFetches {
-  /** Chunks that one peer is asked for at a time: half a megabyte is on its way. */
+  /**
+   * The maximum number of chunks that are requested from one peer at a time, which is half a
+   * megabyte in flight.
+   */
   static final int ASKED_OF_ONE = 8;
 
-  /** How often it is looked whether answers still come. */
+  /** The interval of the check for stalled requests. */
   private static final Duration ROUND = Duration.ofSeconds(2);
 
-  /** Rounds without a byte after which a peer is asked again, as a frame may have been lost. */
+  /**
+   * The number of rounds without a received byte after which a request is repeated, because a frame
+   * may have been lost.
+   */
   private static final int AGAIN_AFTER = 2;
 
-  /** Rounds without a byte after which another peer is asked. */
+  /**
+   * The number of rounds without a received byte after which the chunk is requested from another
+   * peer.
+   */
   private static final int GIVEN_UP_AFTER = 15;
 
-  /** Rounds that a chunk waits for a first peer: the program may have just been started. */
+  /**
+   * The number of rounds that a fetch waits for a first peer, because the application may have just
+   * started.
+   */
   private static final int NOBODY_FOR = 5;
 
-  /** Peers up to which all are asked alike; and how many of those who gave last are known. */
+  /**
+   * The number of peers up to which requests are spread evenly. Also the number of recent providers
+   * that are remembered.
+   */
   static final int FEW_MAX = 64;
 
   private static final class Fetch {
     private final Digest name;
 
-    /** Its place among all that were wanted. */
+    /** The position of this fetch in the order in which chunks were requested. */
     private final long number;
 
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -67,14 +82,17 @@ public final class ChunkFetches {
   private final ChunkTable table;
   private final Map<Digest, Fetch> fetches = new LinkedHashMap<>();
 
-  /** Those of them that nobody is asked for: there may be thousands, and few that are. */
+  /**
+   * The fetches that are not assigned to a peer. There may be thousands of these, and only a few
+   * assigned ones.
+   */
   private final SortedSet<Fetch> waiting =
       new TreeSet<>(Comparator.comparingLong(fetch -> fetch.number));
 
-  /** What each peer is asked for. */
+  /** The fetches that are assigned to each peer. */
   private final Map<ChunkExchange, Set<Fetch>> peers = new LinkedHashMap<>();
 
-  /** Those that have given blocks or chunks, the latest first. */
+  /** The peers that have sent blocks or chunks, most recent first. */
   private final Deque<ChunkExchange> givers = new ArrayDeque<>();
 
   private long wanted;
@@ -106,17 +124,20 @@ public final class ChunkFetches {
       distribute();
     }
     awaitRound();
-    return fetch.result.thenApply(bytes -> bytes); // several may wait, and give up by themselves
+    return fetch.result.thenApply(
+        bytes -> bytes); // a copy, so that each caller can cancel independently
   }
 
-  /** The peer of a connection may be asked. */
+  /** Registers a connected peer as a source of chunks. */
   public void connected(ChunkExchange peer) {
     if (peers.putIfAbsent(peer, new HashSet<>()) == null) {
       distribute();
     }
   }
 
-  /** A peer has given something: it is likely to have the chunks that are wanted next. */
+  /**
+   * Records that a peer has sent data. That peer is likely to have the chunks that are needed next.
+   */
   public void hasGiven(ChunkExchange peer) {
     if (peers.containsKey(peer)) {
       givers.remove(peer);
@@ -140,7 +161,7 @@ public final class ChunkFetches {
     }
   }
 
-  /** Some of a chunk has come; returns false if it is of no use. */
+  /** Handles a received part of a chunk. Returns false if the part is not usable. */
   boolean part(ChunkExchange peer, ChunkFrame part) {
     Fetch fetch = fetches.get(part.chunk());
     boolean isNews = part.bytes().length > 0;
@@ -200,7 +221,7 @@ public final class ChunkFetches {
     }
   }
 
-  /** Asks for what nobody is asked for, as far as those have room who may have it. */
+  /** Assigns waiting fetches to peers that may have the chunk and have spare capacity. */
   private void distribute() {
     while (peers.values().stream().anyMatch(ChunkFetches::hasRoom)) {
       Optional<Fetch> next =
@@ -216,7 +237,10 @@ public final class ChunkFetches {
     return asked.size() < ASKED_OF_ONE;
   }
 
-  /** In a crowd nearly all lack a chunk, so it waits for room at whoever has given last. */
+  /**
+   * Selects the peer for a fetch. Among many peers nearly all lack a given chunk, so the fetch then
+   * waits until the most recent provider has capacity.
+   */
   private Optional<ChunkExchange> whomToAsk(Fetch fetch) {
     if (peers.size() <= FEW_MAX) {
       return idlest(fetch);
@@ -227,7 +251,7 @@ public final class ChunkFetches {
         .filter(peer -> hasRoom(askedOf(peer)));
   }
 
-  /** Returns the peer with least to do among those that may have a chunk and have room. */
+  /** Returns the least busy of the peers that may have the chunk and have spare capacity. */
   private Optional<ChunkExchange> idlest(Fetch fetch) {
     return peers.entrySet().stream()
         .filter(peer -> hasRoom(peer.getValue()) && !fetch.lacking.contains(peer.getKey()))
@@ -272,7 +296,7 @@ public final class ChunkFetches {
     awaitRound();
   }
 
-  /** Ends all: the replica closes. */
+  /** Fails all pending fetches. Called when the replica closes. */
   public void close() {
     List.copyOf(fetches.values()).forEach(this::fail);
   }

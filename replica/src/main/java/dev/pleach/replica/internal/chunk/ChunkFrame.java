@@ -7,31 +7,32 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A frame of kind 3: kind (1), what it is (1), hash of the chunk (32), and as that says. All
- * numbers have 4 bytes, big-endian.
+ * A frame of the chunk protocol, which has frame kind 3. The layout is: frame kind (1 byte), {@link
+ * Kind} (1), hash of the chunk (32), and the fields of that {@link Kind}. All numbers have 4 bytes
+ * and are big-endian.
  *
- * @param kind what it is
+ * @param kind the type of the message
  * @param chunk the SHA-256 of the chunk
- * @param from the place in the chunk from which bytes are wanted or brought
- * @param length how long the chunk is; 0 unless bytes are brought
- * @param bytes what is brought
+ * @param from the offset in the chunk of the requested or contained bytes
+ * @param length the length of the chunk; 0 unless the frame contains bytes
+ * @param bytes the contained bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // raw bytes of a stranger, never compared
+@SuppressWarnings("ArrayRecordComponent") // raw bytes from an untrusted peer, never compared
 record ChunkFrame(Kind kind, Digest chunk, int from, int length, byte[] bytes) {
-  /** What a frame is; on the wire the place in this list. */
+  /** The type of a chunk message. The ordinal is the value on the wire. */
   enum Kind {
-    /** Asks for the chunk: from (4). */
+    /** Requests the chunk. Fields: offset (4). */
     WANT,
-    /** Brings some of it: from (4), length of the chunk (4), bytes. */
+    /** Contains a part of the chunk. Fields: offset (4), length of the chunk (4), bytes. */
     PART,
-    /** It is not here. */
+    /** Reports that the sender does not have the chunk. */
     LACK
   }
 
   private static final int NAME_BYTES = 32;
   private static final int HEAD_BYTES = 2 + NAME_BYTES;
 
-  /** What stands before the bytes of a part. */
+  /** The length of the header that precedes the bytes of a part. */
   static final int PART_HEAD_BYTES = HEAD_BYTES + 2 * Integer.BYTES;
 
   private static final byte[] NOTHING = {};
@@ -63,7 +64,10 @@ record ChunkFrame(Kind kind, Digest chunk, int from, int length, byte[] bytes) {
         .put(chunk.bytes());
   }
 
-  /** Reads a stranger's frame; what a later release may say is empty, and so is garbage. */
+  /**
+   * Decodes a frame from an untrusted peer. Returns empty for malformed frames and for frame types
+   * of later releases.
+   */
   static Optional<ChunkFrame> read(byte[] frame) {
     if (frame.length < HEAD_BYTES || frame[1] < 0 || frame[1] >= Kind.values().length) {
       return Optional.empty();

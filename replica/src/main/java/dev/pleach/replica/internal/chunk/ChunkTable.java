@@ -19,12 +19,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 
 /**
- * The chunks that are here. Reading is for any thread, writing for the engine's lane alone.
+ * Stores the local chunks by their hashes. Reading is thread-safe. Writing is allowed only on the
+ * engine thread.
  *
  * <ul>
  *   <li>{@code chunk}: SHA-256 (32) → bytes
- *   <li>{@code chunk-order}: number (8) SHA-256 (32) → nothing, in the order in which they came;
- *       chunks from before there was this table are not in it
+ *   <li>{@code chunk-order}: number (8) SHA-256 (32) → empty value, in order of arrival; chunks
+ *       that were stored before this table existed are not listed
  * </ul>
  */
 public final class ChunkTable {
@@ -33,15 +34,16 @@ public final class ChunkTable {
   private static final String ORDER = StoreSchema.Tables.CHUNK_ORDER;
 
   /**
-   * A state record that says up to when it is known which documents name chunks. Whoever brings
-   * chunks of documents that may be here already deletes it.
+   * The state record with the commit sequence number up to which the references from documents to
+   * chunks are known. Code that adds chunks for documents that may already be stored must delete
+   * this record.
    */
   public static final String LOOKED = StoreSchema.Records.REFERENCE_SCAN;
 
-  /** Longest chunk. */
+  /** The maximum length of a chunk, in bytes. */
   public static final int BYTES_MAX = IndexRow.VALUE_BYTES_MAX;
 
-  /** Chunks that are well written together: they share a disk sync. */
+  /** The recommended number of chunks per batch. The chunks of a batch share one disk sync. */
   public static final int TOGETHER = 16;
 
   private final Store store;
@@ -50,7 +52,7 @@ public final class ChunkTable {
     this.store = store;
   }
 
-  /** Writes chunks, all or none, durably. */
+  /** Writes chunks atomically and durably. */
   public void put(List<Digest> names, List<byte[]> chunks) {
     if (names.isEmpty()) {
       return;
@@ -63,7 +65,10 @@ public final class ChunkTable {
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
   }
 
-  /** Writes chunks of documents that may be here already, durably; see {@link #LOOKED}. */
+  /**
+   * Durably writes chunks of documents that may already be stored, and forces a new reference scan.
+   * See {@link #LOOKED}.
+   */
   public void putUnlooked(List<byte[]> chunks) {
     if (!chunks.isEmpty() && store.states().get(LOOKED).isPresent()) {
       store.commit(Batch.ofStates(List.of(StateRecord.delete(LOOKED))));
@@ -71,7 +76,7 @@ public final class ChunkTable {
     put(chunks.stream().map(Digest::sha256).toList(), chunks);
   }
 
-  /** Returns what writes a chunk that comes at a number. */
+  /** Returns the rows that store a chunk under an arrival number. */
   public static List<IndexRow> rows(Digest name, byte[] chunk, long number) {
     return List.of(
         IndexRow.put(CHUNK, name.bytes(), chunk),
@@ -79,10 +84,11 @@ public final class ChunkTable {
   }
 
   /**
-   * Returns what deletes a chunk.
+   * Returns the rows that delete a chunk.
    *
-   * @param number at which it came; 0 if nobody knows
-   * @param last keeps its row, since storages pass over a number that is given twice
+   * @param number the arrival number of the chunk; 0 if unknown
+   * @param last the highest arrival number; its row is retained, because uploads to remote storages
+   *     would skip a reused number
    */
   public static List<IndexRow> deletion(Digest name, long number, long last) {
     IndexRow chunk = IndexRow.delete(CHUNK, name.bytes());
@@ -91,7 +97,7 @@ public final class ChunkTable {
         : List.of(chunk, IndexRow.delete(ORDER, orderKey(number, name.bytes())));
   }
 
-  /** Returns some chunks, in the order of their names from {@code from} on. */
+  /** Returns a page of chunks in the order of their hashes, starting at {@code from}. */
   public Map<Digest, byte[]> page(byte[] from) {
     Map<Digest, byte[]> page = new LinkedHashMap<>();
     store
@@ -111,14 +117,14 @@ public final class ChunkTable {
     return ByteBuffer.allocate(Long.BYTES + name.length).putLong(number).put(name).array();
   }
 
-  /** Returns the number of the chunk that came last, 0 if there is none. */
+  /** Returns the arrival number of the most recent chunk, or 0 if there is none. */
   public long last() {
     long[] last = {0};
     store
         .indexes()
         .scanDown(
             ORDER,
-            orderKey(-1, new byte[0]), // unsigned, so behind all others
+            orderKey(-1, new byte[0]), // unsigned, so greater than all other keys
             (key, value) -> {
               last[0] = ByteBuffer.wrap(key).getLong();
               return false;
@@ -127,10 +133,10 @@ public final class ChunkTable {
   }
 
   /**
-   * Returns the names of chunks by the numbers at which they came.
+   * Returns the hashes of chunks by their arrival numbers.
    *
-   * @param after number of the last that is not wanted
-   * @param max how many at most
+   * @param after the number after which to start
+   * @param max the maximum number of results
    */
   public SortedMap<Long, Digest> since(long after, int max) {
     SortedMap<Long, Digest> found = new TreeMap<>();
@@ -159,14 +165,17 @@ public final class ChunkTable {
             CHUNK, new byte[0], new byte[0], (name, bytes) -> visitor.test(Digest.of(name), bytes));
   }
 
-  /** Returns how many chunks there are, which takes a look at each. */
+  /** Counts the chunks by scanning all of them. */
   public long count() {
     AtomicLong count = new AtomicLong();
     forEach((name, bytes) -> count.incrementAndGet() > 0);
     return count.get();
   }
 
-  /** Returns a chunk; one that the medium has damaged is not here, so it is fetched anew. */
+  /**
+   * Returns a chunk. Returns empty for a chunk that is corrupt on disk, so that the chunk is
+   * fetched again.
+   */
   public Optional<byte[]> find(Digest name) {
     try {
       return store

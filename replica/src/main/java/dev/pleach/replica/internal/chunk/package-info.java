@@ -1,2 +1,5 @@
-/** Chunks of long values: kept by their hashes, asked for and brought beside the head exchange. */
+/**
+ * The chunks of attachments. Chunks are stored by their hashes, and are requested and transferred
+ * separately from the exchange of heads.
+ */
 package dev.pleach.replica.internal.chunk;

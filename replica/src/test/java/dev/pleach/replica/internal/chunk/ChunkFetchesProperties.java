@@ -23,14 +23,17 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** Peers that lose frames, go, come back and have some of the chunks. */
+/**
+ * Tests {@link ChunkFetches} with lossy connections to peers that each have only some of the
+ * chunks.
+ */
 @Tag("long")
 class ChunkFetchesProperties {
   private static final int CHUNKS = 30;
 
   private final HandTurnedLane lane = new HandTurnedLane();
 
-  /** A connection: what asks at one end and answers at the other. */
+  /** A connection with a requesting end and a responding end. */
   private final class Link {
     private final ChunkExchange asking;
     private final ChunkExchange answering;
@@ -40,7 +43,7 @@ class ChunkFetchesProperties {
       answering = new ChunkFetches(lane, there).exchange(frameBytes, () -> {}, frame -> {});
     }
 
-    /** Moves one frame each way, if it is not lost. */
+    /** Transfers one frame in each direction, unless the frame is lost. */
     void turn(Random chance, int lossPercent) {
       asking
           .nextFrame()
@@ -107,7 +110,10 @@ class ChunkFetchesProperties {
     }
   }
 
-  /** Had each that comes all others looked at, as many would take hours. */
+  /**
+   * Guards against quadratic cost: if each arriving chunk caused a scan of all other fetches, this
+   * test would take hours.
+   */
   @Example
   void manyThatAreWantedAtOnce_allCome() {
     ChunkTable there = new ChunkTable(InMemStore.create());

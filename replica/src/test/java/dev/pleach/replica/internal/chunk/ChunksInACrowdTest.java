@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** One of many peers has the chunks of an attachment. */
+/**
+ * Tests which peer {@link ChunkFetches} requests chunks from when only one of many peers has them.
+ */
 class ChunksInACrowdTest {
   private static final int FRAME_BYTES = 65_536;
 
@@ -26,7 +28,7 @@ class ChunksInACrowdTest {
   private final ChunkExchange holder = peers.get(peers.size() - 1);
   private final Map<Digest, byte[]> chunks = new HashMap<>();
 
-  /** Fetches some chunks, and returns how often a peer was asked that lacked one. */
+  /** Fetches some chunks, and returns the number of requests to peers that lacked the chunk. */
   private int askedInVain(int count) {
     IntStream.range(0, count)
         .mapToObj(i -> new byte[] {(byte) i})
