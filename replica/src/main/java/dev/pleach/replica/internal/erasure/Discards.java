@@ -18,9 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Takes all documents of scopes out of the store, a page at a time. A state record {@code discard/}
- * and the scope in hexadecimal is there until that is done. The scope's own erasure list stays:
- * nobody else may have it yet. For the engine's lane alone.
+ * Removes all documents of a scope from the store, one page at a time. A state record named {@code
+ * discard/} and the scope id in hexadecimal exists until the removal is complete. The scope's
+ * erasure list is retained, because no other peer may have received it yet. Must be used only on
+ * the engine thread.
  */
 final class Discards {
   private static final String RECORD = StoreSchema.Records.PENDING_DISCARDS;
@@ -29,7 +30,10 @@ final class Discards {
   private final LocalStore local;
   private final Committer committer;
 
-  /** The scopes, each with the id behind which its documents are looked for. */
+  /**
+   * The scopes that are being discarded, each with the key at which the scan of its documents
+   * continues.
+   */
   private final Map<ScopeId, byte[]> left = new LinkedHashMap<>();
 
   Discards(LocalStore local, Committer committer) {
@@ -51,12 +55,12 @@ final class Discards {
     return all;
   }
 
-  /** Begins with a scope whose record is written. */
+  /** Starts to discard a scope whose state record has been written. */
   void begin(ScopeId scope) {
     left.put(scope, new byte[0]);
   }
 
-  /** A scope is joined again: what is left of it stays. */
+  /** Stops discarding a scope because it was joined again. Its remaining documents are retained. */
   void cancel(ScopeId scope) {
     if (left.containsKey(scope)) {
       local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));

@@ -22,14 +22,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes erasures into a list, one durable commit at a time; {@link ErasureLists} obeys them as it
- * does those of others. For the engine's lane alone.
+ * Writes erasures to an erasure list, with one durable commit per call. {@link ErasureLists} then
+ * applies them in the same way as erasures from other devices. Must be used only on the engine
+ * thread.
  */
 public final class Eraser {
-  /** Documents of one commit. */
+  /** The maximum number of documents per commit. */
   public static final int DOCUMENTS_MAX = ErasureLists.DOCUMENTS_PER_STEP;
 
-  /** Bytes after which a block takes no further entry. */
+  /** The size in bytes at which a block accepts no further entries. */
   private static final int BLOCK_BYTES = 65_536;
 
   private final LocalStore local;
@@ -42,10 +43,10 @@ public final class Eraser {
   private final ScopeMembership scope;
 
   /**
-   * Makes one for a scope.
+   * Creates a writer for the erasures of one scope.
    *
-   * @param list the scope in whose list is written
-   * @throws IllegalArgumentException if the two have different policies
+   * @param list the scope whose erasure list is written
+   * @throws IllegalArgumentException if the two scopes have different policies
    */
   public Eraser(
       LocalStore local,
@@ -59,9 +60,9 @@ public final class Eraser {
       throw new IllegalArgumentException(
           "the erasures of scope "
               + scope.scopeId()
-              + " stand in a scope of the same policy, which "
+              + " must be stored in a scope with the same policy, but "
               + list
-              + " is not");
+              + " has a different policy");
     }
     this.local = local;
     this.scopes = scopes;
@@ -73,7 +74,7 @@ public final class Eraser {
     this.scope = scope;
   }
 
-  /** Erases documents; returns how many of them were here. */
+  /** Erases documents, and returns how many of them were stored here. */
   public int erase(List<DocumentName> names) {
     List<Erasure.Entry> entries = new ArrayList<>();
     int here = entries(names, entries);
@@ -86,7 +87,8 @@ public final class Eraser {
     for (DocumentName name : names) {
       DocumentName first = erased.life(name);
       List<Tip> tips = local.rows().tips(erased.current(first).documentId());
-      // Asked twice, it must not take whoever has come under the same key elsewhere.
+      // A repeated call must not erase a new document that another device has created under the
+      // same key.
       if (!tips.isEmpty() || first.equals(name)) {
         entries.add(new Erasure.Entry(first, seen(tips, List.of()), Optional.empty()));
       }
@@ -96,7 +98,7 @@ public final class Eraser {
   }
 
   /**
-   * Erases the whole scope.
+   * Erases the entire scope.
    *
    * @param along documents of the list's own scope that are erased in the same commit
    */
@@ -112,9 +114,10 @@ public final class Eraser {
   }
 
   /**
-   * Writes the next edition of documents, and that it replaces them; returns of how many.
+   * Purges the history of documents: writes the next history generation of each document, and an
+   * entry that replaces the current generation with it. Returns the number of purged documents.
    *
-   * @param edits each is made in the next edition, in the same commit
+   * @param edits the edits to apply to the next generations in the same commit
    */
   public int forget(List<DocumentEdit> edits) {
     List<Erasure.Entry> entries = new ArrayList<>();
@@ -126,7 +129,8 @@ public final class Eraser {
               .name(name.documentId())
               .map(stored -> documents.open(stored).snapshot())
               .filter(DocumentSnapshot::exists);
-      // An edition that is here before its entry is somebody else's, who has done the same.
+      // A generation that is stored before its erasure entry comes from another device that has
+      // purged the same document.
       DocumentName next = Erased.nextEdition(name);
       boolean isDone =
           local.rows().entry(next.documentId()).isPresent() || erased.mark(next).isPresent();
@@ -164,7 +168,9 @@ public final class Eraser {
                     new Erasure.Entry(name, seen, Optional.of(made.get(made.size() - 1).cid()))));
   }
 
-  /** Where very many have written, their tips alone are named. */
+  /**
+   * Encodes the observed blocks. If a document has very many authors, only their tips are listed.
+   */
   private static SeenChains seen(List<Tip> tips, List<Block> history) {
     SeenChains seen = SeenChains.of(tips, history);
     if (seen.bytes().length <= Erasure.SEEN_BYTES_MAX) {

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one block of an erasure list says (docs/spec/erasures.md), as DAG-CBOR: {@code [0, scope
- * secret, [entry...]]} of documents, or {@code [1, scope secret]} of all that a scope has or will
- * ever have. The scope is that of this secret under the policy of the list's own, so nobody erases
- * where they may not write.
+ * The payload of one block of an erasure list (docs/spec/erasures.md). The DAG-CBOR encoding is
+ * {@code [0, scope secret, [entry...]]} for individual documents, or {@code [1, scope secret]} for
+ * all present and future documents of a scope. The target scope is derived from this secret and the
+ * policy of the list's own scope, so nobody can erase in a scope where they may not write.
  *
- * @param secret of the scope
- * @param isWhole true if all of it is erased
- * @param entries else, its documents
+ * @param secret the secret of the target scope
+ * @param isWhole true if the entire scope is erased
+ * @param entries the affected documents, unless the entire scope is erased
  */
 record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
   private static final int DOCUMENTS = 0;
@@ -30,11 +30,13 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
   private static final int ID = 32;
 
   /**
-   * One document: {@code [root type, idHash, seen, edition or null]}.
+   * The erasure or history purge of one document, encoded as {@code [root type, idHash, seen, next
+   * generation or null]}.
    *
-   * @param seen the blocks that the eraser had
-   * @param edition if the history is forgotten, the block of the next edition with which that shows
-   *     all; empty if the document is erased, whose first edition is named then
+   * @param seen the blocks that the erasing device had
+   * @param edition for a history purge, the block that completes the state of the next history
+   *     generation; empty if the document is erased, in which case the entry identifies its first
+   *     generation
    */
   record Entry(int rootType, Digest idHash, SeenChains seen, Optional<Cid> edition) {
     Entry(DocumentName name, SeenChains seen, Optional<Cid> edition) {
@@ -67,7 +69,10 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
     }
   }
 
-  /** Most bytes in which an entry says what was seen: it has to fit into a row of the store. */
+  /**
+   * The maximum size of an entry's observed blocks, in bytes. An entry must fit into a row of the
+   * store.
+   */
   static final int SEEN_BYTES_MAX = 64_000;
 
   byte[] toBytes() {
@@ -84,7 +89,10 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
         });
   }
 
-  /** Returns what a block says; nothing if it is of another kind, as of a later release. */
+  /**
+   * Decodes the erasure in a block. Returns empty if the block is of another kind, such as one from
+   * a later release.
+   */
   static Optional<Erasure> of(Block block) {
     return block.payloadType() == Block.TYPE_ERASURE
         ? DagCbor.decodeLenient(block.payload(), Block.PAYLOAD_BYTES_MAX, Erasure::read).value()
@@ -107,19 +115,23 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
     return new Erasure(secret, isWhole, entries);
   }
 
-  /** Returns the scope that is meant, if this stands in the list of that one. */
+  /**
+   * Returns the target scope of this erasure when it is stored in the erasure list of the given
+   * scope.
+   */
   ScopeId scope(ScopeMembership list) {
     return new ScopeMembership(secret, list.policy()).scopeId();
   }
 
-  /** True if a document is an erasure list, which nothing takes away. */
+  /** Returns true if a document is an erasure list. Erasure lists are never removed. */
   static boolean isList(DocumentName name) {
     return name.equals(ScopeMembership.erasureListName(name.scope()));
   }
 
   /**
-   * Returns what is left of this if it does not count: that there are these editions, so that they
-   * go with their documents. Each waits for a block that nobody has.
+   * Returns the part of this erasure that applies even if it is not authorized. That part records
+   * that the next history generations exist, so that they are erased together with their documents.
+   * Each entry waits for a block that does not exist, so no history is purged.
    */
   Erasure uncounted() {
     Optional<Cid> never = Optional.of(Cid.ofBlock(Digest.of(new byte[ID])));

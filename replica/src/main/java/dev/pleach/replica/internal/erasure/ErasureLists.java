@@ -40,17 +40,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obeys the erasure lists of the joined scopes, in steps between which others have their turns. A
- * state record {@code obeyed/} and a list's scope in hexadecimal holds the ord (8) up to which its
- * blocks are obeyed, and is written with each step; so whatever has brought blocks of a list here,
- * an earlier release or an archive too, they are obeyed after the next start at the latest. For the
- * engine's lane alone.
+ * Applies the erasure lists of the joined scopes in small steps, so that other work can run between
+ * the steps.
+ *
+ * <p>A state record named {@code obeyed/} and the id of the list's scope in hexadecimal contains
+ * the ordinal (8 bytes) up to which the list's blocks have been applied. The record is written with
+ * each step. All stored blocks of a list are therefore applied after the next start at the latest,
+ * even if an earlier release or an archive import stored them.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class ErasureLists implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureLists.class);
   private static final String OBEYED = StoreSchema.Records.APPLIED_ERASURES;
 
-  /** Blocks that are read for one step, and documents after which it ends. */
+  /**
+   * The number of blocks that one step reads. A step also ends after {@link #DOCUMENTS_PER_STEP}
+   * documents.
+   */
   private static final int BLOCKS_PER_STEP = 64;
 
   static final int DOCUMENTS_PER_STEP = 32;
@@ -65,7 +72,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   private final OwnEdits own;
   private final Discards discards;
 
-  /** Scopes whose lists have news, each with what says which blocks count. */
+  /**
+   * The scopes whose lists have unapplied blocks, each with the predicate that selects the
+   * authorized blocks.
+   */
   private final Map<ScopeId, Predicate<Block>> dueLists = new LinkedHashMap<>();
 
   private final Set<ScopeId> lists = new HashSet<>();
@@ -73,7 +83,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   private final JobRunner.Handle job;
 
   /**
-   * Wires the parts.
+   * Creates the applier and registers its background job.
    *
    * @param leave leaves a scope and drops its views
    */
@@ -101,16 +111,17 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     return own;
   }
 
-  /** Returns the editions that erasure entries wait for, sorted. */
+  /** Returns the history generations that erasure entries wait for, sorted. */
   public List<DocumentId> awaitedEditions() {
     return editions.awaited();
   }
 
-  /** Goes on with what was left. */
+  /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
     dueEditions.addAll(editions.resume());
     discards.unfinished().forEach(this::beginDiscard);
-    // A copy: an id remembers the document that was last named by it, and these stay for ever.
+    // Uses a copy, because a scope id caches the last document id derived from it, and the
+    // originals stay in memory permanently.
     scopes.all().keySet().forEach(scope -> look(ScopeId.of(scope.bytes())));
     wake();
   }
@@ -140,7 +151,9 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     }
   }
 
-  /** The blocks that have come again may have lost their ords. */
+  /**
+   * Handles a repaired document. The blocks that were received again may have lost their ordinals.
+   */
   private void mended(ScopeId scope, DocumentId document) {
     recount(scope, document);
     dueEditions.add(document);
@@ -156,7 +169,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     return ScopeMembership.erasureListName(scope).documentId();
   }
 
-  /** True if erasures stand in the list of a scope. */
+  /** Returns true if the erasure list of a scope contains erasures. */
   public boolean hasList(ScopeId scope) {
     return lists.contains(scope);
   }
@@ -174,8 +187,8 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   /**
-   * Other blocks of a document count now. If it is an erasure list, what those have done that do
-   * not count is taken back, and all others are obeyed anew.
+   * Handles a change in which blocks of a document are authorized. If the document is an erasure
+   * list, undoes the effects of its unauthorized blocks and applies all other blocks again.
    */
   private void recount(ScopeId scope, DocumentId document) {
     Optional<ScopeMembership> membership = scopes.find(scope);
@@ -198,7 +211,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     look(scope);
   }
 
-  /** Leaves a scope and takes its documents out of the store; they may come again. */
+  /**
+   * Leaves a scope and removes its documents from the store. The documents may be received again
+   * later.
+   */
   public void discard(ScopeId scope) {
     Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
     removal.note(scope, Erased.Losses::withDiscard);
@@ -213,7 +229,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     wake();
   }
 
-  /** Completes once all is done that can be done with what is here; fails if the store does. */
+  /**
+   * Returns a stage that completes once all work that is possible with the stored blocks is done.
+   * The stage fails if the store fails.
+   */
   public CompletionStage<Void> done() {
     wake();
     return job.whenIdle();
@@ -255,7 +274,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     }
   }
 
-  /** Obeys the next blocks of a list; returns false if there are none. */
+  /** Applies the next blocks of an erasure list. Returns false if there are none. */
   private boolean obeyNext(ScopeId scope, Predicate<Block> counts) {
     Optional<ScopeMembership> membership = scopes.find(scope);
     long last = local.rows().entry(list(scope)).map(DocumentRows.Entry::ord).orElse(0L);
@@ -268,7 +287,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
       obey(membership.get(), obeyed, Math.min(last, obeyed + BLOCKS_PER_STEP), counts);
       return true;
     } catch (CorruptDataException e) {
-      LOG.error("erasures are obeyed once their list is whole again: {}", e.getMessage());
+      LOG.error("erasures will be applied once their list is repaired: {}", e.getMessage());
       local.damage().suspect(list(scope), e);
       return false;
     }
@@ -298,7 +317,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     step.wholeScopes().forEach(this::beginDiscard);
   }
 
-  /** Blocks that were mended have the ord 0, and come with the first ones. */
+  /**
+   * Returns the blocks of a list in a range of ordinals. Repaired blocks have the ordinal 0 and are
+   * returned with the first range.
+   */
   private List<Arrivals.Arrived> blocks(ScopeId scope, long after, long last) {
     List<Arrivals.Arrived> found =
         new ArrayList<>(

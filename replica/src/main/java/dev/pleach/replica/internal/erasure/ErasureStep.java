@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what erasures say, as one {@link Removal}. Doing it again does no harm, and the order does
- * not matter: a document that is erased is so in all its editions, also in those that somebody else
- * has written meanwhile. For the engine's lane alone.
+ * Applies erasures as one {@link Removal}. Applying an erasure is idempotent, and the order of
+ * erasures does not matter: an erased document is erased in all its history generations, including
+ * generations that another device has written concurrently. Must be used only on the engine thread.
  */
 final class ErasureStep {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureStep.class);
@@ -36,12 +36,14 @@ final class ErasureStep {
   private final OwnEdits own;
   private final Removal removal;
 
-  /** Editions for which something may have to be done after this step. */
+  /** The history generations that may need further work after this batch. */
   private final Set<DocumentId> due = new LinkedHashSet<>();
 
   private final Set<ScopeId> wholeScopes = new LinkedHashSet<>();
 
-  /** Names that were marked, each with the document that was shown for it. */
+  /**
+   * The names that received a tombstone, each with the document that was visible under that name.
+   */
   private final Map<DocumentName, DocumentName> vacated = new LinkedHashMap<>();
 
   ErasureStep(LocalStore local, Committer committer, NextEditions editions, OwnEdits own) {
@@ -62,7 +64,7 @@ final class ErasureStep {
     return due;
   }
 
-  /** Returns the scopes of which all is erased by this step; their documents are still here. */
+  /** Returns the scopes that this batch erases entirely. Their documents are still in the store. */
   Set<ScopeId> wholeScopes() {
     return wholeScopes;
   }
@@ -111,7 +113,10 @@ final class ErasureStep {
     }
   }
 
-  /** Lets an edition replace the one before, if that is asked for and it has come. */
+  /**
+   * Replaces the previous history generation with the given one, if a purge is pending and the
+   * given generation has arrived.
+   */
   void replaceBy(DocumentId edition) {
     List<NextEditions.Waiting> waiting = editions.of(edition);
     if (waiting.isEmpty()) {
@@ -123,11 +128,11 @@ final class ErasureStep {
         waiting.forEach(one -> removal.put(NextEditions.delete(one)));
       }
     } catch (CorruptDataException e) {
-      LOG.warn("{} keeps its history until it is whole again", name.documentId());
+      LOG.warn("{} keeps its history until it is repaired", name.documentId());
     } catch (StoreException e) {
       throw e;
     } catch (RuntimeException e) {
-      LOG.error("{} keeps its history: own edits cannot be written again", name.documentId(), e);
+      LOG.error("{} keeps its history: local edits cannot be rebased", name.documentId(), e);
     }
   }
 
@@ -139,7 +144,7 @@ final class ErasureStep {
           removal.mark(one.name(), REPLACED);
           removal.remove(one.name());
           vacated.put(one.name(), one.name());
-          due.add(one.name().documentId()); // the edition before may wait for this one
+          due.add(one.name().documentId()); // the previous generation may wait for this one
         });
     return ready.isPresent();
   }
@@ -150,7 +155,10 @@ final class ErasureStep {
         || local.rows().entry(next).isPresent() && local.blocks().contains(next, waiting.block());
   }
 
-  /** Takes back what an erasure has done that does not count: peers send what they have kept. */
+  /**
+   * Undoes the effects of an unauthorized erasure. Peers then send the documents that they still
+   * have.
+   */
   void undo(Erasure erasure, ScopeId scope) {
     if (erasure.isWhole() && erased.isWhole(scope)) {
       removal.note(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
@@ -161,7 +169,7 @@ final class ErasureStep {
           .filter(one -> one.entry().edition().equals(entry.edition()))
           .forEach(one -> removal.put(NextEditions.delete(one)));
       if (erased.mark(name).isPresent()) {
-        removal.succeed(erased.current(name), name); // it shows no longer
+        removal.succeed(erased.current(name), name); // the current generation is no longer visible
       }
       while (erased.mark(name).isPresent()) {
         removal.mark(name, Optional.empty());

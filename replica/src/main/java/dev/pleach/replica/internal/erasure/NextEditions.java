@@ -18,18 +18,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The entries by which histories are forgotten, while they wait. A document is replaced only once
- * its next edition is here: else it would be lost with a connection, or with the device that wrote
- * the edition.
+ * Stores the history purges that wait for the next history generation of their document. A document
+ * is replaced only once its next generation is stored here. Otherwise the document could be lost if
+ * a connection ends, or if the device that wrote the generation is lost.
  *
- * <p>Table {@code edition}: d(32) of the next edition, digest(32) of its block that is waited for →
- * scope(32), the {@link Erasure.Entry}. For the engine's lane alone.
+ * <p>Table {@code edition}: document id (32) of the next generation, digest (32) of its awaited
+ * block → scope (32), the {@link Erasure.Entry}.
+ *
+ * <p>Must be used only on the engine thread.
  */
 final class NextEditions {
   private static final String TABLE = StoreSchema.Tables.PENDING_PURGES;
   private static final int ID = 32;
 
-  /** An entry that waits, and the document that it replaces. */
+  /** A pending erasure entry, and the document that it replaces. */
   record Waiting(DocumentName name, Erasure.Entry entry) {
     DocumentName next() {
       return Erased.nextEdition(name);
@@ -49,14 +51,14 @@ final class NextEditions {
 
   private final IndexStore index;
 
-  /** The editions that are waited for, or were. */
+  /** The generations that are, or were, awaited. */
   private final Set<DocumentId> awaited = new HashSet<>();
 
   NextEditions(IndexStore index) {
     this.index = index;
   }
 
-  /** Returns the editions that were waited for when the process ended. */
+  /** Loads and returns the generations that were awaited when the process ended. */
   List<DocumentId> resume() {
     List<DocumentId> all = new ArrayList<>();
     index.scan(
@@ -76,7 +78,7 @@ final class NextEditions {
     return awaited.contains(edition);
   }
 
-  /** Returns the entries that wait for an edition. */
+  /** Returns the entries that wait for a generation. */
   List<Waiting> of(DocumentId edition) {
     List<Waiting> found = new ArrayList<>();
     if (isAwaited(edition)) {
@@ -85,7 +87,10 @@ final class NextEditions {
     return found;
   }
 
-  /** Spares the look-ups for an edition that nothing waits for any more. */
+  /**
+   * Removes a generation from the in-memory set if no entry waits for it any more, which avoids
+   * further lookups.
+   */
   void settled(DocumentId edition) {
     if (of(edition).isEmpty()) {
       awaited.remove(edition);

@@ -46,18 +46,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of edits of this device that whoever erased had not seen: they are written again
- * into the next edition, or, if there is none, this device is told.
+ * Handles local edits that the erasing device had not received. The edits are rebased onto the next
+ * history generation of the document. If there is no next generation, the edits are reported as
+ * lost.
  *
  * <ul>
- *   <li>state record {@code carried/} and a document in hexadecimal: the {@link SeenChains} of
- *       edits that are in the next edition already; written with them, and deleted with the
- *       document
- *   <li>state record {@code lost}: the latest {@link LostEdits}, each scope(32) d(32) commits(4)
- *       milliseconds since 1970(8)
+ *   <li>State record {@code carried/} and a document id in hexadecimal: the {@link SeenChains} of
+ *       the edits that are already in the next generation. The record is written with those edits
+ *       and deleted with the document.
+ *   <li>State record {@code lost}: the most recent {@link LostEdits}, each as scope (32), document
+ *       id (32), number of commits (4), milliseconds since 1970 (8).
  * </ul>
  *
- * <p>For the engine's lane alone.
+ * <p>Must be used only on the engine thread.
  */
 public final class OwnEdits {
   private static final Logger LOG = LoggerFactory.getLogger(OwnEdits.class);
@@ -66,7 +67,7 @@ public final class OwnEdits {
   private static final int ID = 32;
   private static final int LOST_BYTES = 2 * ID + Integer.BYTES + Long.BYTES;
 
-  /** Lost edits that are remembered, by documents. */
+  /** The maximum number of documents for which lost edits are remembered. */
   private static final int LOST_MAX = 100;
 
   private final LocalStore local;
@@ -78,7 +79,7 @@ public final class OwnEdits {
   private final WallClock clock;
   private final List<Consumer<LostEdits>> listeners = new CopyOnWriteArrayList<>();
 
-  /** What the batch that is being made loses. */
+  /** The edits that are lost by the current batch. */
   private final List<LostEdits> upcoming = new ArrayList<>();
 
   private Set<AuthorId> authors = Set.of();
@@ -99,7 +100,7 @@ public final class OwnEdits {
     this.clock = clock;
   }
 
-  /** A batch begins. */
+  /** Starts a new batch. */
   void begin() {
     upcoming.clear();
     authors = new HashSet<>(author.former());
@@ -110,7 +111,10 @@ public final class OwnEdits {
     return authors.contains(author);
   }
 
-  /** Returns all blocks of a document if some of this device were not seen; else none. */
+  /**
+   * Returns all blocks of a document if the erasing device had not seen some local blocks.
+   * Otherwise returns an empty list.
+   */
   private List<Block> historyIfUnseen(DocumentId document, SeenChains seen) {
     boolean isAny =
         local.rows().tips(document).stream().anyMatch(tip -> isOwn(tip.author()) && !seen.has(tip));
@@ -123,12 +127,12 @@ public final class OwnEdits {
     return unseen;
   }
 
-  /** Notes the edits that go with a document. */
+  /** Records the local edits that are lost when a document is erased. */
   void lose(DocumentName name, SeenChains seen) {
     try {
       lose(name, unseen(historyIfUnseen(name.documentId(), seen), seen).size());
     } catch (CorruptDataException e) {
-      lose(name, 1); // nobody can count them
+      lose(name, 1); // the edits cannot be counted
     }
   }
 
@@ -140,9 +144,9 @@ public final class OwnEdits {
   }
 
   /**
-   * Writes the edits again into the next edition, durably, in a commit of their own.
+   * Rebases the unseen local edits onto the next history generation, in a separate durable commit.
    *
-   * @throws RuntimeException if that cannot be done now: the document has to stay
+   * @throws RuntimeException if the edits cannot be rebased now; the document must then be retained
    */
   void carryOver(DocumentName name, SeenChains seen, Removal removal) {
     DocumentId id = name.documentId();
@@ -159,7 +163,10 @@ public final class OwnEdits {
       StateRecord done = StateRecord.put(record, SeenChains.of(own, List.of()).bytes());
       commits.commitNow(List.of(again(name, history, unseen)), List.of(done));
       removal.put(StateRecord.delete(record));
-      LOG.info("{} has lost its history; own edits that were not seen are written again", id);
+      LOG.info(
+          "the history of {} was purged; local edits that the purging device had not seen"
+              + " were rebased",
+          id);
     } catch (NotAllowedException e) {
       lose(name, unseen.size());
     }
@@ -186,7 +193,7 @@ public final class OwnEdits {
     return crdt.advance(crdt.empty(), graph, 0).snapshot();
   }
 
-  /** Adds to a batch what remembers its losses. */
+  /** Adds the state record with the lost edits of the current batch to the removal. */
   void remember(Removal removal) {
     if (!upcoming.isEmpty()) {
       List<LostEdits> all = new ArrayList<>(lost());
@@ -201,11 +208,11 @@ public final class OwnEdits {
     }
   }
 
-  /** The batch is durable. */
+  /** Logs the lost edits and notifies the listeners. Called once the batch is durable. */
   void tell() {
     if (!upcoming.isEmpty()) {
       LOG.warn(
-          "edits of this device that the eraser had not seen went with erased documents: {}",
+          "local edits that the erasing device had not seen were lost with erased documents: {}",
           upcoming.size());
     }
     for (LostEdits one : upcoming) {
@@ -219,7 +226,7 @@ public final class OwnEdits {
     }
   }
 
-  /** Returns the latest losses, the oldest first. */
+  /** Returns the most recent lost edits, oldest first. */
   public List<LostEdits> lost() {
     ByteBuffer in = ByteBuffer.wrap(local.store().states().get(LOST).orElse(new byte[0]));
     List<LostEdits> all = new ArrayList<>();
@@ -237,7 +244,7 @@ public final class OwnEdits {
     return all;
   }
 
-  /** Tells of losses from now on; for any thread. */
+  /** Registers a listener for edits that are lost from now on. Thread-safe. */
   public Subscription listen(Consumer<LostEdits> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);

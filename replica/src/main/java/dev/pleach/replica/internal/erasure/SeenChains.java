@@ -13,16 +13,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The blocks of a document that somebody had. For each chain: the first 4 bytes of its author, the
- * number of its tip (4), a count (1), and so many times the first 4 bytes of a block's digest, from
- * the tip back. Numbers alone would not do: a device that was restored from a backup has other
- * blocks under the same ones.
+ * A compact encoding of the set of blocks of a document that a device had. For each author chain it
+ * contains the first 4 bytes of the author, the sequence number of the tip (4), a count (1), and
+ * for that many blocks, from the tip backwards, the first 4 bytes of the block's digest. Sequence
+ * numbers alone are not sufficient, because a device that was restored from a backup writes
+ * different blocks with the same numbers.
  *
- * @param bytes as above; a stranger's that end early say what stands before that
+ * @param bytes the encoding; if bytes from an untrusted peer are truncated, only the complete
+ *     chains are used
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record SeenChains(byte[] bytes) {
-  /** Most blocks of a chain that are named. Those before them count as seen by their number. */
+  /**
+   * The maximum number of listed blocks per chain. Earlier blocks are treated as seen based on
+   * their sequence number.
+   */
   static final int NAMED_MAX = 255;
 
   private static final int HEAD = 2 * Integer.BYTES + 1;
@@ -30,9 +35,9 @@ record SeenChains(byte[] bytes) {
   static final SeenChains NONE = new SeenChains(new byte[0]);
 
   /**
-   * Names the tips, and what stands before them.
+   * Encodes the tips and the blocks that precede them in their chains.
    *
-   * @param history blocks that may be named; none, if the tips are enough
+   * @param history the blocks that may be listed; empty if the tips are sufficient
    */
   static SeenChains of(List<Tip> tips, List<Block> history) {
     Map<Cid, Cid> backs = new HashMap<>();
@@ -55,7 +60,7 @@ record SeenChains(byte[] bytes) {
     return (int) (prefix >>> Integer.SIZE);
   }
 
-  /** True if the block was among them. */
+  /** Returns true if the block is in this set. */
   boolean has(Tip block) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int at = 0;
@@ -74,7 +79,9 @@ record SeenChains(byte[] bytes) {
     return false;
   }
 
-  /** Returns those of these blocks, given in causal order, that were not among them. */
+  /**
+   * Returns the given blocks that are not in this set. The blocks must be given in causal order.
+   */
   Set<Cid> unseen(List<Block> blocks) {
     Set<Cid> seen = new HashSet<>();
     Set<Cid> unseen = new HashSet<>();

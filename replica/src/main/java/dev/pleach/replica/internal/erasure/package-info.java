@@ -1,2 +1,2 @@
-/** Documents and scopes leave for good: what is written of that, and how it is obeyed. */
+/** Permanent erasure of documents and scopes: writes erasure lists and applies them. */
 package dev.pleach.replica.internal.erasure;

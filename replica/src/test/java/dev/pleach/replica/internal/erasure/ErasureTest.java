@@ -23,7 +23,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** The bytes and names of docs/spec/erasures.md, which are for ever. */
+/**
+ * Tests the encoding and the derived names of erasures, which docs/spec/erasures.md fixes
+ * permanently.
+ */
 class ErasureTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final ScopeSecret SECRET = ScopeSecret.of(HEX.parseHex("11".repeat(32)));
@@ -70,7 +73,7 @@ class ErasureTest {
     }
   }
 
-  /** The values are those of Python's hashlib and hmac. */
+  /** The expected values were computed with Python's hashlib and hmac. */
   @Test
   void names_areTheseHashes() {
     assertThat(ScopeMembership.erasureListName(NAME.scope()))
