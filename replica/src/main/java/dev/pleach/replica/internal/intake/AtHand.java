@@ -10,16 +10,20 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Authentic blocks in memory, as what vouches for others. For the engine's lane alone. */
+/**
+ * Finds the buffered authentic blocks that authenticate other blocks. Must be used only on the
+ * engine thread.
+ */
 public final class AtHand {
   private final AwaitingSignature awaitingSignature;
   private final Predicate<Cid> isKept;
   private final Vouchers waiting;
 
   /**
-   * A view of what waits.
+   * Creates a view of the two buffers.
    *
-   * @param isKept says of a block whether it is kept as a voucher: then it was authentic
+   * @param isKept tests whether a block is stored as a signed descendant block, which implies that
+   *     the block was authenticated
    */
   public AtHand(
       AwaitingParents awaitingParents, AwaitingSignature awaitingSignature, Predicate<Cid> isKept) {
@@ -28,12 +32,17 @@ public final class AtHand {
     this.awaitingSignature = awaitingSignature;
   }
 
-  /** True if an authentic block of the same author that waits points back at it, or it is kept. */
+  /**
+   * Returns true if the block is the {@code back} of a buffered authentic block of the same author,
+   * or is stored as a signed descendant block.
+   */
   public boolean isVouched(Block block) {
     return isKept.test(block.cid()) || waiting.isPointedAt(block);
   }
 
-  /** Returns the search among these blocks and among all that waits. */
+  /**
+   * Returns a search for signed descendant blocks among the given blocks and all buffered blocks.
+   */
   public Vouchers vouchers(
       PeerId from, DocumentId document, Collection<SignedBlock> news, Set<Cid> authentic) {
     Vouchers own =

@@ -14,17 +14,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds the blocks that a signature covers. Walks from the last to the first, so that one signature
- * at the end of an author's segment is all that must be verified. A back-link vouches only for a
- * block of the same author; and a signature that was not verified, because a later one stands for
- * it, is not kept, or we would pass on what we never checked. In long segments one is verified and
- * kept now and then: a proof that the author forked its chain has room for so many blocks only.
+ * Determines which received blocks are covered by a valid signature. The blocks are examined from
+ * last to first, so that only one signature at the end of an author's segment must be verified.
+ *
+ * <p>A {@code back} link authenticates only a block of the same author. A signature that was not
+ * verified, because a later signature covers its block, is removed, so that this replica never
+ * forwards an unchecked signature. In long segments, a signature is verified and retained at
+ * intervals, because a proof that the author forked its chain can contain only a limited number of
+ * blocks.
  */
 public final class AuthenticBlocks {
-  /** An authentic block of this author points back at this one. */
+  /** The {@code back} link of an authentic block, together with that block's author. */
   private record Link(AuthorId author, Cid back) {}
 
-  /** Blocks of a chain below the last signature that was verified. */
+  /** The number and size of the blocks of a chain below the most recently verified signature. */
   private record Run(int blocks, long bytes) {
     static final Run BEGUN = new Run(0, 0);
 
@@ -53,19 +56,22 @@ public final class AuthenticBlocks {
   }
 
   /**
-   * Returns the names of those that are their authors'.
+   * Returns the CIDs of the authentic blocks.
    *
-   * @param blocks ancestors first; signatures that are not kept are taken off
-   * @param isVouched says of a block whether an authentic one elsewhere points back at it
+   * @param blocks the blocks, ancestors first; signatures that are not retained are removed in
+   *     place
+   * @param isVouched tests whether a block is the {@code back} of an authentic block outside this
+   *     list
    */
   public static Set<Cid> of(List<SignedBlock> blocks, Predicate<Block> isVouched) {
     return of(blocks, isVouched, cid -> Optional.empty());
   }
 
   /**
-   * As above; a block that has been checked before is the same, so it costs no signature again.
+   * Returns the CIDs of the authentic blocks, without verifying the signatures of blocks that were
+   * authenticated earlier.
    *
-   * @param checkedBefore returns an authentic block that is here under this name
+   * @param checkedBefore returns the authentic local block with a given CID
    */
   static Set<Cid> of(
       List<SignedBlock> blocks,
@@ -97,7 +103,7 @@ public final class AuthenticBlocks {
       if (!isVerified) {
         blocks.set(at, new SignedBlock(block, Optional.empty()));
       } else {
-        checked.ifPresent(known -> blocks.set(at, known)); // with the signature that was verified
+        checked.ifPresent(known -> blocks.set(at, known)); // use the signature that was verified
       }
     }
   }

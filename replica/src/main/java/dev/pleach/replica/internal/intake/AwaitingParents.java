@@ -16,15 +16,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The orphan buffer: blocks whose signature is right and whose parents are not here yet.
+ * Buffers authenticated blocks whose parents have not arrived yet.
  *
- * <p>It is bounded per peer and in all. Whoever passes its own bound loses its oldest blocks; where
- * there are too many in all, whoever has the most does. So neither one stranger nor many push out
- * what an honest peer sent, or keep it out. Nothing is lost by that: whatever is dropped is asked
- * for again, because heads are compared and not messages. For the engine's lane alone.
+ * <p>The buffer is bounded per peer and in total. A peer that exceeds its own limit loses its
+ * oldest blocks. If the total limit is exceeded, the peer with the most buffered bytes loses its
+ * oldest blocks. Untrusted peers therefore cannot evict or keep out the blocks of an honest peer,
+ * whether they act alone or together. Eviction loses no data: sync compares heads rather than
+ * messages, so dropped blocks are requested again.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class AwaitingParents {
-  /** A block that waits, and who sent it. */
+  /** A buffered block and its sender. */
   record Entry(SignedBlock block, PeerId sender) {
     Cid cid() {
       return block.block().cid();
@@ -35,9 +38,7 @@ public final class AwaitingParents {
     }
   }
 
-  /**
-   * Orders peers by what waits of them, and by their ids where that is equal, so that runs repeat.
-   */
+  /** Orders peers by their buffered bytes, and then by id, so that eviction is deterministic. */
   private static final Comparator<Map.Entry<PeerId, Long>> BY_BYTES =
       Map.Entry.<PeerId, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey());
 
@@ -62,7 +63,7 @@ public final class AwaitingParents {
     return entries.containsKey(cid);
   }
 
-  /** Returns a block that waits. */
+  /** Returns the buffered block with a CID, if there is one. */
   Optional<SignedBlock> find(Cid cid) {
     return Optional.ofNullable(entries.get(cid)).map(Entry::block);
   }
@@ -75,17 +76,17 @@ public final class AwaitingParents {
     return bytes;
   }
 
-  /** Returns the bytes that there is room for, in all. */
+  /** Returns the remaining total capacity in bytes. */
   long room() {
     return bytesMax - bytes;
   }
 
-  /** Returns the bytes that a peer has room for. */
+  /** Returns the remaining capacity of a peer in bytes. */
   long roomOf(PeerId sender) {
     return peerBytesMax - bytesBySender.getOrDefault(sender, 0L);
   }
 
-  /** Keeps a block until one of the missing parents arrives. */
+  /** Buffers a block until one of its missing parents arrives. */
   void add(SignedBlock block, PeerId sender, List<Cid> missing) {
     Entry entry = new Entry(block, sender);
     if (entries.putIfAbsent(entry.cid(), entry) != null) {
@@ -98,12 +99,14 @@ public final class AwaitingParents {
     makeRoom(sender);
   }
 
-  /** True if blocks wait for this one. */
+  /** Returns true if buffered blocks wait for the given block. */
   boolean isAwaited(Cid cid) {
     return waiting.containsKey(cid);
   }
 
-  /** Returns the blocks that wait for this one; some may wait for others too. */
+  /**
+   * Returns the blocks that wait for the given block. Some of them may also wait for other blocks.
+   */
   List<SignedBlock> waitingFor(Cid cid) {
     return waiting.getOrDefault(cid, Set.of()).stream()
         .flatMap(child -> Optional.ofNullable(entries.get(child)).stream())
@@ -111,7 +114,10 @@ public final class AwaitingParents {
         .toList();
   }
 
-  /** Takes out the blocks that waited for this one; some may wait for others still. */
+  /**
+   * Removes and returns the blocks that waited for the given block. Some of them may still lack
+   * other blocks.
+   */
   List<Entry> takeWaitingFor(Cid cid) {
     Set<Cid> children = waiting.remove(cid);
     List<Entry> taken = new ArrayList<>();
@@ -128,17 +134,20 @@ public final class AwaitingParents {
     return taken;
   }
 
-  /** Returns how many blocks of a peer were thrown out since one last got its parents. */
+  /**
+   * Returns how many blocks of a peer were evicted since one of its blocks last received a missing
+   * parent.
+   */
   int thrownOut(PeerId sender) {
     return thrownOut.getOrDefault(sender, 0);
   }
 
-  /** Counts anew what is thrown out of a peer's. */
+  /** Resets the eviction count of a peer. */
   void excuse(PeerId sender) {
     thrownOut.remove(sender);
   }
 
-  /** Drops what a peer sent that still waits. */
+  /** Drops all buffered blocks of a peer. */
   void forget(PeerId sender) {
     thrownOut.remove(sender);
     Map<Cid, Entry> own = bySender.get(sender);
@@ -165,7 +174,8 @@ public final class AwaitingParents {
   private void throwOutOldest(PeerId sender) {
     Map<Cid, Entry> own = bySender.get(sender);
     if (own == null) {
-      throw new IllegalStateException("bytes of " + sender + " are counted and none wait");
+      throw new IllegalStateException(
+          "bytes of " + sender + " are counted, but none of its blocks are buffered");
     }
     remove(own.values().iterator().next());
     thrownOut.merge(sender, 1, Integer::sum);

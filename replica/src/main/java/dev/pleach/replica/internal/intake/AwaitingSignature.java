@@ -17,13 +17,17 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * Blocks of running exchanges that no signature covers yet, and those that stand on them: a later
- * pack of the same exchange may bring the signed block that vouches. A store may keep few
- * signatures, so with many authors thousands of blocks wait like this although none is missing.
+ * Buffers the blocks of running exchanges that no signature covers yet, and the blocks that depend
+ * on them. A later pack of the same exchange may contain the signed block that authenticates them.
+ * A store may retain few signatures, so with many authors thousands of blocks can wait here
+ * although no block is missing.
  *
- * <p>Bounded per peer and in all. Where a peer's room is short its oldest other documents go; where
- * all is taken, those of the peer that holds most; then the newest blocks are not kept. All of that
- * is asked for again. For the engine's lane alone.
+ * <p>The buffer is bounded per peer and in total. If a peer's capacity is exhausted, its oldest
+ * other documents are evicted. If the total capacity is exhausted, the documents of the peer with
+ * the most buffered bytes are evicted. After that, the newest blocks are dropped. All dropped
+ * blocks are requested again.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class AwaitingSignature {
   private final long bytesMax;
@@ -32,7 +36,7 @@ public final class AwaitingSignature {
   private final Map<PeerId, Own> held = new HashMap<>();
   private long bytes;
 
-  /** The blocks that wait of one peer. */
+  /** The buffered blocks of one peer. */
   private static final class Own {
     private final LinkedHashMap<DocumentId, WaitingBlocks> documents = new LinkedHashMap<>();
     private long bytes;
@@ -49,18 +53,20 @@ public final class AwaitingSignature {
     this.isStored = isStored;
   }
 
-  /** Gives all room to one source, of the user's own choice. */
+  /**
+   * Creates a buffer that gives its entire capacity to a single source that the user has chosen.
+   */
   public static AwaitingSignature ofOneSource(
       ReplicaOptions options, BiPredicate<DocumentId, Cid> isStored) {
     return new AwaitingSignature(options.pendingBytesMax(), options.pendingBytesMax(), isStored);
   }
 
   /**
-   * Takes blocks in and gives out those that need not wait, or no longer.
+   * Adds blocks, and returns the blocks that do not, or no longer, need to wait.
    *
-   * @param blocks as they came, ancestors first
-   * @param authentic those among them that a signature covers; those given out that have waited are
-   *     added
+   * @param blocks the blocks as received, ancestors first
+   * @param authentic the CIDs of the given blocks that a signature covers; this method adds the
+   *     CIDs of the buffered blocks that it returns
    */
   public List<SignedBlock> pass(
       PeerId peer, DocumentId document, List<SignedBlock> blocks, Set<Cid> authentic) {
@@ -81,13 +87,13 @@ public final class AwaitingSignature {
     return passed;
   }
 
-  /** True if a block of a peer waits. */
+  /** Returns true if a block of a peer is buffered. */
   boolean contains(PeerId peer, Cid cid) {
     Own own = held.get(peer);
     return own != null && own.documents.values().stream().anyMatch(all -> all.contains(cid));
   }
 
-  /** Returns what waits of a peer's, is proven and points back at a block. */
+  /** Returns the buffered authentic blocks of a peer whose {@code back} is the given block. */
   List<SignedBlock> above(PeerId peer, DocumentId document, Cid back) {
     return Optional.ofNullable(held.get(peer))
         .flatMap(own -> Optional.ofNullable(own.documents.get(document)))
@@ -118,8 +124,9 @@ public final class AwaitingSignature {
   }
 
   /**
-   * Drops the oldest document of whoever holds most, if that is more than another peer would. Some
-   * peers that fill all room and never vouch would keep everybody else from holding anything.
+   * Evicts the oldest document of the peer with the most buffered bytes, if that peer has more than
+   * the requesting peer would have. Otherwise a few peers that fill the buffer and never send a
+   * signature could keep all other peers from using it.
    */
   private boolean dropOfGreatest(long bytesFair) {
     Own greatest = Collections.max(held.values(), Comparator.comparingLong(own -> own.bytes));
@@ -139,13 +146,13 @@ public final class AwaitingSignature {
     }
   }
 
-  /** Returns the bytes that wait, of one peer. */
+  /** Returns the buffered bytes of one peer. */
   long bytes(PeerId peer) {
     Own own = held.get(peer);
     return own == null ? 0 : own.bytes;
   }
 
-  /** Returns the bytes that wait, of all peers. */
+  /** Returns the buffered bytes of all peers. */
   long bytes() {
     return bytes;
   }

@@ -19,15 +19,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Judges strangers' blocks, one by one. Those that pass are ours from then on: trust changes hands
- * here and nowhere else.
+ * Validates blocks from untrusted peers, one at a time. This class is the only trust boundary for
+ * blocks: a block that passes is trusted from then on.
  *
- * <p>Judged cheapest first: already here or already rejected; the right document; links present; if
- * so structure, policy, signature, else signature and then the orphan buffer. A block is authentic
- * if its own signature is right, or if a later authentic block of the same author in the same
- * delivery stands on it by back-links (they are hashes, so the signature covers the whole chain;
- * parents do not vouch). Nothing is written here: what is accepted goes into a {@link WriteUnit}.
- * For the engine's lane alone.
+ * <p>The cheapest checks run first: whether the block is already stored or already rejected,
+ * whether it belongs to the right document, and whether its links are present. If the links are
+ * present, the structure, the policy and the signature decide. Otherwise the signature decides, and
+ * the block goes to the orphan buffer.
+ *
+ * <p>A block is authentic if its own signature is valid, or if a later authentic block of the same
+ * author in the same delivery reaches it through {@code back} links. Those links are hashes, so the
+ * signature covers the entire chain. Parent links do not authenticate a block.
+ *
+ * <p>This class does not write to the store. It adds accepted blocks to a {@link WriteUnit}. Must
+ * be used only on the engine thread.
  */
 public final class BlockJudge {
   private final AwaitingParents awaitingParents;
@@ -38,19 +43,22 @@ public final class BlockJudge {
     this.knownInvalid = knownInvalid;
   }
 
-  /** The verdicts on a delivery. */
+  /** The validation results for one delivery. */
   public static final class Report {
     private final List<Rejection> rejected = new ArrayList<>();
     private final Set<Cid> missing = new TreeSet<>();
     private int accepted;
     private int duplicates;
 
-    /** Blocks that were refused, with the reason. */
+    /** Returns the reasons why blocks were rejected. */
     public List<Rejection> rejected() {
       return rejected;
     }
 
-    /** Links of waiting blocks that are not here in any form, to be asked for. */
+    /**
+     * Returns the links of buffered blocks that are neither stored nor buffered, and must be
+     * requested.
+     */
     Set<Cid> missing() {
       return missing;
     }
@@ -65,10 +73,11 @@ public final class BlockJudge {
   }
 
   /**
-   * Judges blocks of one document.
+   * Validates blocks of one document.
    *
-   * @param blocks in the order received, decoded
-   * @param authentic the blocks among them that a signature covers, directly or by back-links
+   * @param blocks the decoded blocks, in the order received
+   * @param authentic the CIDs of the blocks that a signature covers, directly or through {@code
+   *     back} links
    */
   public Report take(
       WriteUnit unit,
@@ -85,7 +94,7 @@ public final class BlockJudge {
     return report;
   }
 
-  /** Judges one delivery. */
+  /** The state of the validation of one delivery. */
   private final class Trial {
     private final WriteUnit unit;
     private final DocumentName name;
@@ -94,7 +103,7 @@ public final class BlockJudge {
     private final PeerId sender;
     private final Report report;
 
-    /** Blocks that others had sent, and that waited. */
+    /** The blocks from the orphan buffer that other peers had sent. */
     private final Set<Cid> ofOthers = new HashSet<>();
 
     Trial(WriteUnit unit, DocumentName name, Access access, PeerId sender, Report report) {
@@ -130,7 +139,7 @@ public final class BlockJudge {
       }
     }
 
-    /** Judges what can be judged without the parents. */
+    /** Runs the checks that do not need the block's parents. */
     private Optional<Rejection> verdictAtSight(SignedBlock signed, boolean authentic) {
       Block block = signed.block();
       Cid cid = block.cid();
@@ -153,7 +162,10 @@ public final class BlockJudge {
       return Optional.of(isSigned ? new Rejection.BadSignature(cid) : new Rejection.Unsigned(cid));
     }
 
-    /** Takes in a block whose links are all here, then whatever had waited for it. */
+    /**
+     * Validates and accepts a block whose links are all present, and then the blocks that waited
+     * for it.
+     */
     private void enter(SignedBlock first) {
       ArrayDeque<SignedBlock> ready = new ArrayDeque<>();
       ready.add(first);
@@ -207,7 +219,10 @@ public final class BlockJudge {
           : Optional.of(new Rejection.NotAuthorised(block.cid()));
     }
 
-    /** Refuses a block; the sender is told only of its own, not of what others have put on them. */
+    /**
+     * Records a rejection. The sender is notified only of its own blocks, not of descendants that
+     * other peers sent.
+     */
     private void refuse(Cid cid, Rejection rejection) {
       knownInvalid.add(cid, rejection);
       if (!ofOthers.contains(cid)) {
@@ -215,7 +230,7 @@ public final class BlockJudge {
       }
     }
 
-    /** A lasting verdict falls on the waiting descendants as well. */
+    /** Rejects a block. A permanent rejection also applies to the block's buffered descendants. */
     private void reject(Cid cid, Rejection rejection) {
       refuse(cid, rejection);
       if (!rejection.isLasting()) {

@@ -8,14 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Faults of connected peers that only many of their blocks together show: orphans without end. For
- * the engine's lane alone.
+ * Detects connected peers that keep sending blocks whose parents never arrive. This fault is
+ * visible only across many blocks. Must be used only on the engine thread.
  */
 public final class DeliveryFaults {
-  /** Orphans of a peer that are thrown out in a row, none of them having got its parents. */
+  /**
+   * The number of consecutive evicted orphans of a peer, with no parent arriving in between, at
+   * which a fault is reported.
+   */
   public static final int ORPHANS_MAX = 256;
 
-  /** The counts of one peer, and the count at which a fault is told next. */
+  /**
+   * The unreported faults of one peer, and the eviction count at which the next fault is reported.
+   */
   private static final class Counts {
     private int orphansTold = ORPHANS_MAX;
     private final List<SessionOutput.PeerFault> faults = new ArrayList<>();
@@ -27,7 +32,10 @@ public final class DeliveryFaults {
     return byPeer.computeIfAbsent(peer, any -> new Counts());
   }
 
-  /** Takes the number of orphans thrown out since one got its parents. */
+  /**
+   * Records the number of orphans of a peer that were evicted since one of them last received a
+   * parent.
+   */
   public void thrownOut(PeerId peer, int orphans) {
     if (orphans >= ORPHANS_MAX) {
       Counts counts = of(peer);
@@ -36,7 +44,7 @@ public final class DeliveryFaults {
         add(
             counts,
             SessionOutput.Cause.FLOOD,
-            orphans + " blocks thrown out that stand on nothing it sends");
+            orphans + " blocks evicted because the peer does not send their parents");
       }
     }
   }

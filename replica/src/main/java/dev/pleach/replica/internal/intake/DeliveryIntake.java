@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a peer's delivery in: decodes it, finds out what its signatures cover, has every block
- * judged, and commits what passed. For the engine's lane alone.
+ * Ingests the blocks that a peer delivers: decodes them, authenticates them, validates each block,
+ * and commits the valid ones. Must be used only on the engine thread.
  */
 public final class DeliveryIntake implements PeerLink.BlockSink {
   private static final Logger LOG = LoggerFactory.getLogger(DeliveryIntake.class);
@@ -78,9 +78,10 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   }
 
   /**
-   * Makes one that may take blocks of scopes that are not joined.
+   * Creates a receiver that may accept blocks of scopes that are not joined.
    *
-   * @param accessOf who may do what in a scope; empty if its blocks have no place here
+   * @param accessOf returns the access rules of a scope, or empty if blocks of the scope are not
+   *     accepted
    */
   public DeliveryIntake(
       LocalStore local,
@@ -104,9 +105,10 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   }
 
   /**
-   * Vouchers are blocks that wait for something they stand on, and go on waiting after a restart.
+   * Buffers the stored signed descendant blocks again after a restart, because they still wait for
+   * blocks that they depend on.
    *
-   * @param self whose room in memory they take
+   * @param self the peer whose buffer capacity the blocks use
    */
   public void resume(PeerId self) {
     Map<DocumentId, List<Cid>> vouchers = new LinkedHashMap<>();
@@ -134,7 +136,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     }
   }
 
-  /** Drops what a peer has sent that is not durable yet. */
+  /** Drops the blocks from a peer that are not durable yet. */
   public void forget(PeerId peer) {
     awaitingParents.forget(peer);
     awaitingSignature.forget(peer);
@@ -147,12 +149,14 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     Map<DocumentId, Judged> ready = new LinkedHashMap<>();
     for (Delivery delivery : deliveries) {
       if (ready.containsKey(delivery.document())) {
-        results.addAll(store(ready.values(), from)); // the next is judged by what is here then
+        results.addAll(
+            store(
+                ready.values(), from)); // the next delivery is validated against the stored result
         ready.clear();
       }
       try {
         if (local.erased().isGone(delivery.scope(), delivery.document())) {
-          results.add(DeliveryResult.stored(delivery.number(), 0)); // nothing of it is lacking
+          results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
         judge(delivery, from)
@@ -164,23 +168,26 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       }
     }
     results.addAll(store(ready.values(), from));
-    results.sort(Comparator.comparingLong(DeliveryResult::number)); // as deliveries are numbered
+    results.sort(Comparator.comparingLong(DeliveryResult::number)); // the order of the deliveries
     return results;
   }
 
-  /** Refuses a delivery with which something went wrong, and it alone unless the store fails. */
+  /**
+   * Refuses a delivery whose processing failed. Other deliveries are not affected unless the store
+   * has failed.
+   */
   private DeliveryResult refused(Delivery delivery, RuntimeException cause) {
-    // A member log has taken its entries in when they were judged, and they may not be stored.
+    // A member log adds its entries during validation, and those entries may not have been stored.
     accessOf.apply(delivery.scope()).ifPresent(Access::failed);
     if (cause instanceof CorruptDataException corrupt) {
       local.damage().suspect(delivery.document(), corrupt);
     } else {
-      LOG.error("cannot take in blocks of {}", delivery.document(), cause);
+      LOG.error("cannot ingest blocks of {}", delivery.document(), cause);
     }
     return DeliveryResult.refused(delivery.number());
   }
 
-  /** Makes what passed durable with one disk sync. */
+  /** Writes the valid blocks durably with one disk sync. */
   private List<DeliveryResult> store(Collection<Judged> judged, PeerId from) {
     try {
       committer.write(judged.stream().map(Judged::unit).toList(), Optional.of(from));
@@ -207,9 +214,9 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   }
 
   /**
-   * A delivery of which is decided what comes into the store.
+   * A delivery that has been validated and is ready to be stored.
    *
-   * @param mended how many blocks it has brought back that were damaged here
+   * @param mended the number of corrupt local blocks that the delivery has repaired
    */
   private record Judged(
       Delivery delivery,
@@ -218,7 +225,10 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       BlockJudge.Report report,
       WriteUnit unit) {}
 
-  /** Returns nothing for a document that has no place here. */
+  /**
+   * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
+   * be validated yet.
+   */
   private Optional<Judged> judge(Delivery delivery, PeerId from) {
     Optional<Access> place = accessOf.apply(delivery.scope());
     WriteUnit judged = committer.newUnit();
@@ -236,7 +246,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     delivery.records().forEach(record -> decode(record, received, malformed));
     Access access = place.get();
     if (!received.stream().allMatch(one -> access.canJudge(one.block(), from.key()))) {
-      return Optional.empty(); // it comes again once the member log is here
+      return Optional.empty(); // the delivery is repeated once the member log has arrived
     }
     DocumentId document = delivery.document();
     Set<Cid> authentic =
@@ -252,7 +262,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
         cid -> awaitingParents.takeWaitingFor(cid).forEach(one -> news.add(one.block())));
     news.subList(passed.size(), news.size()).forEach(one -> authentic.add(one.block().cid()));
     if (local.damage().lacksPack(document)) {
-      news.clear(); // they come again once it is known what is here
+      news.clear(); // the blocks are sent again once the stored blocks are known
     }
     judged.vouchersFrom(atHand.vouchers(from, document, news, authentic));
     BlockJudge.Report report = judge.take(judged, name.get(), access, news, authentic, from);
@@ -264,7 +274,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private DeliveryResult resultOf(Judged judged, PeerId from) {
     WriteUnit unit = judged.unit();
     if (!unit.keptVouchers().isEmpty()) {
-      awaitingParents.excuse(from); // it sends what vouches before its turn
+      awaitingParents.excuse(from); // the peer sends signed descendants ahead of their ancestors
     }
     faults.thrownOut(from, awaitingParents.thrownOut(from));
     List<Rejection> rejected = new ArrayList<>(judged.malformed());
@@ -287,7 +297,9 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     return report.missing().stream().limit(DeliveryResult.MISSING_MAX).toList();
   }
 
-  /** Returns what is here or waits under this name, which has been checked. */
+  /**
+   * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
+   */
   private Optional<SignedBlock> checkedBefore(WriteUnit unit, DocumentId document, Cid cid) {
     Optional<SignedBlock> waiting = awaitingParents.find(cid);
     return waiting.isPresent()

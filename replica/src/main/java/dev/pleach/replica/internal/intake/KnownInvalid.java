@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lasting verdicts by CID, the oldest forgotten first; forgetting costs only a second look. */
+/**
+ * Caches permanent block rejections by CID, and evicts the oldest first. An eviction only causes
+ * the block to be validated again.
+ */
 public final class KnownInvalid {
   private final Map<Cid, Rejection> verdicts;
 

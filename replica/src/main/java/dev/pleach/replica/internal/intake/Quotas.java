@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands before the intake, refuses what its {@link Quota} has no room for, and tells quotas what
- * comes and goes. For the engine's lane alone.
+ * Refuses deliveries that exceed a {@link Quota} before they reach the block receiver, and reports
+ * added and removed blocks to the quotas. Must be used only on the engine thread.
  */
 public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
@@ -96,7 +96,7 @@ public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener 
       of(document.scope())
           .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));
     } catch (CorruptDataException e) {
-      LOG.debug("the room of a damaged document is not given back", e);
+      LOG.debug("the quota used by a corrupt document is not released", e);
     }
   }
 }

@@ -19,14 +19,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Blocks of one document and peer that wait for a signature, or stand on some that do. Each is
- * looked at when it comes, when it is vouched for and when a block below it goes; never all of
- * them, however many packs come.
+ * Buffers the blocks of one document from one peer that wait for a signature, or that depend on
+ * such blocks. A block is examined only when it arrives, when it is authenticated, and when a block
+ * that it depends on is released. The buffer is never scanned as a whole, however many packs
+ * arrive.
  */
 public final class WaitingBlocks {
   /**
-   * Most bytes of a chain that one signature sets free; they are passed on at once, and need room
-   * there.
+   * The maximum number of bytes of a chain that one signature releases. The released blocks are
+   * passed on together and need buffer capacity in the next stage.
    */
   static final long STRETCH_BYTES_MAX = Vouchers.BYTES_MAX;
 
@@ -54,9 +55,9 @@ public final class WaitingBlocks {
   }
 
   /**
-   * Takes blocks in and gives out those that need not wait, ancestors first.
+   * Adds blocks, and returns the blocks that do not need to wait, ancestors first.
    *
-   * @param room bytes that may be added
+   * @param room the number of bytes that may be added to the buffer
    */
   List<SignedBlock> pass(List<SignedBlock> blocks, Set<Cid> authentic, long room) {
     List<SignedBlock> passed = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class WaitingBlocks {
       boolean hasWaited = waiting.containsKey(cid);
       boolean waits = mustWait(signed, isProven, passed, authentic);
       if (hasWaited && !waiting.containsKey(cid)) {
-        continue; // looking below it has set it free
+        continue; // checking its links has already released the block
       }
       if (!waits) {
         drop(cid);
@@ -91,7 +92,7 @@ public final class WaitingBlocks {
       SignedBlock signed, boolean isProven, List<SignedBlock> passed, Set<Cid> authentic) {
     boolean isOpen = !isProven && signed.signature().isEmpty();
     if (!isProven && !isOpen) {
-      return false; // a wrong signature is judged at once
+      return false; // an invalid signature is rejected immediately
     }
     boolean stands = false;
     for (Cid link : signed.block().links()) {
@@ -100,7 +101,10 @@ public final class WaitingBlocks {
     return (isOpen || stands) && !isStored.test(signed.block().cid());
   }
 
-  /** True if a link waits; one that has come in by another way meanwhile is set free. */
+  /**
+   * Returns true if a linked block is buffered. Releases the block if it has been stored from
+   * another source in the meantime.
+   */
   private boolean isWaiting(Cid link, List<SignedBlock> passed, Set<Cid> authentic) {
     if (!waiting.containsKey(link)) {
       return false;
@@ -149,7 +153,7 @@ public final class WaitingBlocks {
     }
   }
 
-  /** Returns what waits, is proven and points back at this block. */
+  /** Returns the buffered authentic blocks whose {@code back} is the given block. */
   List<SignedBlock> above(Cid back) {
     return above.getOrDefault(back, Set.of()).stream()
         .filter(proven::contains)
@@ -157,7 +161,7 @@ public final class WaitingBlocks {
         .toList();
   }
 
-  /** An authentic block vouches for those below it on its author's chain. */
+  /** Authenticates the buffered blocks that precede an authentic block in its author chain. */
   private void vouch(Block by, Cid first, List<SignedBlock> passed, Set<Cid> authentic) {
     ArrayDeque<Cid> found = new ArrayDeque<>();
     Optional<Cid> next = Optional.of(first);
@@ -202,7 +206,7 @@ public final class WaitingBlocks {
     return isReady;
   }
 
-  /** A block waits no longer: those that stand on it may go too. */
+  /** Releases the blocks that were waiting only for the given block, transitively. */
   private void release(Cid first, List<SignedBlock> passed, Set<Cid> authentic) {
     ArrayDeque<Cid> gone = new ArrayDeque<>(List.of(first));
     while (!gone.isEmpty()) {

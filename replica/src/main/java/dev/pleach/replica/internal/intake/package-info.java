@@ -1,6 +1,7 @@
 /**
- * Blocks that strangers send: {@code DeliveryIntake} takes them in, {@code AuthenticBlocks} finds
- * those that a signature covers, {@code BlockJudge} judges each. They wait in {@code
- * AwaitingSignature} and {@code AwaitingParents} for what they lack.
+ * Ingestion of blocks from untrusted peers. {@code BlockReceiver} receives the blocks, {@code
+ * BlockAuthenticator} finds those that a signature covers, and {@code BlockValidator} validates
+ * each one. Blocks wait in {@code UnsignedBlockBuffer} for a signature, and in {@code OrphanBuffer}
+ * for their parents.
  */
 package dev.pleach.replica.internal.intake;

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** D1: what waits is bounded, and whoever passes a bound loses its own. */
+/**
+ * Tests rule D1 for {@link AwaitingParents}: the buffer is bounded, and a peer that exceeds a limit
+ * loses only its own blocks.
+ */
 class AwaitingParentsTest {
   private static final PeerId HONEST = new PeerId(Histories.key(900).publicKey());
   private static final PeerId HOSTILE = new PeerId(Histories.key(901).publicKey());

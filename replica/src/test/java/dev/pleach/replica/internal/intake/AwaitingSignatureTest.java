@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the release order and the capacity limits of {@link AwaitingSignature}. */
 class AwaitingSignatureTest {
   private static final PeerId PEER = new PeerId(Histories.key(900).publicKey());
   private static final int PEER_BYTES = 4_000;
@@ -47,7 +48,7 @@ class AwaitingSignatureTest {
     return made;
   }
 
-  /** Takes signatures away, but for those of the last block of each author. */
+  /** Removes most signatures, but retains the signature of each author's last block. */
   private static List<SignedBlock> sparse(Random random, List<SignedBlock> blocks) {
     Map<Object, Cid> newest = new HashMap<>();
     blocks.forEach(signed -> newest.put(signed.block().author(), signed.block().cid()));
@@ -60,7 +61,7 @@ class AwaitingSignatureTest {
         .toList();
   }
 
-  /** What the signatures of one pack cover, the pack alone seen. */
+  /** Returns the blocks of a pack that the signatures in that pack cover. */
   private static Set<Cid> authentic(List<SignedBlock> pack) {
     Set<Cid> covered = new HashSet<>();
     for (int i = pack.size() - 1; i >= 0; i--) {
@@ -133,7 +134,7 @@ class AwaitingSignatureTest {
     }
   }
 
-  /** Some peers send all that may wait, and never what vouches for it. */
+  /** Several peers fill the buffer with unsigned blocks, and never send a signed descendant. */
   @Test
   void pass_whereStrangersHoldAllRoom_isGivenAShare() {
     for (int stranger = 0; stranger < 3; stranger++) {

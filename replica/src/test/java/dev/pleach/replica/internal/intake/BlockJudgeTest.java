@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests which delivered blocks {@link BlockJudge} accepts, buffers and rejects. */
 class BlockJudgeTest {
   private static final PeerId HONEST = new PeerId(Histories.key(900).publicKey());
   private static final PeerId HOSTILE = new PeerId(Histories.key(901).publicKey());
@@ -192,7 +193,10 @@ class BlockJudgeTest {
     assertThat(heads().isEmpty()).isTrue();
   }
 
-  /** A liar points "back" at a block in another author's name to have it vouched for. */
+  /**
+   * A malicious author points {@code back} at a block forged in another author's name, to get that
+   * block authenticated.
+   */
   @Test
   void take_forgedBackOfAnotherAuthor_isRefused() {
     Block forged =
@@ -306,7 +310,8 @@ class BlockJudgeTest {
   }
 
   /**
-   * D1: a flood of signed blocks whose parents never come stays bounded and evicts only its own.
+   * D1: a flood of signed blocks whose parents never arrive stays bounded, and evicts only the
+   * sender's own blocks.
    */
   @Test
   void d1_orphanFlood_evictsOnlyTheFloodersBlocks() {
@@ -323,7 +328,8 @@ class BlockJudgeTest {
   }
 
   /**
-   * D4: two blocks with one number are two branches; both count, and it is noted who wrote them.
+   * D4: two blocks with the same sequence number are two branches. Both take effect, and their
+   * author is recorded.
    */
   @Test
   void d4_equivocation_isNoted_andEveryBlockCounts() {

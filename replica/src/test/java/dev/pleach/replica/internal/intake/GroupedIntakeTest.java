@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Deliveries that have come at one time share a disk sync, and nothing else. */
+/** Tests that deliveries that arrive together share one disk sync but are otherwise independent. */
 class GroupedIntakeTest {
   private final FaultyStore store = FaultyStore.counting(InMemStore.create());
   private final List<Delivery> deliveries = new ArrayList<>();

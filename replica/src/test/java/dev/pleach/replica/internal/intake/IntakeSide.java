@@ -30,7 +30,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One replica's intake, for the document {@link Histories#NAME}. */
+/**
+ * Wires a block receiver to a store, so that tests can deliver blocks of the document {@link
+ * Histories#NAME}.
+ */
 public final class IntakeSide {
   public static final DocumentId DOC = Histories.NAME.documentId();
   public static final PeerId PEER = new PeerId(Histories.key(900).publicKey());
@@ -47,7 +50,7 @@ public final class IntakeSide {
     this(InMemStore.create(), ReplicaOptions.defaults());
   }
 
-  /** Opens a store, which may hold something. */
+  /** Creates a fixture over a store that may already contain data. */
   public IntakeSide(Store store, ReplicaOptions options) {
     Scopes scopes = new Scopes();
     scopes.add(ScopeMembership.open(Histories.SECRET));
@@ -101,7 +104,7 @@ public final class IntakeSide {
     return local.rows().isForked(DOC, Histories.author(author));
   }
 
-  /** All that a peer is sent who has nothing. */
+  /** Returns all blocks that would be sent to a peer that has none. */
   List<SignedBlock> sent() {
     List<SignedBlock> sent = new ArrayList<>();
     DocumentRows.Entry entry = local.rows().entry(DOC).orElseThrow();

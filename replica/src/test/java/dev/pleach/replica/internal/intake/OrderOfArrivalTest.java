@@ -20,9 +20,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Blocks come in any order, some without their signatures, from several peers, more than once;
- * peers go, engines end, memory is short. In the end all replicas that were offered everything are
- * equal.
+ * Tests that replicas converge regardless of how blocks arrive. Blocks arrive in any order, from
+ * several peers, repeatedly, and partly without signatures, while peers disconnect, engines restart
+ * and memory is short. In the end, all replicas that were offered every block are equal.
  */
 class OrderOfArrivalTest {
   private static final int SEEDS = 40;
@@ -64,7 +64,7 @@ class OrderOfArrivalTest {
     return side;
   }
 
-  /** As exchanges do: what is not here is sent again, ancestors first. */
+  /** Delivers the blocks again, ancestors first, as an exchange does for missing blocks. */
   private static void complete(Random random, IntakeSide side, List<SignedBlock> all) {
     for (List<SignedBlock> pack : ForkedHistories.packs(random, all)) {
       side.deliver(pack, IntakeSide.PEER);

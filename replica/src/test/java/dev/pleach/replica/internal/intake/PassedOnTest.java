@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a replica has taken in it can pass on, to a peer that has nothing, and archive. */
+/**
+ * Tests that a replica can forward every block that it has accepted to an empty peer, and export it
+ * to an archive.
+ */
 class PassedOnTest {
   private static final PeerId OTHER = new PeerId(Histories.key(901).publicKey());
 
@@ -83,7 +86,10 @@ class PassedOnTest {
     assertPassedOn();
   }
 
-  /** What stands above is its author's own word, be it nonsense. */
+  /**
+   * A signed block authenticates its author's earlier blocks even if the signed block itself is
+   * invalid.
+   */
   @Test
   void blocksBelowASignedOneThatBreaksTheRules_canBePassedOn() throws IOException {
     SignedBlock first = histories.next(1);
@@ -129,7 +135,10 @@ class PassedOnTest {
     assertPassedOn();
   }
 
-  /** Signatures in between are what bounds how much must wait until it is proven. */
+  /**
+   * Intermediate signatures limit how many blocks a receiver must buffer before it can authenticate
+   * them.
+   */
   @Test
   void signatures_areKeptNowAndThenInALongChain() {
     List<SignedBlock> chain = new ArrayList<>();
@@ -144,7 +153,7 @@ class PassedOnTest {
     }
   }
 
-  /** What vouches may come before its turn, and then waits for what it stands on. */
+  /** A signed descendant may arrive early, and then waits for the blocks that it depends on. */
   @Test
   void peerThatVouchesAhead_isNotTakenForAFlooder() {
     SignedBlock first = histories.next(1);
@@ -163,7 +172,7 @@ class PassedOnTest {
     assertThat(side.findings()).isEmpty();
   }
 
-  /** It had waited in memory too, but that is gone. */
+  /** The signed descendant was also buffered in memory, but the restart has cleared that buffer. */
   @Test
   void whatVouches_countsOnceWhatItStandsOnIsHere_afterARestartToo() {
     SignedBlock first = histories.next(1);

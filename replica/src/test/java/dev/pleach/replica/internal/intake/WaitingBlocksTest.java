@@ -17,6 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the limit on the length of a chain that one signature releases from {@link WaitingBlocks}.
+ */
 class WaitingBlocksTest {
   private static final SigningKey KEY = Histories.key(1);
   private static final int PAYLOAD = 262_144;
@@ -24,7 +27,7 @@ class WaitingBlocksTest {
 
   private final WaitingBlocks waiting = new WaitingBlocks(cid -> false);
 
-  /** The blocks of one author's chain, the last one alone signed. */
+  /** Creates a chain of one author in which only the last block is signed. */
   private static List<SignedBlock> chain(int blocks, Block... parents) {
     List<SignedBlock> chain = new ArrayList<>();
     Optional<Block> back = Optional.empty();
@@ -40,7 +43,10 @@ class WaitingBlocksTest {
     return chain;
   }
 
-  /** Takes the blocks in one by one; returns what the signature of the last sets free. */
+  /**
+   * Adds the blocks one by one, and returns the blocks that the signature of the last block
+   * releases.
+   */
   private List<SignedBlock> pass(List<SignedBlock> chain) {
     SignedBlock last = chain.get(chain.size() - 1);
     for (SignedBlock signed : chain.subList(0, chain.size() - 1)) {
@@ -63,7 +69,7 @@ class WaitingBlocksTest {
     assertThat(waiting.bytes()).isLessThan(2 * PAYLOAD);
   }
 
-  /** The chain stands on a block that never is proven, and is dropped each time. */
+  /** The chain depends on a block that is never authenticated, and is dropped each time. */
   @Test
   void longerStretch_thatComesAgainAndAgain_leavesNothingBehind() throws IllegalAccessException {
     Block never = new Histories(Histories.NAME).next(2).block();
