@@ -36,14 +36,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the ledger up to date and sweeps, one step at a turn. A sweep takes a step only in a turn
- * in which the ledger knows every commit. For the engine's lane, but for holds and {@link
+ * Collects unreferenced attachments, and keeps their reference counts up to date, one step per time
+ * slice. A sweep runs a step only when the reference counts reflect every commit.
+ *
+ * <p>Must be used only on the engine thread, except for the methods for leases and {@link
  * #isErased}.
  */
 public final class Collector implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
 
-  /** What is written meanwhile shares a batch. */
+  /**
+   * The delay before the reference counts are updated, so that the changes in this period share one
+   * batch.
+   */
   private static final Duration LOOK_AFTER = Duration.ofSeconds(1);
 
   private static final Duration FIRST_SWEEP = Duration.ofMinutes(1);
@@ -61,7 +66,7 @@ public final class Collector implements ReplicaEvents.Listener {
   private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
   private final Deque<Job> jobs = new ArrayDeque<>();
 
-  /** Sets that were read since that was written down, the latest last. */
+  /** The chunk sets that were read since their last use was persisted, most recent last. */
   private final Set<Digest> read = new LinkedHashSet<>();
 
   private Scheduler.Cancellation nextSweep;
@@ -71,10 +76,10 @@ public final class Collector implements ReplicaEvents.Listener {
   private boolean isClosed;
 
   /**
-   * Begins; it is to be told of all events from now on.
+   * Creates and starts the collector. The caller must register it for all subsequent events.
    *
-   * @param states what a document shows, by the cheapest way there is
-   * @param limit bytes that the store is to take at most
+   * @param states returns the state of a document in the cheapest available way
+   * @param limit the maximum size of the store in bytes
    */
   public Collector(
       ReplicaPorts ports,
@@ -97,7 +102,7 @@ public final class Collector implements ReplicaEvents.Listener {
     lookSoon();
   }
 
-  // ---- what happens
+  // ---- events
 
   @Override
   public void changed(ChangeEvent change) {
@@ -148,13 +153,13 @@ public final class Collector implements ReplicaEvents.Listener {
     lookSoon();
   }
 
-  // ---- what is asked
+  // ---- queries and commands
 
   public RoomUsage usage() {
     try {
-      namers.step(); // so that it shows what the caller has just done
+      namers.step(); // so that the result includes the caller's latest changes
     } catch (StoreException e) {
-      LOG.debug("what takes the room is told as it was", e);
+      LOG.debug("cannot update the disk usage; reporting the previous values", e);
     }
     return sweeps.usage();
   }
@@ -167,7 +172,7 @@ public final class Collector implements ReplicaEvents.Listener {
     try {
       return ledger.find(id).filter(set -> set.isAny(SetRow.ERASED)).isPresent();
     } catch (CorruptDataException e) {
-      return false; // what is damaged here may still be read from peers
+      return false; // an attachment that is corrupt here may still be read from peers
     }
   }
 
@@ -220,7 +225,7 @@ public final class Collector implements ReplicaEvents.Listener {
     stepSoon();
   }
 
-  /** The first also finds what a crash has left undone. */
+  /** Starts a periodic sweep. The first sweep also finds work that a crash has left unfinished. */
   private void sweep(boolean isFirst) {
     nextSweep = lane.runAfter(NEXT_SWEEP, () -> sweep(false));
     holds.stream().filter(Hold::isLeft).forEach(this::forget);
@@ -237,7 +242,10 @@ public final class Collector implements ReplicaEvents.Listener {
                     })));
   }
 
-  /** What is made here and not named yet never goes, so its maker may take its time. */
+  /**
+   * Removes an expired lease. A lease for writing stays valid: a locally created attachment that
+   * was never referenced is never deleted, so its writer may take any amount of time.
+   */
   private void forget(Hold hold) {
     hold.isBroken |= hold.purpose != ChunkHold.Purpose.PUT;
     holds.remove(hold);
@@ -267,7 +275,7 @@ public final class Collector implements ReplicaEvents.Listener {
     }
   }
 
-  /** What fails is tried again with the next commit or sweep. */
+  /** Runs one step. Work that fails is retried with the next commit or sweep. */
   private boolean step() {
     try {
       if (members.isAdopting()) {
@@ -280,10 +288,10 @@ public final class Collector implements ReplicaEvents.Listener {
       }
       return hasWork();
     } catch (StoreException e) {
-      LOG.debug("attachments stay as they are for now", e);
+      LOG.debug("attachment garbage collection is postponed", e);
       failJobs(e);
     } catch (RuntimeException e) {
-      LOG.error("attachments stay as they are for now", e);
+      LOG.error("attachment garbage collection is postponed", e);
       failJobs(e);
     }
     return false;
@@ -295,7 +303,10 @@ public final class Collector implements ReplicaEvents.Listener {
     failed.forEach(job -> job.done().completeExceptionally(failure));
   }
 
-  /** Writes what is not worth a batch of its own: uses, progress, running time. */
+  /**
+   * Persists the values that do not justify a batch of their own: last uses, scan progress and
+   * uptime.
+   */
   private void writeDown() {
     Ledger.Totals totals = ledger.totals();
     Ledger.Edit edit = ledger.edit();
@@ -320,7 +331,7 @@ public final class Collector implements ReplicaEvents.Listener {
       namers.step();
       writeDown();
     } catch (StoreException e) {
-      LOG.debug("the next start looks at these documents", e);
+      LOG.debug("the next start will scan these documents for attachments", e);
     }
   }
 }

@@ -5,17 +5,21 @@ import dev.pleach.port.Ticker;
 import dev.pleach.replica.ChunkHold;
 import java.time.Duration;
 
-/** One use of a set. For any thread. */
+/** A lease on a chunk set, for one reader or writer. Thread-safe. */
 public final class Hold {
-  /** Streams are left without being closed. */
+  /**
+   * The idle time after which a lease expires, because applications abandon streams without closing
+   * them.
+   */
   private static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
   final Digest id;
   final ChunkHold.Purpose purpose;
 
   /**
-   * Whether chunks may have gone that its user has seen here. It keeps no more then, or one would
-   * be here without those that it names.
+   * True if chunks that the lease's user has seen here may have been deleted. No more chunks are
+   * then stored under this lease, because a chunk could otherwise be stored without the chunks that
+   * it references.
    */
   volatile boolean isBroken;
 

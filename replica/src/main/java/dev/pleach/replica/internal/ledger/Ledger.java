@@ -17,8 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sets of chunks and their sums, which change in one batch. It holds ids, hashes and numbers
- * alone. For the engine's lane, but for {@link #find}.
+ * Stores the reference counts and sizes of chunk sets, and their totals, which are updated in the
+ * same batch. A chunk set consists of the chunks of one attachment. The rows contain only ids,
+ * hashes and numbers.
+ *
+ * <p>Must be used only on the engine thread, except for {@link #find}.
  *
  * <ul>
  *   <li>{@code chunk-set}: id (32) → a {@link SetRow}
@@ -33,10 +36,11 @@ final class Ledger {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
-   * Sums over all sets.
+   * The totals over all chunk sets.
    *
-   * @param runMillis for how long replicas had been open on this store: no clock can be set ahead
-   *     here, and what a crash loses of it makes a day longer
+   * @param runMillis the total time for which replicas have been open on this store; unlike a wall
+   *     clock, it cannot be set ahead, and time that is lost in a crash only extends the grace
+   *     period of one day
    * @param uses the greatest {@link SetRow#used}
    */
   record Totals(long runMillis, long uses, long bytes, long unnamedBytes, long fetchedBytes) {
@@ -63,7 +67,7 @@ final class Ledger {
   /** A row of an index. */
   @SuppressWarnings("ArrayRecordComponent") // read, never compared
   record Row(byte[] key, byte[] value) {
-    /** Returns the least key behind this one. */
+    /** Returns the smallest key that is greater than this row's key. */
     byte[] next() {
       return Arrays.copyOf(key, key.length + 1);
     }
@@ -84,7 +88,7 @@ final class Ledger {
     return store.states().get(TOTALS).map(Totals::read).orElse(new Totals(0, 0, 0, 0, 0));
   }
 
-  /** Returns the running time. */
+  /** Returns the total uptime of the store in milliseconds. */
   long nowMillis() {
     if (runBeforeMillis < 0) {
       runBeforeMillis = totals().runMillis();
@@ -100,7 +104,7 @@ final class Ledger {
     return store.indexes().get(index, key);
   }
 
-  /** Returns up to so many rows. */
+  /** Returns up to {@code max} rows. */
   List<Row> page(String index, byte[] prefix, byte[] from, int max) {
     List<Row> rows = new ArrayList<>();
     store
@@ -113,7 +117,7 @@ final class Ledger {
     return rows;
   }
 
-  /** Returns true if an index has a row, be it one that cannot be read. */
+  /** Returns true if an index has at least one row, even a corrupt one. */
   boolean hasAny(String index) {
     try {
       return !page(index, ANY, ANY, 1).isEmpty();
@@ -126,7 +130,7 @@ final class Ledger {
     return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
 
-  /** Returns the second half of a key of two ids. */
+  /** Returns the second id of a key that consists of two ids. */
   static Digest second(byte[] key) {
     return Digest.of(Arrays.copyOfRange(key, key.length / 2, key.length));
   }
@@ -135,13 +139,13 @@ final class Ledger {
     return new Edit();
   }
 
-  /** Changes that are written together, or forgotten. */
+  /** A group of changes that is written atomically or discarded. */
   final class Edit {
     private final Map<Digest, SetRow> sets = new LinkedHashMap<>();
     private final List<IndexRow> rows = new ArrayList<>();
     private final List<StateRecord> records = new ArrayList<>();
 
-    /** Returns a set to be changed; an empty one if it is not known. */
+    /** Returns the mutable row of a chunk set, or an empty row if the set is unknown. */
     SetRow set(Digest id) {
       return sets.computeIfAbsent(id, any -> find(id).orElseGet(SetRow::new));
     }
@@ -154,14 +158,14 @@ final class Ledger {
       records.add(record);
     }
 
-    /** Writes, if anything has changed. */
+    /** Writes the changes, if there are any. */
     void write() {
       if (!sets.isEmpty() || !rows.isEmpty() || !records.isEmpty()) {
         writeAnyway();
       }
     }
 
-    /** Writes the running time at least. */
+    /** Writes the changes, and at least the uptime. */
     void writeAnyway() {
       long now = nowMillis();
       Totals totals = totals().plus(new SetRow(), 0, now);

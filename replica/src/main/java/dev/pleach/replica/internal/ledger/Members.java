@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The chunks of each set, so that it can be deleted when nobody has its key any more. For the
- * engine's lane alone.
+ * Records which chunks belong to each chunk set, so that a set can be deleted even when nobody has
+ * its key any more. Must be used only on the engine thread.
  *
  * <ul>
  *   <li>{@code chunk-of}: id of the set (32) SHA-256 (32) → number in {@code chunk-order}, or 0 (8)
@@ -28,13 +28,16 @@ import java.util.Set;
 final class Members {
   private static final String MEMBERS = StoreSchema.Tables.ATTACHMENT_CHUNKS;
 
-  /** Chunks that are deleted in one batch: 64 MB. */
+  /** The number of chunks that are deleted in one batch: 64 MB. */
   private static final int DELETED_PER_STEP = 1_024;
 
   private final Ledger ledger;
   private final ChunkTable table;
 
-  /** Sets whose chunks came without the ledger, and the parts that are still to be looked at. */
+  /**
+   * The sets whose chunks were stored without being indexed, each with the parts that remain to be
+   * examined.
+   */
   private final Map<Digest, Deque<ChunkSet.Part>> adopting = new LinkedHashMap<>();
 
   Members(Ledger ledger, ChunkTable table) {
@@ -42,12 +45,12 @@ final class Members {
     this.table = table;
   }
 
-  /** Writes chunks; one that is here already stays whose it is. */
+  /** Writes chunks of a set. A chunk that is already stored remains assigned to its current set. */
   void put(Hold hold, List<Digest> names, List<byte[]> chunks) {
     Ledger.Edit edit = ledger.edit();
     SetRow set = edit.set(hold.id);
     if (hold.isBroken || set.isAny(SetRow.GOING | SetRow.ERASED)) {
-      throw new StoreException("it was erased here, or has made way for others");
+      throw new StoreException("it was erased here, or evicted to free disk space");
     }
     long number = table.last();
     Set<Digest> seen = new HashSet<>();
@@ -65,7 +68,7 @@ final class Members {
     edit.write();
   }
 
-  /** Returns false if the set has this chunk already. */
+  /** Adds a chunk to a set. Returns false if the set already contains the chunk. */
   private boolean add(Ledger.Edit edit, Digest id, Digest name, long number, int length) {
     byte[] key = Ledger.key(id.bytes(), name.bytes());
     if (ledger.get(MEMBERS, key).isPresent()) {
@@ -77,7 +80,10 @@ final class Members {
     return true;
   }
 
-  /** Has a set taken in whose chunks an earlier build or an archive has brought. */
+  /**
+   * Schedules the indexing of a set whose chunks were stored by an earlier release or by an archive
+   * import.
+   */
   void adoptIfHere(ChunkSet set) {
     long known = ledger.find(set.id()).map(row -> row.bytes).orElse(0L);
     if (known <= set.length()
@@ -92,7 +98,8 @@ final class Members {
   }
 
   /**
-   * Takes in some chunks. Anybody may write a name into a document, so each has to prove itself.
+   * Indexes some chunks of a scheduled set. Any writer can put a hash into a document, so each
+   * chunk is verified to belong to the set.
    */
   void adoptSome() {
     Digest id = adopting.keySet().iterator().next();
@@ -127,7 +134,10 @@ final class Members {
             });
   }
 
-  /** Deletes some chunks of a set; returns true if none is left. What is begun is finished. */
+  /**
+   * Deletes some chunks of a set, and returns true if none is left. A deletion that has started is
+   * always completed later.
+   */
   boolean deleteSome(Digest id) {
     Ledger.Edit edit = ledger.edit();
     SetRow set = edit.set(id);

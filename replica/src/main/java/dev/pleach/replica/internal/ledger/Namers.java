@@ -34,14 +34,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Which documents name which sets, in all scopes of the store. Blocks say what a document has ever
- * named; the state is read of those alone that have, and says what they name now. Where it cannot
- * be read, they name all of it. For the engine's lane alone.
+ * Tracks which documents reference which chunk sets, across all scopes of the store.
+ *
+ * <p>The blocks of a document determine which sets it has ever referenced. Only for documents that
+ * have referenced a set is the state read, to find the current references. If the state cannot be
+ * read, the document is assumed to reference all of those sets. Must be used only on the engine
+ * thread.
  *
  * <ul>
- *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if it names it now, else 0 (1)
- *   <li>{@code chunk-unread}: document (32) → nothing; its blocks could not be read
- *   <li>state record {@link ChunkTable#LOOKED}: {@link StoreTime} up to which all is known (8)
+ *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
+ *       (1)
+ *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
+ *   <li>state record {@link ChunkTable#LOOKED}: the {@link StoreTime} up to which all references
+ *       are known (8)
  * </ul>
  */
 final class Namers {
@@ -53,7 +58,7 @@ final class Namers {
   private static final long STEP_MILLIS = 10;
   private static final int ENTRIES_PER_STEP = 1_024;
 
-  /** What is to be looked at of a document. */
+  /** The pending scan of one document. */
   private static final class Due {
     final Map<Digest, ChunkSet> mentioned = new HashMap<>();
     boolean isWhole;
@@ -69,7 +74,10 @@ final class Namers {
   private final ChunkSet.Finder finder;
   private final Map<DocumentId, Due> due = new LinkedHashMap<>();
 
-  /** Where the walk goes on over what moved while nobody listened; empty once it is over. */
+  /**
+   * The key at which the scan continues over documents that changed while no collector was
+   * listening. Empty once the scan is complete.
+   */
   private Optional<byte[]> behind;
 
   private long looked;
@@ -103,19 +111,25 @@ final class Namers {
     return StoreTime.read(local.store().indexes()).now();
   }
 
-  /** A store without chunks has nothing to lose, and is spared the walk. */
+  /**
+   * Records that the store has chunks. A store without chunks has nothing to delete, so it skips
+   * the scan.
+   */
   void chunksCame() {
     hasChunks = true;
   }
 
-  /** Chunks have come of which nobody knows what names them. */
+  /** Schedules a scan of all documents, because chunks with unknown references have been stored. */
   void lookAtAll() {
     hasChunks = true;
     looked = -1;
     behind = Optional.of(Ledger.ANY);
   }
 
-  /** True if the ledger is behind the documents, so that nothing may be deleted by it. */
+  /**
+   * Returns true if the reference counts do not reflect all documents yet. No chunk may be deleted
+   * based on them in that case.
+   */
   boolean isBehind() {
     return !due.isEmpty() || hasChunks && behind.isPresent();
   }
@@ -131,14 +145,20 @@ final class Namers {
     moved(document);
   }
 
-  /** A document shows something else, or has left the store. */
+  /**
+   * Records that the state of a document has changed, or that the document was removed from the
+   * store.
+   */
   void moved(DocumentId document) {
     if (hasRows) {
       Due unused = dueOf(document);
     }
   }
 
-  /** What a document has named must be known before it goes, or those chunks stay for ever. */
+  /**
+   * Reads the references of a document before the document is removed. Otherwise its chunks would
+   * never be deleted.
+   */
   void removing(DocumentName name) {
     Due known = due.get(name.documentId());
     if (hasChunks && (behind.isPresent() || known != null && known.isWhole)) {
@@ -146,7 +166,10 @@ final class Namers {
     }
   }
 
-  /** Blocks of a document can be read that could not. */
+  /**
+   * Schedules a scan of a document's entire history, for example because blocks have become
+   * readable.
+   */
   void again(DocumentId document) {
     dueOf(document).isWhole = true;
   }
@@ -155,7 +178,7 @@ final class Namers {
     return due.computeIfAbsent(document, any -> new Due());
   }
 
-  /** Looks at some documents. */
+  /** Scans some of the pending documents. */
   void step() {
     if (!isBehind()) {
       return;
@@ -197,8 +220,8 @@ final class Namers {
   }
 
   /**
-   * Has some documents of a table looked at that may have left the store unnoticed, or whose scope
-   * was joined again; returns where to go on.
+   * Schedules a scan for those documents in one page of a table that left the store unnoticed, or
+   * whose scope was joined again. Returns the key at which to continue.
    */
   Optional<byte[]> check(String table, byte[] from) {
     List<Ledger.Row> rows = ledger.page(table, Ledger.ANY, from, ENTRIES_PER_STEP);
@@ -218,7 +241,10 @@ final class Namers {
     return scopes.find(name.scope()).isPresent();
   }
 
-  /** Returns what spares the next start the walk, if all is known and that is news. */
+  /**
+   * Returns the record that lets the next start skip the scan. Returns empty unless all references
+   * are known and the stored record is out of date.
+   */
   Optional<StateRecord> progress() {
     if (!hasChunks || isBehind() || members.isAdopting() || looked == storeTime()) {
       return Optional.empty();
@@ -278,8 +304,9 @@ final class Namers {
   }
 
   /**
-   * Returns false if blocks cannot be read that this device may have written. Those that are sealed
-   * in a scope where it takes part it could never read.
+   * Collects the references in a document's history. Returns false if blocks that this device may
+   * have written cannot be read. Blocks that stay encrypted in a joined scope are ignored, because
+   * this device was never able to read them.
    */
   private boolean readHistory(DocumentName name, Due what) {
     try {
@@ -294,7 +321,10 @@ final class Namers {
     }
   }
 
-  /** Returns empty if nobody can say. The canonical state has the losers of conflicts too. */
+  /**
+   * Returns the sets that a document currently references, or empty if they cannot be determined.
+   * The canonical state also includes the values that lost a conflict.
+   */
   private Optional<Set<Digest>> namedNow(DocumentName name) {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()

@@ -3,42 +3,43 @@ package dev.pleach.replica.internal.ledger;
 import java.nio.ByteBuffer;
 
 /**
- * What is known of one set of chunks: the fields in their order, big-endian. It is changed in
- * place, by the one {@link Ledger.Edit} that has read it.
+ * The flags, reference counts and size of one chunk set. The fields are stored in declaration
+ * order, big-endian. A row is mutable, and is modified only by the {@link Ledger.Edit} that has
+ * read it.
  */
 final class SetRow {
-  /** Nobody else is known to have it. */
+  /** Flag: no other device is known to have the set. */
   static final int OWN = 1;
 
-  /** A document has named it at some time. */
+  /** Flag: a document has referenced the set at some time. */
   static final int NAMED = 2;
 
-  /** Its chunks were here before the ledger knew of it. */
+  /** Flag: the set's chunks were stored before the set was indexed. */
   static final int ADOPTED = 4;
 
-  /** Its chunks are being deleted. */
+  /** Flag: the set's chunks are being deleted. */
   static final int GOING = 8;
 
-  /** It is never kept here again. */
+  /** Flag: the set is erased and is never stored here again. */
   static final int ERASED = 16;
 
   private static final int BYTES = 1 + 2 * Integer.BYTES + 3 * Long.BYTES;
 
   private int flags;
 
-  /** Stored documents that have ever named it. */
+  /** The number of stored documents that have ever referenced the set. */
   int documents;
 
-  /** Those of them that name it now. */
+  /** The number of stored documents that currently reference the set. */
   int naming;
 
-  /** Length of its chunks that are here. */
+  /** The total length of the set's locally stored chunks. */
   long bytes;
 
-  /** Its place in the order of last uses; 0 if nobody has read it. */
+  /** The position of the set in the order of last use; 0 if the set was never read. */
   long used;
 
-  /** Running time at which it came or ceased to be named, whichever was later. */
+  /** The uptime at which the set was stored or lost its last reference, whichever was later. */
   long idleSinceMillis;
 
   static SetRow read(byte[] value) {
@@ -76,7 +77,7 @@ final class SetRow {
     flags &= ~some;
   }
 
-  /** True if the row says nothing that has to be remembered. */
+  /** Returns true if the row contains nothing that must be stored. */
   boolean isVoid() {
     return bytes == 0 && documents == 0 && !isAny(ERASED | GOING);
   }
@@ -85,7 +86,7 @@ final class SetRow {
     return naming == 0 ? bytes : 0;
   }
 
-  /** Returns what others have as well. */
+  /** Returns the stored bytes that other devices also have. */
   long fetchedBytes() {
     return isAny(OWN) ? 0 : bytes;
   }

@@ -17,14 +17,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Creates the jobs that select and delete attachments. The collector runs a step of such a job only
- * while the reference counts are up to date. Only tasks of the engine may call.
+ * Creates the jobs that select and delete attachments. The garbage collector runs a step of such a
+ * job only while the reference counts are up to date. Must be used only on the engine thread.
  */
 final class Sweeps {
-  /** Running time for which a set stays that nothing names. */
+  /** The uptime for which an unreferenced set is retained. */
   private static final Duration GRACE = Duration.ofDays(1);
 
-  /** So much of the limit is made free at once, so that the store is not compacted for each set. */
+  /**
+   * The divisor for the fraction of the limit that is freed at once, so that the store is not
+   * compacted for each set.
+   */
   private static final int SPARE_PART = 10;
 
   private static final int SETS_PER_STEP = 1_024;
@@ -56,7 +59,10 @@ final class Sweeps {
         });
   }
 
-  /** Returns work that deletes sets; each is judged again when its turn has come. */
+  /**
+   * Returns a job that deletes sets. The condition is checked again for each set just before its
+   * deletion.
+   */
   private BackgroundJob deleting(Deque<Digest> ids, Predicate<Digest> stillGoes) {
     return () -> {
       Optional.ofNullable(ids.peekFirst())
@@ -70,7 +76,7 @@ final class Sweeps {
     return ledger.find(id).filter(set -> set.isAny(SetRow.GOING)).isPresent();
   }
 
-  /** Deletes some chunks of a set; returns true if none is left. */
+  /** Deletes some chunks of a set, and returns true if none is left. */
   boolean deleteSome(Digest id) {
     try {
       return members.deleteSome(id);
@@ -80,9 +86,10 @@ final class Sweeps {
   }
 
   /**
-   * Returns work that deletes what nothing names.
+   * Returns a job that deletes unreferenced sets.
    *
-   * @param isAsked whether those go at once whose documents have all left the store
+   * @param isAsked true to skip the grace period for sets whose documents have all been removed
+   *     from the store
    */
   BackgroundJob unnamed(boolean isAsked) {
     Deque<Digest> ids = new ArrayDeque<>();
@@ -111,7 +118,10 @@ final class Sweeps {
     return isTime && !(set.isAny(SetRow.ADOPTED) && ledger.hasAny(Namers.UNREAD));
   }
 
-  /** What is deleted and not compacted yet does not count, or it would drive out all else. */
+  /**
+   * Returns the used bytes. Data that is deleted but not yet compacted is excluded, because it
+   * would otherwise cause everything else to be evicted.
+   */
   private long taken() {
     return Math.max(store.liveBytes().orElse(0), ledger.totals().bytes());
   }
@@ -120,12 +130,14 @@ final class Sweeps {
     return limit.isEmpty() || taken() + bytes <= limit.getAsLong() - limit.getAsLong() / SPARE_PART;
   }
 
-  /** True if the limit is exceeded, and something may go for it. */
+  /** Returns true if the limit is exceeded and some sets can be evicted. */
   boolean isCrowded() {
     return limit.isPresent() && ledger.totals().fetchedBytes() > 0 && taken() > limit.getAsLong();
   }
 
-  /** Returns work that deletes what others have as well, until there is room. */
+  /**
+   * Returns a job that evicts sets that other devices also have, until enough disk space is free.
+   */
   BackgroundJob makingRoom() {
     List<Used> found = new ArrayList<>();
     Deque<Digest> ids = new ArrayDeque<>();

@@ -1,2 +1,5 @@
-/** Which chunks belong together, which documents name them, and when they go. */
+/**
+ * Garbage collection of attachments: tracks which chunks belong to each attachment and which
+ * documents reference it, and decides when its chunks are deleted.
+ */
 package dev.pleach.replica.internal.ledger;
