@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers over restarts where peers have answered, as state records named {@code known/} and the
- * peer's key: DAG-CBOR list of the time when it was last there (seconds since 1970) and a list of
- * addresses, the latest first. Who has not been there for the longest time makes way for others.
- * For the engine's lane alone.
+ * Persists the addresses at which peers have answered. Each peer has a state record named {@code
+ * known/} and the peer's key. The record is a DAG-CBOR list of the time when the peer was last seen
+ * (seconds since 1970) and a list of addresses, most recent first. If the book is full, the peer
+ * that was seen least recently is evicted. Must be used only on the engine thread.
  */
 public final class AddressBook {
   private static final Logger LOG = LoggerFactory.getLogger(AddressBook.class);
@@ -36,7 +36,7 @@ public final class AddressBook {
   static final int PEERS_MAX = 128;
   static final int ADDRESSES_MAX = 4;
 
-  /** A time is written again once it is so much older. */
+  /** The minimum change of the last-seen time, in seconds, for which a record is written again. */
   private static final long SECONDS_EXACT = 3_600;
 
   private static final int VALUE_BYTES_MAX = 32_768;
@@ -45,7 +45,7 @@ public final class AddressBook {
   private final WallClock clock;
   private final Map<PeerId, Entry> entries = new HashMap<>();
 
-  /** Opens the book with what the store remembers. */
+  /** Loads the address book from the store. */
   public AddressBook(Store store, WallClock clock) {
     this.store = store;
     this.clock = clock;
@@ -57,27 +57,30 @@ public final class AddressBook {
                 read(name, value).ifPresent(entry -> entries.put(entry.peer(), known(entry))));
   }
 
-  /** A clock that was ahead would keep old acquaintances in the place of new ones. */
+  /**
+   * Limits the time of an entry to the present. Entries from a clock that was ahead would otherwise
+   * displace newer peers.
+   */
   private Entry known(Entry entry) {
     return new Entry(entry.peer(), Math.min(entry.seconds(), now()), entry.addresses());
   }
 
   /**
-   * A peer that has answered.
+   * A peer that has answered a dial.
    *
-   * @param seconds when it was last there
-   * @param addresses where, the latest first
+   * @param seconds the time when the peer was last seen
+   * @param addresses the peer's addresses, most recent first
    */
   public record Entry(PeerId peer, long seconds, List<PeerAddress> addresses) {}
 
-  /** Returns who has answered, the latest first. */
+  /** Returns all entries, the most recently seen peer first. */
   public List<Entry> latest() {
     return entries.values().stream()
         .sorted(Comparator.comparing(Entry::seconds).reversed())
         .toList();
   }
 
-  /** A peer has answered at an address. */
+  /** Records that a peer has answered at an address. */
   public void answered(PeerId peer, PeerAddress address) {
     Entry old = entries.getOrDefault(peer, new Entry(peer, 0, List.of()));
     List<PeerAddress> addresses =
@@ -88,13 +91,13 @@ public final class AddressBook {
     write(old, new Entry(peer, now(), addresses));
   }
 
-  /** A peer was there until now. */
+  /** Records that a peer was connected until now. */
   public void seen(PeerId peer) {
     Optional.ofNullable(entries.get(peer))
         .ifPresent(old -> write(old, new Entry(peer, now(), old.addresses())));
   }
 
-  /** Dials this peer no more. */
+  /** Removes a peer, so that it is no longer dialled. */
   public void forget(PeerId peer) {
     if (entries.remove(peer) != null) {
       commit(List.of(StateRecord.delete(name(peer))));
@@ -127,7 +130,7 @@ public final class AddressBook {
     try {
       store.commit(Batch.ofStates(records));
     } catch (StoreException e) {
-      LOG.debug("cannot remember where peers are", e);
+      LOG.debug("cannot store the addresses of peers", e);
     }
   }
 

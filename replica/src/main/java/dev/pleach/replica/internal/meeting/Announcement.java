@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a peer says of itself under a topic: DAG-CBOR list of the version (1) and a list of texts,
- * the addresses at which it can be dialled. A third item, 1, says that it asks for no answer;
- * further ones are for later versions. Without addresses it cannot be dialled, or leaves.
+ * The message in which a peer publishes its addresses under a topic. The encoding is a DAG-CBOR
+ * list of the version (1) and a list of strings, the addresses at which the peer can be dialled. An
+ * optional third item, 1, means that the peer requests no reply. Further items are reserved for
+ * later versions. An empty address list means that the peer cannot be dialled or is leaving.
  *
- * @param isAsking whether those to whom it is new are to say who they are
+ * @param isAsking true if receivers that do not know the sender yet should reply with their own
+ *     announcement
  */
 record Announcement(List<PeerAddress> addresses, boolean isAsking) {
   static final int ADDRESSES_MAX = 8;
@@ -41,7 +43,10 @@ record Announcement(List<PeerAddress> addresses, boolean isAsking) {
         });
   }
 
-  /** Returns what a stranger says, or nothing if it is none of ours. */
+  /**
+   * Decodes an announcement from an untrusted peer. Returns empty if the bytes are not a valid
+   * announcement.
+   */
   static Optional<Announcement> decode(byte[] bytes) {
     return DagCbor.decodeOpen(bytes, BYTES_MAX, NESTING_MAX, Announcement::read).value();
   }

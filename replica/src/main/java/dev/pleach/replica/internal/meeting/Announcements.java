@@ -19,32 +19,43 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds peers by what they say of themselves over a {@link Broadcaster}: each says now and then
- * under its topics where it can be dialled, soon after it has a new connection, and when it hears
- * of a newcomer. Who does not know the text of a topic learns nothing and can say nothing. For the
- * engine's lane alone.
+ * Discovers peers through the announcements that they publish over a {@link Broadcaster}. Each peer
+ * announces its addresses under its topics periodically, soon after it gets a new connection, and
+ * when it learns of a new peer. A peer that does not know the topic string can neither read nor
+ * publish announcements. Must be used only on the engine thread.
  */
 public final class Announcements implements PeerDiscovery {
-  /** The usual time between two announcements; a second more for each member beyond 60. */
+  /** The normal interval between two announcements. Each member beyond 60 adds one second. */
   private static final long BEAT_SECONDS_MIN = 60;
 
-  /** Members that are silent for so many beats have gone. */
+  /** The number of intervals without an announcement after which a member is removed. */
   private static final int BEATS_SILENT_MAX = 4;
 
-  /** After a new connection, which may need a while until it carries messages. */
+  /**
+   * The period of frequent announcements after a new connection, which may need some time before it
+   * carries messages.
+   */
   private static final Duration EAGER = Duration.ofSeconds(5);
 
   private static final Duration EAGER_BEAT = Duration.ofSeconds(2);
 
-  /** Between two announcements; once more for each {@link #ANSWERS} members beyond so many. */
+  /**
+   * The minimum gap between two announcements. It is multiplied by the number of members divided by
+   * {@link #ANSWERS}, if there are more members than that.
+   */
   private static final Duration APART_MIN = Duration.ofSeconds(1);
 
-  /** So many answer a newcomer, if there are more. */
+  /**
+   * The expected number of members that reply to a new peer, if there are more members than this.
+   */
   private static final int ANSWERS = 16;
 
   private static final int MEMBERS_MAX = 1_024;
 
-  /** Messages of one topic that wait for the lane; further ones are lost. */
+  /**
+   * The maximum number of messages per topic that wait for the engine thread. Further messages are
+   * dropped.
+   */
   private static final int WAITING_MAX = 256;
 
   private static final Topic PEERS = new Topic("peers");
@@ -74,7 +85,10 @@ public final class Announcements implements PeerDiscovery {
     return presence;
   }
 
-  /** There is a new connection, and perhaps somebody behind it who has not heard of us. */
+  /**
+   * Announces again soon, because a new connection may lead to peers that do not know this peer
+   * yet.
+   */
   public void linked() {
     presences.forEach(Presence::hasten);
   }
@@ -86,11 +100,11 @@ public final class Announcements implements PeerDiscovery {
   }
 
   private boolean canFollow(PeerId peer, PeerAddress address) {
-    return address.text().endsWith("/" + peer) // else it may lead to anybody
+    return address.text().endsWith("/" + peer) // otherwise the address may lead to any peer
         && ports.transports().stream().anyMatch(transport -> transport.canFollow(address));
   }
 
-  /** Our being under one topic. */
+  /** This peer's membership in one topic. */
   private final class Presence implements Gathering {
     private final Listener listener;
     private final Broadcaster secretly;
@@ -116,7 +130,7 @@ public final class Announcements implements PeerDiscovery {
       hasten();
     }
 
-    /** Comes on any thread. */
+    /** Receives a message. May be called on any thread. */
     private void message(PeerId from, byte[] message) {
       if (waiting.incrementAndGet() > WAITING_MAX) {
         waiting.decrementAndGet();
@@ -228,7 +242,7 @@ public final class Announcements implements PeerDiscovery {
     }
   }
 
-  /** What a member has said last. */
+  /** The time and the addresses of a member's last announcement. */
   private static final class Seen {
     private long heardNanos;
     private List<PeerAddress> addresses = List.of();

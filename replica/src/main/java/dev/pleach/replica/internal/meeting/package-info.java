@@ -1,5 +1,5 @@
 /**
- * How peers find each other: {@code Announcements} say and hear under a topic who can be reached
- * where.
+ * Peer discovery. {@code BroadcastDiscovery} publishes and receives the addresses of peers under a
+ * topic.
  */
 package dev.pleach.replica.internal.meeting;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
+/** Tests the persistence and the limits of {@link AddressBook}. */
 class AddressBookTest {
   private final Store store = InMemStore.create();
   private final AtomicLong millis = new AtomicLong(1_000_000);

@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the encoding of {@link Announcement}. */
 class AnnouncementTest {
-  /** The first is all that earlier releases say. */
+  /** Earlier releases send only the first form. */
   @ParameterizedTest
   @CsvSource({"820181622f61, true", "830181622f6101, false"})
   void announcement_saysWhetherItAsksForAnswers(String hex, boolean isAsking) {
