@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes the table {@code past}, in which earlier releases kept up to 64 states of each document.
- * It is done in small steps, so that everything else goes on meanwhile.
+ * Deletes the table {@code past}, in which earlier releases stored up to 64 states of each
+ * document. The deletion runs in small steps, so that other work continues in the meantime.
  */
 public final class FormerStates {
 

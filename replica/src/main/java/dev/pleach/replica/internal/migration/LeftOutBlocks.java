@@ -26,24 +26,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a store of format 1 into one of format 2. In format 1 what an author wrote after forking
- * its chain was left out of its document unless somebody else had built on it; in format 2 every
- * block counts. Those blocks lie in the store, named by two tables that format 2 does not have.
+ * Migrates a store from format 1 to format 2 by adding excluded blocks back to their documents. In
+ * format 1, the blocks that an author wrote after forking its chain were excluded from their
+ * document, unless another author had built on them. In format 2, every block takes effect. The
+ * excluded blocks are still in the store, listed in two tables that format 2 does not have.
  *
- * <p>Goes document by document in batches, so memory is bounded by the names of one document's
- * blocks, and whoever is cut off runs it again. For one thread, before anything else uses the
- * store.
+ * <p>The migration processes one document at a time, in batches, so its memory is bounded by the
+ * CIDs of one document's blocks. An interrupted migration is simply run again.
+ *
+ * <p>Not thread-safe. Must run before anything else uses the store.
  */
 public final class LeftOutBlocks {
   private static final Logger LOG = LoggerFactory.getLogger(LeftOutBlocks.class);
 
-  /** d(32) author(32) s(4) digest(32) of each block left out. */
+  /**
+   * The table of excluded blocks. Key: document id (32), author (32), sequence number (4), digest
+   * (32).
+   */
   static final String TABLE = StoreSchema.Tables.OLD_EXCLUDED_BLOCKS;
 
-  /** d(32) digest(32) digest(32): what such blocks lacked. */
+  /**
+   * The table of the blocks that excluded blocks were missing. Key: document id (32), digest (32),
+   * digest (32).
+   */
   static final String LACKED = StoreSchema.Tables.OLD_MISSING_BLOCKS;
 
-  /** The names of state records with proofs of forks begin so. */
+  /** The name prefix of the state records that contain fork proofs. */
   public static final String PROOFS = StoreSchema.Records.OLD_FORK_PROOFS;
 
   private static final int ID = 32;
@@ -61,7 +69,7 @@ public final class LeftOutBlocks {
     this.rows = new DocumentRows(store.indexes());
   }
 
-  /** Brings them back, if there are any. */
+  /** Adds the excluded blocks back to their documents, if there are any. */
   public static void bringBack(Store store) {
     new LeftOutBlocks(store).run();
   }
@@ -83,10 +91,10 @@ public final class LeftOutBlocks {
     clear(LACKED, new byte[0]);
     forgetEmptyDocuments();
     if (!proofs.isEmpty()) {
-      store.commit(Batch.ofStates(proofs)); // last: they show that there is something to do
+      store.commit(Batch.ofStates(proofs)); // last, because they mark the migration as unfinished
     }
     if (blocks > 0) {
-      LOG.info("{} blocks of {} documents that were left out count again", blocks, documents);
+      LOG.info("restored {} excluded blocks of {} documents", blocks, documents);
     }
   }
 
@@ -114,7 +122,7 @@ public final class LeftOutBlocks {
       Cid cid = DocumentRows.cidOfBlockKey(key);
       read(cid).ifPresent(signed -> places.add(new Place(signed.block().height(), cid)));
     }
-    places.sort(Comparator.comparingLong(Place::height)); // what a block stands on is lower
+    places.sort(Comparator.comparingLong(Place::height)); // dependencies have a lower height
     long before = blocks;
     int next = 0;
     while (next < places.size()) {
@@ -135,12 +143,12 @@ public final class LeftOutBlocks {
     documents += blocks > before ? 1 : 0;
   }
 
-  /** Reads a block; one that cannot be read stays as it is. */
+  /** Reads a block. Returns empty for a corrupt block, which is left unchanged. */
   private Optional<SignedBlock> read(Cid cid) {
     try {
       return store.blocks().get(cid);
     } catch (CorruptDataException e) {
-      LOG.warn("block {} was left out and cannot be read: {}", cid, e.getMessage());
+      LOG.warn("excluded block {} cannot be read: {}", cid, e.getMessage());
       return Optional.empty();
     }
   }
@@ -154,11 +162,17 @@ public final class LeftOutBlocks {
 
   private void commit(WriteUnit unit) {
     if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
-      throw new IllegalStateException("heads of " + moved.document() + " moved: who writes here?");
+      throw new IllegalStateException(
+          "heads of "
+              + moved.document()
+              + " changed during the migration: something else is writing to the store");
     }
   }
 
-  /** Format 1 recorded documents of which nothing counted; to peers they are not here. */
+  /**
+   * Deletes the entries of documents without heads. Format 1 recorded documents in which all blocks
+   * were excluded, but for peers such documents do not exist here.
+   */
   private void forgetEmptyDocuments() {
     List<IndexRow> gone = new ArrayList<>();
     rows.forEachEntry(
@@ -180,7 +194,7 @@ public final class LeftOutBlocks {
     }
   }
 
-  /** Returns what deletes them. */
+  /** Returns the records that delete the fork proofs. */
   private List<StateRecord> proofs() {
     List<StateRecord> proofs = new ArrayList<>();
     store.states().forEach(PROOFS, (name, value) -> proofs.add(StateRecord.delete(name)));

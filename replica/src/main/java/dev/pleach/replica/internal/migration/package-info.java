@@ -1,2 +1,2 @@
-/** Stores of earlier formats are brought to today's. */
+/** Migrations of stores from earlier formats to the current format. */
 package dev.pleach.replica.internal.migration;

@@ -14,6 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests that {@link FormerStates} deletes the obsolete table in steps, and resumes after a
+ * shutdown.
+ */
 class FormerStatesTest {
   private static final int ROWS = 5_000;
 

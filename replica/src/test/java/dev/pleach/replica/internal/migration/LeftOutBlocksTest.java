@@ -15,11 +15,17 @@ import dev.pleach.replica.internal.store.DocumentRows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a whole store of format 1 becomes is tested with golden data, in the node module. */
+/**
+ * Tests the cleanup that {@link LeftOutBlocks} performs. The migration of a complete format 1 store
+ * is tested with golden data in the node module.
+ */
 class LeftOutBlocksTest {
   private final Store store = InMemStore.create();
 
-  /** Such a document would be listed by its scope and be unknown to every exchange. */
+  /**
+   * Without the cleanup, such a document would be listed in its scope but be unknown to every
+   * exchange.
+   */
   @Test
   void documentOfWhichNothingCounted_isForgotten_andSoAreTheProofs() {
     ScopeId scope = ScopeId.of(new byte[32]);
