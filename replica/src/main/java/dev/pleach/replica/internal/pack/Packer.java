@@ -23,43 +23,54 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves blocks of a document from records of their own into packs ({@link Packs}), one pack at a
- * time. Small packs are joined with the next: each is at least twice as large as the one after it,
- * so that a block is written again a few times at most. A pack is made in steps, each as short as a
- * task should be. For the engine's lane alone.
+ * Moves the blocks of a document from individual records into {@link Packs}, one pack at a time.
+ * Small packs are merged with the next pack, so that each pack is at least twice as large as its
+ * successor and a block is rewritten only a few times. A pack is built in steps, each of which fits
+ * into one time slice. Must be used only on the engine thread.
  */
 final class Packer {
-  /** Fewer blocks are not worth packing, unless they are several and have so many bytes. */
+  /**
+   * The minimum number of blocks for a pack. Fewer blocks are packed only if there are at least two
+   * and they total {@link #BYTES_MIN}.
+   */
   static final int BLOCKS_MIN = 64;
 
   static final int BYTES_MIN = 32 << 10;
 
-  /** A document with few blocks is looked at when it is given one of so many bytes. */
+  /** The size of a new block that makes a document with few blocks a candidate for packing. */
   private static final int LONG_BYTES = 8 << 10;
 
-  /** What a pack holds at most: it is read whole, and is lost whole if it is damaged. */
+  /**
+   * The maximum size of a pack. A pack is read as a unit, and is lost entirely if it is corrupt.
+   */
   private static final int BLOCKS_MAX = 4_096;
 
   static final int BYTES_MAX = 1 << 20;
 
-  /** About what names and numbers take of a block; in columns they take next to nothing. */
+  /**
+   * The approximate size of the ids and numbers in a block. They need almost no space in the
+   * columnar format.
+   */
   private static final int FIELDS_BYTES = 128;
 
-  /** Blocks of a chain for which one signature stands: peers take in so many at a time. */
+  /**
+   * The maximum number of blocks of a chain that one signature covers. Peers ingest this many
+   * blocks at a time.
+   */
   private static final int SIGNED_EVERY = 256;
 
   private final Store store;
   private final DocumentRows rows;
   private final EngineExecutor lane;
 
-  /** The document that is being packed, and what is to be done next for it. */
+  /** The document that is being packed. Its next steps are in {@link #steps}. */
   private @Nullable DocumentId current;
 
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
 
   private boolean isMaking;
 
-  /** What is left of its blocks that are in no pack. */
+  /** The remaining blocks of the current document that are not in a pack. */
   private List<Placed> loose = List.of();
 
   Packer(Store store, DocumentRows rows, EngineExecutor lane) {
@@ -68,13 +79,16 @@ final class Packer {
     this.lane = lane;
   }
 
-  /** Blocks that follow each other, the first of which has this ord. */
+  /** Consecutive blocks, and the ordinal of the first one. */
   private record Run(long first, List<SignedBlock> blocks) {
     long end() {
       return first + blocks.size();
     }
 
-    /** Returns the part of a pack that they fill, by their number or by their bytes. */
+    /**
+     * Returns the fraction of a pack that these blocks fill, by count or by size, whichever is
+     * greater.
+     */
     double fullness() {
       long bytes = 0;
       for (SignedBlock signed : blocks) {
@@ -84,15 +98,18 @@ final class Packer {
     }
   }
 
-  /** What replaces a run: the pack, and the packs before it that were joined with it. */
+  /**
+   * The pack that replaces a run, and the deletions of the preceding packs that were merged into
+   * it.
+   */
   private record Joined(Run run, Run whole, List<IndexRow> before, Packs.Row pack) {}
 
   /**
-   * Does the next step towards packs of all blocks of a document that are in none, if they are
-   * enough for one. To be called again until nothing is left to do. If a step throws, the next call
-   * begins anew.
+   * Performs the next step of packing a document's unpacked blocks, if there are enough of them for
+   * a pack. Call this method repeatedly until it returns false. If a step throws, the next call
+   * starts again from the beginning.
    *
-   * @return false if nothing is
+   * @return false if nothing is left to do
    */
   boolean packNext(DocumentId document) {
     if (!document.equals(current)) {
@@ -106,7 +123,7 @@ final class Packer {
     return current != null;
   }
 
-  /** True while a pack is begun and not written. */
+  /** Returns true while a pack has been started but not written. */
   boolean isMaking() {
     return isMaking;
   }
@@ -116,21 +133,21 @@ final class Packer {
     isMaking = true;
   }
 
-  /** True if a block may be the one with which its document has enough for a pack. */
+  /** Returns true if this block may give its document enough blocks for a pack. */
   static boolean mayBeEnough(Block block) {
     return block.height() >= BLOCKS_MIN || (block.height() > 1 && block.length() >= LONG_BYTES);
   }
 
   private void list(DocumentId document) {
-    // A long list is made once, however many packs come of it. Blocks that a peer has brought back
-    // for a damaged pack have the ord 0, and no place among the others.
+    // The list is built once, however many packs result from it. Blocks that a peer has resent for
+    // a corrupt pack have the ordinal 0, and therefore no position among the other blocks.
     loose = rows.loose(document).stream().filter(placed -> placed.ord() > 0).toList();
     if (loose.size() >= BLOCKS_MIN || areLong()) {
       then(() -> read(document, new ArrayList<>(), 0));
     }
   }
 
-  /** True if the few blocks that are in no pack are worth one by their bytes. */
+  /** Returns true if the few unpacked blocks are large enough to justify a pack. */
   private boolean areLong() {
     long bytes = 0;
     for (int i = 0; loose.size() > 1 && i < loose.size() && bytes < BYTES_MIN; i++) {
@@ -139,10 +156,10 @@ final class Packer {
     return bytes >= BYTES_MIN;
   }
 
-  /** Goes on from the oldest block to the first gap, or until a pack is full. */
+  /** Reads blocks from the oldest up to the first gap, or until a pack is full. */
   private void read(DocumentId document, List<SignedBlock> blocks, int bytesBefore) {
     int bytes = bytesBefore;
-    int few = blocks.size() + BLOCKS_MIN; // also at the end, when all is done in one task
+    int few = blocks.size() + BLOCKS_MIN; // also on close, when everything runs in one task
     Optional<SignedBlock> next = next(blocks.size(), bytes);
     while (next.isPresent() && (blocks.size() < few || !lane.isTimeUp())) {
       blocks.add(next.get());
@@ -158,7 +175,10 @@ final class Packer {
     }
   }
 
-  /** Returns the block behind the oldest ones, if it goes into one pack with them. */
+  /**
+   * Returns the block that follows the given number of oldest blocks, if it fits into the same
+   * pack.
+   */
   private Optional<SignedBlock> next(int oldest, int bytes) {
     return oldest < Math.min(loose.size(), BLOCKS_MAX)
             && loose.get(oldest).ord() == loose.get(0).ord() + oldest
@@ -169,7 +189,7 @@ final class Packer {
         : Optional.empty();
   }
 
-  /** Returns about the bytes that a block takes in columns, before they are deflated. */
+  /** Returns the approximate size of a block in the columnar format, before compression. */
   private static int weight(SignedBlock signed) {
     return Math.max(0, signed.block().length() - FIELDS_BYTES);
   }
@@ -185,7 +205,10 @@ final class Packer {
         });
   }
 
-  /** Takes the packs right before a run along that are not much larger, and deletes their rows. */
+  /**
+   * Merges a run with the directly preceding packs that are not much larger, and adds the deletions
+   * of their rows.
+   */
   private Run withSmallerBefore(DocumentId document, Run run, List<IndexRow> changes) {
     List<Packs.Row> before =
         rows.packs().rows(document, Math.max(0, run.first() - BLOCKS_MAX), run.first());
@@ -193,7 +216,7 @@ final class Packer {
     for (int i = before.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
       Packs.Row row = before.get(i);
       if (row.columns().length >= 2 * joined.fullness() * BYTES_MAX) {
-        return joined; // it need not be read to know that it is much larger
+        return joined; // its compressed size already shows that it is much larger
       }
       Run last = new Run(row.first(), readable(document, row));
       List<SignedBlock> blocks = new ArrayList<>(last.blocks());
@@ -210,7 +233,10 @@ final class Packer {
     return joined;
   }
 
-  /** Returns no blocks if the pack is damaged: it stays as it is, and what reads it will say so. */
+  /**
+   * Returns the blocks of a pack, or an empty list if the pack is corrupt. A corrupt pack is left
+   * unchanged, and a later read reports it.
+   */
   private static List<SignedBlock> readable(DocumentId document, Packs.Row row) {
     try {
       return BlockColumns.read(document, row.columns());
@@ -221,14 +247,15 @@ final class Packer {
 
   private void check(DocumentId document, Joined made) {
     if (!BlockColumns.read(document, made.pack().columns()).equals(made.whole().blocks())) {
-      throw new IllegalStateException("blocks of " + document + " do not come back as they were");
+      throw new IllegalStateException(
+          "blocks of " + document + " differ after packing and unpacking");
     }
     then(() -> write(document, made));
   }
 
   private void write(DocumentId document, Joined made) {
     if (rows.entry(document).filter(entry -> entry.ord() >= made.run().end() - 1).isEmpty()) {
-      return; // it was forgotten meanwhile
+      return; // the document was removed in the meantime
     }
     List<IndexRow> changes = new ArrayList<>(made.before());
     changes.addAll(Packs.put(document, made.pack()));
@@ -241,14 +268,14 @@ final class Packer {
       store.commit(
           new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()), dropped));
     } finally {
-      rows.packs().changed(document); // a server that has gone may have written it all the same
+      rows.packs().changed(document); // a database server may have committed before it failed
     }
     loose = loose.subList(made.run().blocks().size(), loose.size());
     then(() -> read(document, new ArrayList<>(), 0));
     isMaking = false;
   }
 
-  /** Blocks below a signature that is kept, up to the next. */
+  /** The number and size of the blocks between a retained signature and the next one below it. */
   private record Covered(int blocks, int bytes) {
     Covered and(SignedBlock signed) {
       return new Covered(blocks + 1, bytes + signed.block().length());
@@ -260,8 +287,8 @@ final class Packer {
   }
 
   /**
-   * Takes off signatures for which a later one of the same chain stands. Some are kept now and
-   * then, so that peers need not hold much until they can believe it.
+   * Removes the signatures that a later signature of the same chain covers. Some are retained at
+   * intervals, so that peers need not buffer many blocks before they can authenticate them.
    */
   private static List<SignedBlock> fewerSignatures(List<SignedBlock> blocks) {
     Map<Cid, Covered> covered = new HashMap<>();

@@ -31,23 +31,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the blocks of documents packed some seconds after they were written, one step at a turn, and
- * what a document shows written down once nobody has changed it for so long; at the end what is
- * left of both, as far as there is time. For the engine's lane alone.
+ * Packs the blocks of documents some seconds after they were written, and caches the state of
+ * documents that have been idle for the same time. The work runs one step per time slice. On close,
+ * the remaining work is done as far as time allows. Must be used only on the engine thread.
  */
 public final class RestingDocuments implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(RestingDocuments.class);
 
-  /** From the first change of any document until the first is packed. */
+  /** The delay from the first change of any document until packing starts. */
   static final Duration REST = Duration.ofSeconds(10);
 
-  /** Time that closing takes for it at most, beside the last pack. */
+  /** The maximum time that closing spends on packing, in addition to finishing the last pack. */
   private static final Duration CLOSING = Duration.ofMillis(500);
 
-  /** A state record that is there once all documents were tried. */
+  /** The state record that exists once all documents have been checked for packing. */
   static final String ALL_TRIED = StoreSchema.Records.ALL_PACKED;
 
-  /** Documents that are looked at in one turn. */
+  /** The number of documents that are examined in one time slice. */
   private static final int PAGE = 1_000;
 
   private final JobRunner jobs;
@@ -60,10 +60,13 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private final Packer packer;
   private final ShownDocuments shown;
 
-  /** Long documents whose state is not written down, and when they changed last. */
+  /**
+   * The documents with a long history whose state is not cached, each with the time of its last
+   * change.
+   */
   private final Map<DocumentId, Long> changed = new LinkedHashMap<>();
 
-  /** Those whose blocks are being packed. */
+  /** The documents whose blocks are being packed. */
   private final Set<DocumentId> queue = new LinkedHashSet<>();
 
   private boolean isPacking;
@@ -87,7 +90,10 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     this.shown = new ShownDocuments(local.store());
   }
 
-  /** Earlier builds packed nothing: once in the life of a store all of its documents are tried. */
+  /**
+   * Checks all documents for packing, once in the lifetime of a store, because earlier releases did
+   * not pack blocks.
+   */
   public void resume() {
     if (local.store().states().get(ALL_TRIED).isEmpty()) {
       jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::tryAll))
@@ -96,7 +102,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   }
 
   private Optional<byte[]> tryAll(byte[] from) {
-    if (!queue.isEmpty()) { // those of the page before
+    if (!queue.isEmpty()) { // the documents of the previous page
       packNext();
       return Optional.of(from);
     }
@@ -125,7 +131,8 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   public void changed(ChangeEvent change) {
     boolean mayBeLong =
         change.added().stream().anyMatch(signed -> Packer.mayBeEnough(signed.block()));
-    // Nearly all are short, and cost nothing here. An archive brings some that cannot be read yet.
+    // Nearly all documents are short and cost nothing here. An archive may contain documents that
+    // cannot be read yet.
     if (mayBeLong && scopes.find(change.scope()).isPresent()) {
       changes(change.document());
     }
@@ -148,28 +155,34 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     return isPacking;
   }
 
-  /** Goes on with a pack; returns false if there is nothing left to do. */
+  /** Performs the next packing step. Returns false if nothing is left to do. */
   private boolean packNext() {
     Optional<DocumentId> next = queue.stream().findFirst();
     next.filter(document -> !pack(document)).ifPresent(this::packed);
     return !queue.isEmpty();
   }
 
-  /** Returns false if there is nothing more to pack of a document, or nothing can be done. */
+  /**
+   * Performs one packing step for a document. Returns false if nothing is left to pack or the step
+   * failed.
+   */
   private boolean pack(DocumentId document) {
     try {
       return !local.damage().isDamaged(document) && packer.packNext(document);
     } catch (CorruptDataException e) {
       local.damage().suspect(document, e);
     } catch (StoreException e) {
-      LOG.debug("the blocks of {} stay as they are", document, e);
-    } catch (RuntimeException e) { // a fault of ours must not end more than this
-      LOG.error("the blocks of {} cannot be packed and stay as they are", document, e);
+      LOG.debug("the blocks of {} are left unpacked", document, e);
+    } catch (RuntimeException e) { // a bug must not affect other documents
+      LOG.error("the blocks of {} cannot be packed and are left unchanged", document, e);
     }
     return false;
   }
 
-  /** Nothing is left to pack: what the document shows is written down, unless it goes on. */
+  /**
+   * Finishes a document that has nothing left to pack. Caches its state, unless the document is
+   * still changing.
+   */
   private void packed(DocumentId document) {
     queue.remove(document);
     Long since = changed.get(document);
@@ -182,17 +195,23 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
         documents.cachedState(document).ifPresent(state -> shown.keep(document, state));
       }
     } catch (StoreException e) {
-      LOG.debug("what {} shows is not written down", document, e);
+      LOG.debug("cannot cache the state of {}", document, e);
     }
   }
 
-  /** A document of few blocks is merged whenever it is read, however long they are. */
+  /**
+   * Returns true if a document's state should be cached. A document with few blocks is merged on
+   * every read, however large the blocks are.
+   */
   private boolean isToBeShown(DocumentId document) {
     return local.rows().entry(document).filter(RestingDocuments::isLong).isPresent()
         && !isRuled(document);
   }
 
-  /** What a rule of the program makes of a document is not written down: it may change. */
+  /**
+   * Returns true if the document's scope has a write rule. The state of such a document is not
+   * cached, because the rule may change.
+   */
   private boolean isRuled(DocumentId document) {
     return local
         .rows()
@@ -201,12 +220,12 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
         .isPresent();
   }
 
-  /** True if a document has blocks enough for a pack. */
+  /** Returns true if a document has enough blocks for a pack. */
   public static boolean isLong(DocumentRows.Entry entry) {
     return entry.blockCount() >= Packer.BLOCKS_MIN;
   }
 
-  /** Returns what a document shows, or empty if it has no block here. */
+  /** Returns the state of a document, or empty if none of its blocks is stored here. */
   public Optional<DocumentSnapshot> read(DocumentId document) {
     Optional<DocumentRows.Entry> entry = local.rows().entry(document);
     if (entry.isEmpty() || !isLong(entry.get())) {
@@ -223,18 +242,21 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     return Optional.of(documents.open(entry.get().name()).snapshot());
   }
 
-  /** Returns what takes back what was written down of a document: it shows something else. */
+  /**
+   * Returns the rows that delete the cached state of a document, for use when its state has
+   * changed.
+   */
   public List<IndexRow> forget(DocumentId document) {
     return shown.forget(document);
   }
 
-  /** Packs what is left. */
+  /** Packs the remaining documents, as far as time allows. */
   public void close() {
     isOver = true;
     queue.addAll(changed.keySet());
     long end = ticker.nanos() + CLOSING.toNanos();
     while ((ticker.nanos() < end || packer.isMaking()) && packNext()) {
-      LOG.trace("packed before the end");
+      LOG.trace("packed while closing");
     }
   }
 }

@@ -20,19 +20,21 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * What long documents show, written down beside their heads, so that whoever only reads one need
- * not have its history merged. A cache: it may be thrown away at any time, and is worth nothing
- * once the heads have moved.
+ * Caches the merged state of documents with a long history in the store, together with their heads,
+ * so that reading such a document does not require merging its history. An entry may be deleted at
+ * any time, and is invalid once the heads have changed.
  *
- * <p>Table {@code shown}: d(32) number of the part(1) → bytes. The parts joined are: rules of
- * reading(4) SHA-256 of the heads(32) length(4) and, deflated, the canonical state. For the
- * engine's lane alone.
+ * <p>Table {@code shown}: document id (32), part number (1) → bytes. The concatenated parts contain
+ * the version of the read semantics (4), the SHA-256 of the heads (32), the length (4), and the
+ * deflated canonical state.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class ShownDocuments {
   private static final String SHOWN = StoreSchema.Tables.SNAPSHOTS;
   private static final int HEAD = Integer.BYTES + 32 + Integer.BYTES;
 
-  /** Longest state that is written down, bytes. */
+  /** The maximum size of a cached state, in bytes. */
   private static final int STATE_BYTES_MAX = 4 << 20;
 
   private final Store store;
@@ -41,7 +43,7 @@ public final class ShownDocuments {
     this.store = store;
   }
 
-  /** Returns what a document shows, if that was written down since it moved last. */
+  /** Returns the state of a document, if it was cached after the document's last change. */
   public Optional<DocumentSnapshot> find(DocumentId document) {
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
     IndexStore index = store.indexes();
@@ -68,7 +70,7 @@ public final class ShownDocuments {
     return ByteBuffer.allocate(36).putInt(ViewRecord.READING).put(heads.bytes()).array();
   }
 
-  /** Writes down what a document shows, unless that is so already. */
+  /** Caches the state of a document, unless it is already cached. */
   void keep(DocumentId document, DocumentSnapshot state) {
     Optional<byte[]> first = store.indexes().get(SHOWN, key(document, 0));
     if (first.filter(bytes -> isOf(document, bytes)).isPresent()) {
@@ -85,7 +87,10 @@ public final class ShownDocuments {
     store.commit(new Batch(List.of(), List.of(), rows(document, all.toByteArray()), List.of()));
   }
 
-  /** A type that cannot be read back yet is merged from its blocks each time. */
+  /**
+   * Returns true if the state survives encoding and decoding. A data type that cannot be decoded
+   * yet is merged from its blocks on every read.
+   */
   private static boolean isReadBack(DocumentSnapshot state, byte[] canonical) {
     return DocumentSnapshot.ofCanonical(canonical)
         .filter(read -> Arrays.equals(read.canonicalBytes(), canonical))
@@ -93,7 +98,7 @@ public final class ShownDocuments {
         .isPresent();
   }
 
-  /** Returns what deletes all that is written down of a document. */
+  /** Returns the rows that delete the cached state of a document. */
   List<IndexRow> forget(DocumentId document) {
     List<IndexRow> rows = new ArrayList<>();
     store

@@ -1,2 +1,5 @@
-/** Documents that rest take little room, and are shown at once when they are wanted again. */
+/**
+ * Compaction of idle documents: packs their blocks to save disk space, and caches their state so
+ * that they can be read quickly.
+ */
 package dev.pleach.replica.internal.pack;

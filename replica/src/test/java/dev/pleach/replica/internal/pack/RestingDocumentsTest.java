@@ -46,6 +46,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests that {@link RestingDocuments} packs idle documents and caches their state, and that corrupt
+ * packs are repaired.
+ */
 class RestingDocumentsTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final DocumentId DOC = Histories.NAME.documentId();
@@ -99,7 +103,7 @@ class RestingDocumentsTest {
       }
     }
 
-    /** Sets a field to bytes, so many times, with a few others each time. */
+    /** Sets a field to a byte string repeatedly, changing one byte each time. */
     void replace(int length, int times) {
       byte[] bytes = new byte[length];
       random.nextBytes(bytes);
@@ -165,7 +169,9 @@ class RestingDocumentsTest {
     assertThat(alice.shown()).isNotEqualTo(shown);
   }
 
-  /** Blocks of some authors on any of theirs, forks among them, a few at a time. */
+  /**
+   * Generates small batches of blocks by several authors, with random parents and occasional forks.
+   */
   private static List<List<SignedBlock>> drawn(long seed) {
     Random random = new Random(seed);
     List<SignedBlock> all = new ArrayList<>();
@@ -363,7 +369,7 @@ class RestingDocumentsTest {
     carol.assertSound();
   }
 
-  /** Both have 303 blocks; the packs of alice, who is closed, cannot be read. */
+  /** Gives both peers 303 blocks, then closes Alice and corrupts her packs. */
   private List<Block> damageAlice() {
     alice.write(300);
     connect(bob, alice);
