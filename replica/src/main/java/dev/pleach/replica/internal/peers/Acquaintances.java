@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Dials those again who have answered before, as long as few peers are connected: one after another
- * at short intervals, whether or not those before have answered, so that a dead address does not
- * hold up a live one. For the engine's lane alone.
+ * Redials peers that have answered before, as long as only a few peers are connected. The dials
+ * start at short intervals without waiting for earlier dials, so that a dead address does not delay
+ * a live one. Must be used only on the engine thread.
  */
 final class Acquaintances {
-  /** Whoever has so many connections needs no further ones. */
+  /** The number of connections at which no further peers are dialled. */
   private static final int ENOUGH = 8;
 
   private static final Duration APART = Duration.ofMillis(250);
 
-  /** Time for duties and for peers that dial us. */
+  /** The delay before the first round, which gives replicators and incoming connections time. */
   private static final Duration ROUND_FIRST = Duration.ofSeconds(1);
 
   private static final Duration ROUND_MAX = Duration.ofMinutes(10);
@@ -36,14 +36,17 @@ final class Acquaintances {
   private Scheduler.Cancellation step = () -> {};
   private boolean isQuiet;
 
-  /** Since when we are not alone, if we are not. */
+  /**
+   * The time since which at least one peer has been connected. Valid only while a peer is
+   * connected.
+   */
   private long linkedSince;
 
   /**
-   * Begins soon.
+   * Creates the dialer and schedules its first round.
    *
-   * @param linked who is connected; their owner goes on changing it
-   * @param isDuty whether an address is dialled anyway
+   * @param linked a live view of the connected peers
+   * @param isDuty tests whether a replicator dials an address anyway
    */
   Acquaintances(ReplicaPorts ports, Set<PeerId> linked, Predicate<PeerAddress> isDuty) {
     this.ports = ports;
@@ -54,7 +57,7 @@ final class Acquaintances {
     nextRound.failed();
   }
 
-  /** A peer has answered at an address. */
+  /** Records that a peer has answered at an address. */
   void answered(PeerId peer, PeerAddress address) {
     String text = address.text();
     PeerAddress named = new PeerAddress(text.endsWith("/" + peer) ? text : text + "/p2p/" + peer);
@@ -62,14 +65,14 @@ final class Acquaintances {
     book.answered(peer, isForm ? named : address);
   }
 
-  /** There is a new connection. */
+  /** Records that a connection was opened. */
   void begun() {
     if (linked.size() == 1) {
       linkedSince = ports.ticker().nanos();
     }
   }
 
-  /** A connection has ended. */
+  /** Records that a connection has ended. */
   void ended(PeerId peer) {
     book.seen(peer);
     if (linked.isEmpty()) {
@@ -83,19 +86,25 @@ final class Acquaintances {
     round.removeIf(entry -> entry.peer().equals(peer));
   }
 
-  /** Dials nobody while it is to be quiet. */
+  /** Pauses or resumes dialling. */
   void quiet(boolean isWanted) {
     isQuiet = isWanted;
   }
 
-  /** Whoever did not answer on the last network may do so on this one. */
+  /**
+   * Starts a new round immediately, because peers that did not answer on the previous network may
+   * answer on the new one.
+   */
   void networkChanged() {
     step.cancel();
     nextRound.reset();
     begin();
   }
 
-  /** There is something new; whoever is connected passes it on. */
+  /**
+   * Shortens the wait for the next round after a local write, unless a connected peer can forward
+   * the write.
+   */
   void hasten() {
     if (linked.isEmpty()) {
       nextRound.hasten();

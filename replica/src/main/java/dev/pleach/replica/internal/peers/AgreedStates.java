@@ -6,11 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * In which states a peer and this replica have agreed on documents over one connection, so that
- * agreeing on the same again is not taken for progress. For the engine's lane alone.
+ * Remembers the document states on which a peer and this replica have agreed over one connection,
+ * so that a repeated agreement on the same state is not counted as progress. Must be used only on
+ * the engine thread.
  */
 public final class AgreedStates {
-  /** Documents that are remembered, those agreed on last. */
+  /** The number of most recently agreed documents that are remembered. */
   public static final int DOCUMENTS_MAX = 1_024;
 
   private final Map<DocumentId, Long> states =
@@ -23,7 +24,9 @@ public final class AgreedStates {
         }
       };
 
-  /** Notes an agreement; returns true if it is news. */
+  /**
+   * Records an agreement, and returns true if the state differs from the previously agreed state.
+   */
   public boolean isNews(DocumentId document, Frontier heads) {
     long state8 = heads.stateDigest().prefix64();
     Long before = states.remove(document);

@@ -17,15 +17,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which peers are shown which scopes. A peer is shown all while that costs little; on a replica
- * with many scopes and many peers, only those that it names (docs/design/0020-many-databases.md).
- * For the engine's lane alone.
+ * Decides which scopes are advertised to each peer. All scopes are advertised while that is cheap.
+ * A replica with many scopes and many peers advertises only the scopes that a peer requests
+ * (docs/design/0020-many-databases.md). Must be used only on the engine thread.
  */
 final class Audiences {
-  /** So many scopes are shown to any number of peers. */
+  /** The number of scopes up to which all scopes are advertised to any number of peers. */
   private static final int SCOPES_FEW = 64;
 
-  /** Of more, so many pairs of a scope and a peer; each takes 130 bytes and three hashes. */
+  /**
+   * With more scopes, the maximum number of advertised pairs of scope and peer. Each pair costs 130
+   * bytes and three hashes.
+   */
   private static final long PAIRS_MAX = 16_384;
 
   private static final Comparator<PeerLink> BY_PEER = Comparator.comparing(PeerLink::peer);
@@ -34,10 +37,10 @@ final class Audiences {
   private final StoredReplica replica;
   private final ScopeSearches searches;
 
-  /** Those that are shown all, or what their replicator selects. */
+  /** The links to which all scopes are advertised, or all scopes that their replicator selects. */
   private final NavigableSet<PeerLink> shownAll = new TreeSet<>(BY_PEER);
 
-  /** Those of them that could be asked instead. */
+  /** The links in {@link #shownAll} that could be switched to advertising on request. */
   private final NavigableSet<PeerLink> askable = new TreeSet<>(BY_PEER);
 
   private final Map<PeerLink, NamedScopes> asked = new LinkedHashMap<>();
@@ -49,7 +52,7 @@ final class Audiences {
     this.searches = new ScopeSearches(lane, ports.ticker(), replica);
   }
 
-  /** Takes a link in before it greets; an earlier one of its peer has been removed. */
+  /** Adds a link before its handshake. Any earlier link to the same peer must have been removed. */
   void add(PeerLink link) {
 
     shownAll.add(link);
@@ -76,19 +79,24 @@ final class Audiences {
     }
   }
 
-  /** Returns those who may be shown one of these scopes, in the order of their ids. */
+  /** Returns the links to which one of these scopes may be advertised, ordered by peer id. */
   List<PeerLink> of(Collection<ScopeId> scopes) {
     SortedSet<PeerLink> found = new TreeSet<>(shownAll);
     scopes.forEach(scope -> found.addAll(byScope.getOrDefault(scope, Set.of())));
     return List.copyOf(found);
   }
 
-  /** A scope may have been named before it was here. */
+  /**
+   * Matches a newly joined scope against the open requests, because a peer may have requested the
+   * scope earlier.
+   */
   void joined(ScopeId id) {
     replica.scope(id).ifPresent(scope -> asked.values().forEach(named -> named.offer(scope)));
   }
 
-  /** Begins to ask peers that were shown all, if the scopes have become too many for that. */
+  /**
+   * Switches links to advertising on request if there are too many scopes to advertise them all.
+   */
   void keepWithinBudget() {
     while (isOverBudget()) {
       PeerLink link = askable.last();

@@ -4,7 +4,10 @@ import dev.pleach.port.Entropy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** Growing waits: doubled per failure up to a greatest one, each with a jitter of ±20 %. */
+/**
+ * Computes exponential backoff delays. The delay doubles with each failure up to a maximum, and has
+ * a jitter of ±20 %.
+ */
 final class Backoff {
   private final long firstMillis;
   private final long greatestMillis;
@@ -18,9 +21,9 @@ final class Backoff {
   }
 
   /**
-   * Counts a failure and returns how long to wait.
+   * Counts a failure and returns the next delay.
    *
-   * @param most a longest wait for this kind of failure; the next ones grow from there
+   * @param most the maximum delay for this kind of failure; later delays grow from that value
    */
   Duration next(Duration most) {
     long mostMillis = Math.min(most.toMillis(), greatestMillis);
@@ -34,7 +37,7 @@ final class Backoff {
     return jittered(Math.min(millis, mostMillis));
   }
 
-  /** Starts again after a success. */
+  /** Resets the delay after a success. */
   void reset() {
     failures = 0;
   }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the documents of commits, a step at a time. A block has a record of its own for some
- * seconds at least; later it may lie in a pack, and then the documents that have packs are looked
- * through. For the engine's lane alone.
+ * Finds the documents that contain given commits, one step at a time. A block has its own record
+ * for at least some seconds. Later it may be in a pack, in which case the documents that have packs
+ * are searched. Must be used only on the engine thread.
  */
 final class CommitSearch implements BackgroundJob {
   private final BlockStore blocks;
@@ -46,7 +46,10 @@ final class CommitSearch implements BackgroundJob {
     return last.isPresent();
   }
 
-  /** Returns the documents after the last step; empty if a commit is not here. */
+  /**
+   * Returns the documents once the last step has run, or empty if one of the commits is not stored
+   * here.
+   */
   Optional<Set<DocumentId>> documents() {
     return packed.isEmpty() ? Optional.of(found) : Optional.empty();
   }

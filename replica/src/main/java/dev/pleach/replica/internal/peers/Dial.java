@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dial of one peer at several addresses: the next one's turn comes when one has failed, or has
- * not answered for a second, so that a dead address does not hold up a live one. For the engine's
- * lane alone.
+ * Dials one peer at several addresses. The next address is tried when a dial fails or has not been
+ * answered for one second, so that a dead address does not delay a live one. Must be used only on
+ * the engine thread.
  */
 final class Dial {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -39,10 +39,11 @@ final class Dial {
   }
 
   /**
-   * Dials; completes on the lane with whoever answered first, or fails once nobody has.
+   * Starts to dial. The result completes on the engine thread with the first peer that answers, or
+   * fails once all addresses have failed.
    *
-   * @param addresses at least one
-   * @param answered is told who answers where
+   * @param addresses at least one address
+   * @param answered receives each peer that answers, with its address
    */
   static CompletionStage<PeerId> begin(
       ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> answered) {

@@ -9,15 +9,21 @@ import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.internal.scope.StoredReplica;
 
-/** Makes one problem of each thing that goes wrong on a connection. For the engine's lane alone. */
+/**
+ * Reports each failure on a connection as exactly one {@link Problem}. Must be used only on the
+ * engine thread.
+ */
 final class LinkProblems {
   private final PeerId peer;
   private final StoredReplica replica;
 
-  /** Why blocks were rejected last: the intake has told of it, and the session says it again. */
+  /**
+   * The reason of the last block rejection. The block receiver has already reported it, and the
+   * session repeats it as a fault.
+   */
   private String rejected = "";
 
-  /** True if an exchange is about to fail for a fault that was told. */
+  /** True if an exchange is about to fail because of a fault that has already been reported. */
   private boolean isFailureTold;
 
   LinkProblems(PeerId peer, StoredReplica replica) {
@@ -53,7 +59,7 @@ final class LinkProblems {
   private void failed(SessionOutput.ExchangeFailed failed) {
     Problem problem =
         failed.code() == ErrorCode.GARBAGE
-            ? Problem.of(Problem.Kind.BLOCKS_REJECTED, "the peer rejects blocks from here")
+            ? Problem.of(Problem.Kind.BLOCKS_REJECTED, "the peer rejects blocks from this replica")
                 .withPeer(peer, Direction.PUSH)
             : Problem.of(Problem.Kind.EXCHANGE_FAILED, "an exchange ended with " + failed.code())
                 .withPeer(peer, Direction.BOTH);

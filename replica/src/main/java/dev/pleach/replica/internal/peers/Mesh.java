@@ -10,27 +10,29 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides which peers of a topic connect, from their ids alone, so that all agree without a word.
- * Up to a number of others everybody is connected with everybody. Above it the peers stand in a
- * ring ordered by their ids, and each dials those 1, 2, 4, 8… places ahead: whoever sees the same
- * members sees one ring, which hangs together, in which each has a bounded number of neighbours and
- * nobody is far away.
+ * Decides which peers of a topic connect to each other. The decision depends only on the peer ids,
+ * so all peers agree without communication.
+ *
+ * <p>Up to a given number of other peers, every peer connects to every other. Above that number,
+ * the peers form a ring ordered by id, and each peer dials the peers that are 1, 2, 4, 8… positions
+ * ahead. Peers that know the same members compute the same ring. The ring is connected, each peer
+ * has a bounded number of neighbours, and all paths are short.
  */
 final class Mesh {
   private Mesh() {}
 
   /**
-   * Returns whom we are to dial. Of two peers exactly one dials the other, or the transport decides
-   * where both stand ahead of each other.
+   * Returns the peers that this peer should dial. Of two connected peers, exactly one dials the
+   * other. If each is ahead of the other in the ring, the transport decides.
    *
-   * @param others who is there besides us
-   * @param neighboursMax up to so many others all are connected; at least 2
+   * @param others the other members of the topic
+   * @param neighboursMax the number of other peers up to which all peers connect; at least 2
    */
   static Set<PeerId> toDial(PeerId self, Collection<PeerId> others, int neighboursMax) {
     return near(self, new TreeSet<>(others), neighboursMax);
   }
 
-  /** Returns who is to dial us, by the same rule. */
+  /** Returns the peers that should dial this peer, by the same rule as {@link #toDial}. */
   static Set<PeerId> toAwait(PeerId self, Collection<PeerId> others, int neighboursMax) {
     TreeSet<PeerId> backwards = new TreeSet<>(Comparator.reverseOrder());
     backwards.addAll(others);

@@ -18,11 +18,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The scopes that one peer has named when it was asked: those that were found here, and the tags of
- * the others. For the engine's lane alone.
+ * Tracks the scopes that one peer has requested: the scopes that were found on this replica, and
+ * the tags of the others. Must be used only on the engine thread.
  */
 final class NamedScopes {
-  /** As many as a session keeps claims of. */
+  /** The maximum number of tags. A session retains the same number of scope claims. */
   private static final int TAGS_MAX = 8_192;
 
   private static final int HINT_SHIFT = Long.SIZE - Byte.SIZE * Message.ScopeDigests.HINT_BYTES;
@@ -34,16 +34,16 @@ final class NamedScopes {
   private final SortedSet<ScopeId> found = new TreeSet<>();
   private final Set<Long> heard = new HashSet<>();
 
-  /** Tags of scopes that were not found, by their hints. */
+  /** The tags of the scopes that were not found, grouped by their hints. */
   private final Map<OptionalInt, Set<Long>> missing = new HashMap<>();
 
   private byte[] nonce = {};
   private int shown;
 
   /**
-   * Begins with none.
+   * Creates an empty instance.
    *
-   * @param show has the session look at its scopes again
+   * @param show makes the session reread its scopes
    */
   NamedScopes(PublicKey peer, PublicKey self, Consumer<ScopeId> whenFound, Runnable show) {
     this.peer = peer;
@@ -52,7 +52,7 @@ final class NamedScopes {
     this.show = show;
   }
 
-  /** Returns those that were found, as they grow. */
+  /** Returns a live view of the scopes that were found. */
   SortedSet<ScopeId> found() {
     return found;
   }
@@ -62,7 +62,10 @@ final class NamedScopes {
     whenFound.accept(scope);
   }
 
-  /** Shows the scopes that hints lead to; returns true if others have to be searched for. */
+  /**
+   * Handles a request, and advertises the scopes that its hints identify. Returns true if other
+   * scopes must be searched for.
+   */
   boolean take(SessionOutput.ScopesNamed named, StoredReplica replica) {
     nonce = named.nonce().bytes();
     Set<OptionalInt> hints = new HashSet<>();
@@ -94,12 +97,15 @@ final class NamedScopes {
     return (int) (scope.id().prefix64() >>> HINT_SHIFT);
   }
 
-  /** True while a scope is missing that was named without a hint. */
+  /** Returns true while a scope that was requested without a hint has not been found. */
   boolean isSearching() {
     return missing.containsKey(OptionalInt.empty());
   }
 
-  /** Takes a scope if it is one of the missing; that costs a hash, unless hints rule it out. */
+  /**
+   * Adds a scope if it is one of the missing scopes. The check costs one hash, unless the hints
+   * rule the scope out.
+   */
   void offer(ScopeView scope) {
     OptionalInt hint = OptionalInt.of(hint(scope));
     if (isSearching() || missing.containsKey(hint)) {
@@ -117,7 +123,10 @@ final class NamedScopes {
     return isTaken;
   }
 
-  /** Shows what was found all at once: a peer takes itself to be in sync by what it is shown. */
+  /**
+   * Advertises all newly found scopes together, because a peer decides whether it is in sync from
+   * the advertised scopes.
+   */
   void showFound() {
     if (found.size() > shown) {
       shown = found.size();

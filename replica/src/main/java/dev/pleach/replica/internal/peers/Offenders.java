@@ -11,14 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers the peers that broke rules, over connections, since one that is thrown out comes back.
- * The log names each, and then fewer and fewer of its faults, so that nobody can fill a disk. For
- * the engine's lane alone.
+ * Records the protocol violations of peers across connections, because a disconnected peer may
+ * reconnect. The first fault of each peer is logged, and later faults are logged at a decreasing
+ * rate, so that a peer cannot fill the disk. Must be used only on the engine thread.
  */
 public final class Offenders {
   private static final Logger LOG = LoggerFactory.getLogger(Offenders.class);
 
-  /** Peers remembered, the last to offend; a limit, since keys cost a stranger nothing. */
+  /**
+   * The number of most recently misbehaving peers that are remembered. A limit is needed because an
+   * untrusted peer can create keys at no cost.
+   */
   private static final int PEERS_MAX = 256;
 
   private final LinkedHashMap<PeerId, Offender> byPeer = new LinkedHashMap<>();

@@ -8,14 +8,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The time of day by this device's clock and those of its peers: the one in the middle, and of two
- * the later. So one clock that is wrong among several is put right, and two devices agree, whoever
- * of them is wrong: clocks that have forgotten the time are slow. When this device's clock jumps,
- * since the machine has slept or the clock was set, it alone counts until a peer is met again. For
- * the engine's lane alone.
+ * Estimates the time of day as the median of this device's clock and the clocks of its peers. With
+ * an even number of clocks, the later of the two middle values is used, because a clock that has
+ * lost its time is behind. One wrong clock among several is therefore corrected, and two devices
+ * agree regardless of which one is wrong.
+ *
+ * <p>If this device's clock jumps, because the machine has slept or the clock was set, only the
+ * local clock is used until a peer reports its time again. Must be used only on the engine thread.
  */
 public final class PeerClocks implements WallClock {
-  /** Peers whose clocks are remembered: the last ones met. */
+  /** The number of most recently seen peers whose clocks are remembered. */
   private static final int PEERS_MAX = 100;
 
   private static final long JUMP_MILLIS = 10_000;
@@ -23,12 +25,15 @@ public final class PeerClocks implements WallClock {
   private final WallClock own;
   private final Ticker ticker;
 
-  /** By how many milliseconds each peer's clock was ahead of this one; below 0 it was behind. */
+  /**
+   * The offset of each peer's clock from the local clock, in milliseconds. Negative if the peer's
+   * clock is behind.
+   */
   private final Map<PeerId, Long> ahead = new LinkedHashMap<>();
 
   private long correction;
 
-  /** The time of day at which the ticker was at 0, when a peer was heard last. */
+  /** The time of day at which the ticker was 0, as computed when a peer last reported its time. */
   private long start;
 
   public PeerClocks(WallClock own, Ticker ticker) {
@@ -36,7 +41,7 @@ public final class PeerClocks implements WallClock {
     this.ticker = ticker;
   }
 
-  /** A peer has said what time it is, in milliseconds since 1970-01-01T00:00Z. */
+  /** Records the time that a peer has reported, in milliseconds since 1970-01-01T00:00Z. */
   void told(PeerId peer, long millis) {
     forgetAfterJump();
     start = start();
@@ -45,7 +50,7 @@ public final class PeerClocks implements WallClock {
     if (ahead.size() > PEERS_MAX) {
       ahead.remove(ahead.keySet().iterator().next());
     }
-    long[] all = new long[ahead.size() + 1]; // one is this clock, 0 ahead of itself
+    long[] all = new long[ahead.size() + 1]; // one slot is the local clock, with offset 0
     int next = 1;
     for (long one : ahead.values()) {
       all[next++] = one;

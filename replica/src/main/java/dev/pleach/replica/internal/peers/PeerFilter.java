@@ -5,7 +5,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application's word on who is valid; nobody is while it fails. */
+/**
+ * Applies the application's predicate for valid peers. A peer is rejected if the predicate throws.
+ */
 record PeerFilter(Predicate<PeerId> word) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
@@ -13,7 +15,7 @@ record PeerFilter(Predicate<PeerId> word) {
     try {
       return word.test(peer);
     } catch (RuntimeException e) {
-      LOG.error("the word on {} failed", peer, e);
+      LOG.error("the peer filter failed for {}", peer, e);
       return false;
     }
   }

@@ -37,34 +37,49 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection and the session that runs over it. For the engine's lane alone. */
+/** Runs the sync session over one connection to a peer. Must be used only on the engine thread. */
 public final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   private static final int GRAVE_FAULTS_MAX = 3;
 
-  /** Longest wait for a greeting; a pool then counts the peer as one that shares nothing. */
+  /**
+   * The maximum wait for the handshake. After this time, a pool treats the peer as one that shares
+   * nothing.
+   */
   private static final long GREETING_NANOS_MAX = 30_000_000_000L;
 
-  /** Longest wait for progress; a pool is then in sync without this peer. */
+  /**
+   * The maximum wait for progress. After this time, a pool no longer waits for this peer to be in
+   * sync.
+   */
   private static final long PROGRESS_NANOS_MAX = 60_000_000_000L;
 
-  /** Bytes sent in one step that show that the peer fetches blocks; signs of life are shorter. */
+  /**
+   * The number of bytes sent in one step that indicates that the peer is fetching blocks.
+   * Keep-alive messages are shorter.
+   */
   private static final int FETCHED_BYTES_MIN = 4_096;
 
   /**
-   * From a failure of the store to the end: it may be away, and whoever ends at once comes back.
+   * The delay between a store failure and closing the connection. The store may be temporarily
+   * unavailable, and a peer that is disconnected immediately would reconnect immediately.
    */
   private static final Duration FAILING = Duration.ofSeconds(10);
 
-  /** Blocks that may wait to share a disk sync: they are judged and stored in one task. */
+  /**
+   * The maximum number of blocks that wait to share a disk sync. They are validated and stored in
+   * one task.
+   */
   private static final int GATHERED_MAX = 64;
 
-  /** Judges and stores what a peer sent. */
+  /** Validates and stores the blocks that a peer has sent. */
   public interface BlockSink {
-    /** Takes deliveries in, in one disk sync as far as that can be; returns the result of each. */
+    /** Ingests deliveries, with one disk sync if possible, and returns the result of each. */
     List<DeliveryResult> take(List<Delivery> deliveries, PeerId from);
 
-    /** Returns what deliveries of a peer have shown of it since this was asked last. */
+    /**
+     * Returns and clears the faults that were detected in a peer's deliveries since the last call.
+     */
     default List<SessionOutput.PeerFault> takeFaults(PeerId from) {
       return List.of();
     }
@@ -75,7 +90,7 @@ public final class PeerLink {
     /** Called after everything that may have changed the state of the link. */
     void stepped(PeerLink link);
 
-    /** Called between two steps, when the peer names the scopes that it wants to sync. */
+    /** Called between two steps, when the peer requests the scopes that it wants to sync. */
     void scopesRequested(PeerLink link, SessionOutput output);
 
     /** Called with each frame of the request protocol. */
@@ -105,7 +120,7 @@ public final class PeerLink {
   private boolean isBlocked;
   private boolean isFailing;
 
-  /** True while nothing more is sent so that others have their turn. */
+  /** True while sending is suspended so that other work gets a time slice. */
   private boolean isResting;
 
   private final Set<ScopeId> inSync = new HashSet<>();
@@ -115,13 +130,16 @@ public final class PeerLink {
   private final long begunNanos;
   private long progressNanos;
 
-  /** True if the peer broke rules and has not agreed with us on anything since. */
+  /** True if the peer has violated the protocol, and no scope has been found in sync since then. */
   private boolean isSuspect;
 
-  /** Blocks that are not stored yet. */
+  /** The received deliveries that are not stored yet. */
   private final List<Delivery> arrived = new ArrayList<>();
 
-  /** Bytes of the frames since the last store; after it the peer may send as many again. */
+  /**
+   * The bytes of the frames received since blocks were last stored. After storing, the peer may
+   * send this many bytes again.
+   */
   private int arrivedBytes;
 
   private final TurnResult turnResult = new TurnResult();
@@ -137,10 +155,10 @@ public final class PeerLink {
   private Optional<String> lastFault = Optional.empty();
 
   /**
-   * Begins a link that sends nothing before {@link #start}.
+   * Creates a link that sends nothing until {@link #start} is called.
    *
-   * @param runBehind runs tasks behind the frames that wait already, since the answer that a timer
-   *     misses may be among them
+   * @param runBehind runs a task after the frames that are already queued, because the response
+   *     that a timer is waiting for may be among them
    */
   PeerLink(
       ReplicaPorts ports,
@@ -196,12 +214,15 @@ public final class PeerLink {
     return connection.remote();
   }
 
-  /** Returns which scopes the peer gets to see over this connection. */
+  /** Returns the view of the replica that the peer sees over this connection. */
   SelectedReplica shown() {
     return shown;
   }
 
-  /** Returns what carries frames beside the session, once the peer has said that it reads them. */
+  /**
+   * Returns the channel for frames outside the sync session, once the peer has reported that it
+   * supports them.
+   */
   Optional<ChunkExchange> beside() {
     return Optional.of(chunks).filter(any -> open && session.isPeerServingChunks());
   }
@@ -210,7 +231,7 @@ public final class PeerLink {
     step(() -> session.start(now()));
   }
 
-  /** Takes a frame; blocks that it brings wait for {@link #store}. */
+  /** Handles a received frame. Its blocks are buffered until {@link #store} is called. */
   void frame(byte[] frame) {
     arrivedBytes += frame.length;
     if (open) {
@@ -223,17 +244,21 @@ public final class PeerLink {
     if (!ChunkExchange.isFrame(frame)) {
       session.frame(frame, now());
     } else if (chunks.take(frame)) {
-      turnResult.delivered(1, 1); // bytes that were asked for are worth as much as blocks
+      turnResult.delivered(1, 1); // requested chunk bytes count like blocks
     }
   }
 
-  /** True if blocks have come, and what comes next may well share a disk sync with them. */
+  /**
+   * Returns true if blocks are buffered and further frames can still share a disk sync with them.
+   */
   boolean isGathering() {
     int blocks = arrived.stream().mapToInt(delivery -> delivery.records().size()).sum();
     return blocks > 0 && blocks < GATHERED_MAX && !lane.isTimeUp();
   }
 
-  /** Judges and stores the blocks that have come, and goes on with what the peer is told of it. */
+  /**
+   * Validates and stores the buffered blocks, and then sends the session's responses to the peer.
+   */
   void store() {
     int bytes = arrivedBytes;
     arrivedBytes = 0;
@@ -267,15 +292,18 @@ public final class PeerLink {
     }
   }
 
-  /** Gives the session an input and does all that comes of it. */
+  /**
+   * Passes an input to the session, performs the resulting outputs and stores the received blocks.
+   */
   private void step(Runnable input) {
     guard(input);
     store();
   }
 
   /**
-   * Gives the session an input and does what it wants. A session that was interrupted half-way is
-   * not gone on with: the connection ends, and the next one begins anew.
+   * Passes an input to the session and performs the resulting outputs. A session that is
+   * interrupted by an exception is not continued: the connection is closed, and the next connection
+   * starts a new session.
    */
   private void guard(Runnable input) {
     if (isFailing) {
@@ -308,12 +336,15 @@ public final class PeerLink {
     step(() -> session.appended(document, blocks, now()));
   }
 
-  /** Documents of a scope have left the store: it has to be found equal anew. */
+  /**
+   * Records that documents of a scope were removed from the store, so the scope must be compared
+   * again.
+   */
   void removed(ScopeId scope) {
     inSync.remove(scope);
   }
 
-  /** True if the peer obeys no erasures, and shares a scope that has some. */
+  /** Returns true if the peer does not support erasures and shares a scope that has some. */
   boolean keepsErased() {
     return !session.isPeerErasing()
         && session.sharedScopes().stream()
@@ -335,7 +366,7 @@ public final class PeerLink {
     return session.flow(scope);
   }
 
-  /** Has the peer say soon how a document stands there. */
+  /** Makes the peer report its state of a document soon. */
   void ask(DocumentId document) {
     step(() -> session.wish(document, now()));
   }
@@ -344,7 +375,10 @@ public final class PeerLink {
     return session.sharedScopesView().contains(scope);
   }
 
-  /** True if both have the same in a scope, by what the peer has said since both have joined it. */
+  /**
+   * Returns true if both sides have the same data in a scope, according to what the peer has
+   * reported since both joined the scope.
+   */
   boolean isInSync(ScopeId scope) {
     return inSync.contains(scope) && session.isConfirmed(scope);
   }
@@ -365,7 +399,7 @@ public final class PeerLink {
     }
   }
 
-  /** The connection is gone. */
+  /** Cleans up after the connection has ended. */
   void ended() {
     if (open) {
       remember();
@@ -385,13 +419,13 @@ public final class PeerLink {
     try {
       memories.flush();
     } catch (StoreException e) {
-      LOG.warn("what was learnt of {} is not kept: {}", peer(), e.getMessage());
+      LOG.warn("cannot store the sync state of {}: {}", peer(), e.getMessage());
     }
   }
 
   /**
-   * Does all that the session wants before it gets its next input; chunks go behind it. What takes
-   * longer than a task may is sent in further ones.
+   * Performs all outputs of the session before its next input, and then sends chunk frames. Output
+   * that does not fit into the current time slice is sent in later ones.
    */
   private void drain() {
     while (open) {
@@ -517,7 +551,7 @@ public final class PeerLink {
     }
   }
 
-  /** Ends the connection for grave faults, and for nothing else. */
+  /** Closes the connection because of grave faults. Must not be used for any other reason. */
   private void throwOut(String reason) {
     listener.expelled();
     close(reason);
@@ -535,7 +569,7 @@ public final class PeerLink {
     return ports.ticker().nanos();
   }
 
-  /** Returns what has come of this link's steps since it was last cleared. */
+  /** Returns the accumulated outcome of this link's steps since the outcome was last cleared. */
   TurnResult turnResult() {
     return turnResult;
   }
@@ -545,7 +579,8 @@ public final class PeerLink {
   }
 
   /**
-   * Returns how far this link has come, as pools see it; in sync only after both have said hello.
+   * Returns the state of this link as pools report it. The link can be in sync only after the
+   * handshake.
    */
   PoolPeer.State poolState() {
     if (!told && now() - begunNanos < GREETING_NANOS_MAX) {
@@ -558,19 +593,22 @@ public final class PeerLink {
   }
 
   /**
-   * Returns false if the peer broke rules and has not agreed with us since, or if nothing has come
-   * of it for a minute of waiting: one that lies may for ever have something more.
+   * Returns false if the peer has violated the protocol and has not been in sync since, or if it
+   * has made no progress during one minute of waiting. A dishonest peer could claim forever to have
+   * more data.
    */
   boolean isWorthAwaiting(long sinceNanos) {
     return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < PROGRESS_NANOS_MAX;
   }
 
-  /** Returns true if the peer has said that it has joined something of what it is offered. */
+  /**
+   * Returns true if the peer has reported that it has joined at least one of the offered scopes.
+   */
   boolean isSharing() {
     return !session.sharedScopesView().isEmpty();
   }
 
-  /** Returns the number of documents that are being brought into agreement. */
+  /** Returns the number of documents that are being synchronized. */
   long behind() {
     return session.unsettledDocuments();
   }

@@ -41,9 +41,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connected peers. What the transports report is brought onto the engine's lane, in {@link
- * Turns}; what becomes durable here is offered to every peer but the one it came from. For the
- * engine's lane alone, except for the transport listeners.
+ * Manages the links to all connected peers. Transport events are moved to the engine thread and
+ * scheduled by {@link Turns}. Blocks that become durable here are offered to every peer except the
+ * one that sent them.
+ *
+ * <p>Must be used only on the engine thread, except for the transport listeners.
  */
 public final class PeerLinks implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
@@ -96,7 +98,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.turns = new Turns(ports.scheduler(), ports.ticker());
   }
 
-  /** Begins to listen on every transport. */
+  /** Starts to listen on every transport. */
   public void start() {
     memories.resume();
     replica.events().listen(receipts);
@@ -127,20 +129,23 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return links.containsKey(peer);
   }
 
-  /** False if a peer is connected and does not exchange a scope with this replica. */
+  /** Returns false if the peer is connected but this replica does not receive the scope from it. */
   public boolean mayBring(PeerId peer, ScopeId scope) {
     PeerLink link = links.get(peer);
     return link == null || link.shares(scope) && link.flow(scope).takes();
   }
 
-  /** Who may see these scopes has changed: those whom it may concern hear what is here for them. */
+  /**
+   * Advertises scopes again to the affected peers after the permissions for those scopes have
+   * changed.
+   */
   public void offerAgain(Collection<ScopeId> scopes) {
     List<PeerLink> concerned = audiences.of(scopes);
     concerned.forEach(PeerLink::scopesChanged);
     concerned.forEach(PeerLink::compare);
   }
 
-  /** One scope was joined or left. */
+  /** Updates the links after a scope was joined or left. */
   public void scopeChanged(ScopeId scope) {
     if (replica.scope(scope).isEmpty()) {
       awaitScopes.fail(scope, new UnknownScopeException(scope));
@@ -150,7 +155,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     audiences.keepWithinBudget();
   }
 
-  /** Compares with the peers that may have one of these scopes. */
+  /** Starts a comparison with each peer that may have one of these scopes. */
   public void compare(Collection<ScopeId> scopes) {
     audiences.of(scopes).forEach(PeerLink::compare);
   }
@@ -160,8 +165,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   /**
-   * Makes those connections anew over which something else is to be exchanged from now on: a peer
-   * hears in its greeting what it is offered, and of nothing that it is offered no longer.
+   * Reconnects to the peers whose selection of scopes has changed. A peer learns in the handshake
+   * what is offered, and is not notified of scopes that are no longer offered.
    */
   public void reselect() {
     for (PeerLink link : all()) {
@@ -173,7 +178,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
   }
 
-  /** Parts from a peer because somebody wants it: nobody dials it again unasked. */
+  /** Disconnects a peer on request. The peer is not redialled automatically. */
   public boolean disconnect(PeerId peer) {
     pools.part(peer);
     return end(peer);
@@ -200,14 +205,20 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     awaitScopes.fail(new ReplicaClosedException());
   }
 
-  /** As in a pool, over all that are connected and those of the replicators. */
+  /**
+   * Returns a future that completes when the replica is in sync, as defined for a pool, with all
+   * connected peers and the peers of all replicators.
+   */
   public CompletableFuture<Void> inSync() {
     CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
     checkSync();
     return result;
   }
 
-  /** Completes once a peer or a storage has given all of a scope, and no peer has more. */
+  /**
+   * Returns a future that completes once a peer or a remote storage has delivered all of a scope,
+   * and no peer has more.
+   */
   public CompletableFuture<Void> inSync(ScopeId scope) {
     if (replica.scope(scope).isEmpty()) {
       throw new UnknownScopeException(scope);
@@ -227,7 +238,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
   }
 
-  /** All that others have written of a scope into a storage is here. */
+  /**
+   * Records that everything that other devices have written of a scope to a remote storage has been
+   * received.
+   */
   public void readFromStorage(ScopeId scope) {
     awaitScopes.given(scope);
     checkSync();
@@ -270,7 +284,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return links.values().stream().map(PeerLink::status).toList();
   }
 
-  /** Returns how many documents are not known to be the same at a peer; see {@link Replicator}. */
+  /**
+   * Returns the number of documents that are not known to be identical on a peer. See {@link
+   * Replicator}.
+   */
   public long behind(PeerId peer, Selection selection) {
     PeerLink link = links.get(peer);
     return link == null || !link.isSharing()
@@ -304,12 +321,15 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
   }
 
-  /** Returns the peers that keep what was erased. */
+  /** Returns the peers that retain erased data because they do not support erasures. */
   public List<PeerId> keepingErased() {
     return links.values().stream().filter(PeerLink::keepsErased).map(PeerLink::peer).toList();
   }
 
-  /** The blocks are durable, whatever happens here: a failure must not look like one of theirs. */
+  /**
+   * Offers committed blocks to a link. The blocks are already durable, so a failure here is
+   * rethrown in a separate task and does not look like a failed commit.
+   */
   private void offer(PeerLink link, ScopeId scope, DocumentId document, List<SignedBlock> added) {
     try {
       link.appended(scope, document, added);
@@ -331,7 +351,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return new ArrayList<>(links.values());
   }
 
-  /** Makes a session, but for a peer that was thrown out or is in debt and comes back too soon. */
+  /**
+   * Creates a session for a new connection. Refuses a peer that was expelled or has a penalty and
+   * reconnects too soon.
+   */
   private void connected(Connection connection, Inbox inbox) {
     PeerAccount account = inbox.begin();
     long now = ports.ticker().nanos();
@@ -432,7 +455,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     replicators.connected(link.peer());
   }
 
-  /** On a node with many peers, lines of single connections would drown all others. */
+  /**
+   * Logs a connection event. The level is debug on a node with many peers, where these lines would
+   * dominate the log.
+   */
   private void tell(String format, Object... arguments) {
     if (links.size() <= PEERS_TOLD_MAX) {
       LOG.info(format, arguments);
@@ -462,7 +488,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     checkSync();
   }
 
-  /** Brings a transport's calls onto the lane, those of one connection in their order. */
+  /**
+   * Moves the calls of a transport to the engine thread, and preserves their order for each
+   * connection.
+   */
   private final class Gate implements TransportListener {
     @Override
     public ConnectionListener connected(Connection connection) {
@@ -483,7 +512,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
   }
 
-  /** Told on the lane what happens on one connection. */
+  /** Forwards the events of one connection to its link, on the engine thread. */
   private final class Ear implements Inbox.Handler {
     private final PeerLink link;
 

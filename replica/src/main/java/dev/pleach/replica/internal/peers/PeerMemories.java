@@ -25,15 +25,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Remembers scopes and peers over restarts, as state records named {@code met/}, the peer's id, a
- * slash and the scope's id: DAG-CBOR list of the digest (16 bytes), the moving average (uint) and
- * the symbols (bytes, with n = 0). It is written when a connection ends; losing it costs half a
- * round trip. For the engine's lane alone.
+ * Persists the last agreed sync state for each pair of peer and scope. Each state record is named
+ * {@code met/}, the peer's id, a slash and the scope's id. It contains a DAG-CBOR list of the
+ * digest (16 bytes), the moving average (uint) and the symbols (bytes, with n = 0). Records are
+ * written when a connection ends. Losing a record costs half a round trip. Must be used only on the
+ * engine thread.
  */
 public final class PeerMemories {
   public static final String RECORD = StoreSchema.Records.SYNC_STATES;
 
-  /** Records kept, about 7 KB each. */
+  /** The maximum number of records, which have about 7 KB each. */
   public static final int RECORDS_MAX = 1_024;
 
   private final Store store;
@@ -46,19 +47,19 @@ public final class PeerMemories {
     this(store, clocks, new ReplicaEvents());
   }
 
-  /** As above, telling what peers are found to hold. */
+  /** Creates a cache that also publishes an event when a peer is found to have a document. */
   PeerMemories(Store store, PeerClocks clocks, ReplicaEvents events) {
     this.events = events;
     this.store = store;
     this.clocks = clocks;
   }
 
-  /** Takes up the records that there are. */
+  /** Loads the names of the stored records. */
   void resume() {
     store.states().forEach(RECORD, (name, value) -> names.add(name));
   }
 
-  /** Returns where a session with this peer keeps what it learns. */
+  /** Returns the object in which a session with this peer stores its sync state. */
   public ScopeMemory of(PeerId peer) {
     return new ScopeMemory() {
       @Override
@@ -94,7 +95,7 @@ public final class PeerMemories {
         : Optional.empty();
   }
 
-  /** Writes what was learnt since the last time. */
+  /** Writes the states that have changed since the last flush. */
   public void flush() {
     List<StateRecord> records = new ArrayList<>();
     unwritten.forEach(

@@ -23,13 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The inside of a {@link ReplicationPool}. For the engine's lane alone. */
+/**
+ * Implements a {@link ReplicationPool}: discovers the peers of a topic, connects to them and tracks
+ * their state. Must be used only on the engine thread.
+ */
 public final class Pool {
-  /** The number of the way by which peers are found that the options name. */
+  /** The discovery index for the fixed addresses in the pool's options. */
   private static final int FIXED = -1;
 
   /**
-   * How long one waits for the other side to dial who heard of it by a hint: it may not be able to.
+   * The time to wait for a peer that was discovered through a hint to dial this peer. The other
+   * peer may be unable to dial.
    */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -37,7 +41,10 @@ public final class Pool {
   private final Topic topic;
   private final PoolOptions options;
 
-  /** Nobody asked for it: it parts from nobody whom it has not dialled itself. */
+  /**
+   * True if the pool was started automatically. Such a pool disconnects only the peers that it has
+   * dialled itself.
+   */
   private final boolean isBackground;
 
   private final PeerId self;
@@ -51,13 +58,16 @@ public final class Pool {
   private final List<CompletableFuture<PeerId>> awaitFirst = new ArrayList<>();
   private final SyncWaits awaitSync = new SyncWaits();
 
-  /** Of the gatherings those that find all peers. */
+  /** The number of discovery mechanisms that find all peers. */
   private int places;
 
-  /** Counted up at each pause, so that what an earlier gathering still says is passed over. */
+  /** Incremented at each pause, so that late events from earlier discoveries are ignored. */
   private int round;
 
-  /** No way finds all peers of the topic: then whoever is connected counts as one of them. */
+  /**
+   * True if no discovery mechanism finds all peers of the topic. Every connected peer is then
+   * treated as a member.
+   */
   private boolean isOpenHouse;
 
   private boolean paused;
@@ -74,7 +84,7 @@ public final class Pool {
     this.self = new PeerId(ports.keys().peerKey().publicKey());
   }
 
-  // ---- gathering
+  // ---- discovery
 
   void gather() {
     unreachable.clear();
@@ -87,7 +97,7 @@ public final class Pool {
     for (int way = 0; way < ways.size(); way++) {
       boolean findsAll = ways.get(way).findsAll();
       if (findsAll) {
-        unreachable.put(way, "not there yet");
+        unreachable.put(way, "not connected yet");
       }
       gatherings.add(ways.get(way).join(topic, new PoolEar(this, round, way, !findsAll)));
     }
@@ -95,7 +105,7 @@ public final class Pool {
     fixed.forEach(Fixed::dial);
   }
 
-  /** An address of the options; the peer there is known once it has answered. */
+  /** A fixed address from the options. The peer at the address is known once it has answered. */
   private final class Fixed {
     private final PeerAddress address;
     private final Redial redial =
@@ -134,7 +144,10 @@ public final class Pool {
     }
   }
 
-  /** Runs on the lane what was heard in a round, unless that is over by then. For any thread. */
+  /**
+   * Runs the handler of a discovery event on the engine thread, unless the event's round has ended
+   * by then. Thread-safe.
+   */
   void heardIn(int then, Runnable task) {
     ports
         .scheduler()
@@ -187,7 +200,10 @@ public final class Pool {
     }
   }
 
-  /** Dials whom we are to dial, and lets go of whom we dialled when fewer were there. */
+  /**
+   * Dials the peers that this peer should dial, and releases the peers that it dialled when the
+   * topic had fewer members.
+   */
   private void arrange() {
     if (paused || cancelled) {
       return;
@@ -203,7 +219,7 @@ public final class Pool {
           ahead.contains(member.peer) || (member.isOverdue && behind.contains(member.peer));
       member.wanted = member.isFixed() || (isNear && !member.isParted);
       if (member.isGuest()) {
-        continue; // it came by itself
+        continue; // it connected without being discovered
       }
       if (member.wanted) {
         member.dialIfIdle();
@@ -217,7 +233,7 @@ public final class Pool {
     }
   }
 
-  // ---- what the links say
+  // ---- link events
 
   void connected(PeerId peer) {
     Member member = members.get(peer);
@@ -252,7 +268,9 @@ public final class Pool {
     return !listeners.isEmpty() || !awaitSync.isEmpty();
   }
 
-  /** The link to a peer has done something; its state may be another. */
+  /**
+   * Reports the state of a peer after its link has run a step, which may have changed the state.
+   */
   void moved(PeerId peer) {
     Member member = members.get(peer);
     if (member != null && member.connected) {
@@ -274,7 +292,7 @@ public final class Pool {
     return isBackground;
   }
 
-  // ---- the face
+  // ---- operations of the public API
 
   public PoolStatus status() {
     return new PoolStatus(
@@ -389,12 +407,15 @@ public final class Pool {
     return true;
   }
 
-  /** Whoever did not answer on the last network is dialled at once on this one. */
+  /** Immediately redials the peers that did not answer on the previous network. */
   void networkChanged() {
     redials().forEach(Redial::dialAnew);
   }
 
-  /** There is something new for whoever is away, also for those who are to dial us. */
+  /**
+   * Dials absent peers sooner after a local write, including the peers that should normally dial
+   * this peer.
+   */
   void hasten() {
     redials().forEach(Redial::hasten);
     List<Member> awaited =
@@ -417,7 +438,7 @@ public final class Pool {
     private final Redial redial =
         new Redial(ports, options.redialFirst(), options.redialMax(), this::dial);
 
-    /** Where it can be dialled, by the number of the way that found it. */
+    /** The addresses of the peer, by the index of the discovery mechanism that found them. */
     private final Map<Integer, List<PeerAddress>> foundBy = new TreeMap<>();
 
     private boolean isByHint;
@@ -436,7 +457,7 @@ public final class Pool {
       this.peer = peer;
     }
 
-    /** Returns whether we dialled the connection that is there, and may end it. */
+    /** Returns true if this pool dialled the current connection, and may therefore close it. */
     boolean isOurs() {
       return (isDialledHere || !isBackground)
           && links.link(peer).map(PeerLink::isDialler).orElse(false);
@@ -454,7 +475,7 @@ public final class Pool {
       return !foundBy.isEmpty() || (isOpenHouse && connected);
     }
 
-    /** Gives the other side time to dial us, if it is its turn. */
+    /** Gives the peer time to dial this peer, if the peer is the one that should dial. */
     void awaitOther() {
       if (isByHint && !connected && !isOverdue && !isParted) {
         int then = round;
@@ -523,7 +544,7 @@ public final class Pool {
       failures = 0;
       lastError = null;
       redial.stop();
-      // Later, since the link is only just being made, and arranging may end it.
+      // Deferred, because the link is still being set up and updating the connections may close it.
       ports.scheduler().run(Pool.this::arrange);
       awaitFirst.forEach(one -> one.complete(peer));
       awaitFirst.clear();
@@ -535,7 +556,7 @@ public final class Pool {
       connected = false;
       isDialledHere = false;
       lastError = reason;
-      isParted |= isBackground && links.isCrowded(); // most are phones, which come by themselves
+      isParted |= isBackground && links.isCrowded(); // most peers are phones, which reconnect
       listeners.fail(Optional.of(peer), reason);
       awaitOther();
       if (wanted && !isParted && !foundBy.isEmpty() && !dialling) {

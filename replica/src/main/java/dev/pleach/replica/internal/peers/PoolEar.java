@@ -6,11 +6,11 @@ import dev.pleach.port.PeerId;
 import java.util.List;
 
 /**
- * Brings what one gathering says to its pool, on the engine's lane.
+ * Forwards the events of one discovery mechanism to its pool, on the engine thread.
  *
- * @param round of the pool, when the gathering was joined
- * @param way the number of the way by which it finds peers
- * @param isHint whether that finds only some
+ * @param round the pool's round when the discovery was started
+ * @param way the index of the discovery mechanism
+ * @param isHint true if the mechanism finds only some of the peers
  */
 record PoolEar(Pool pool, int round, int way, boolean isHint) implements PeerDiscovery.Listener {
   @Override

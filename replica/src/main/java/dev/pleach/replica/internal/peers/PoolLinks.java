@@ -6,40 +6,45 @@ import dev.pleach.port.PeerId;
 import java.util.List;
 import java.util.Optional;
 
-/** The connections that all pools share. */
+/** Gives a pool access to the connections that all pools share. */
 interface PoolLinks {
   /** Returns the link to a peer, if there is one. */
   Optional<PeerLink> link(PeerId peer);
 
-  /** Returns true if there are so many links that nobody need be sought unasked. */
+  /** Returns true if there are so many links that background pools need not seek further peers. */
   boolean isCrowded();
 
-  /** Returns whom there is a link to. */
+  /** Returns the connected peers. */
   List<PeerId> linked();
 
-  /** Returns how the peers of a topic are found. */
+  /** Returns the discovery mechanisms for a pool's topic. */
   List<PeerDiscovery> ways(Pool pool);
 
-  /** Disconnects from a peer, unless something else wants the connection. */
+  /** Disconnects from a peer, unless another pool or a replicator needs the connection. */
   void release(Pool pool, PeerId peer);
 
-  /** A dial of an ended pool is under way: what comes of it is not wanted. */
+  /** Marks a running dial of a stopped pool as abandoned, so that its connection is refused. */
   void abandon(Pool pool, PeerId peer);
 
-  /** Such a dial is done; what came of it was reported before. */
+  /**
+   * Records that an abandoned dial has ended. Any resulting connection has already been reported.
+   */
   void abandonedDialEnded(PeerId peer);
 
   void forget(Pool pool);
 
-  /** Somebody listens to a pool or waits for it: it is to be told what links do. */
+  /**
+   * Records that a pool has a listener or a waiting caller, and must be notified of link state
+   * changes.
+   */
   void watched(Pool pool);
 
-  /** A dial has found a peer at an address. */
+  /** Records that a peer has answered a dial at an address. */
   void answered(PeerId peer, PeerAddress address);
 
-  /** A peer was found under a topic. */
+  /** Records that a peer was discovered under a topic. */
   void seen(PeerId peer);
 
-  /** A pool has paused or goes on. */
+  /** Updates the background pools after a pool was paused or resumed. */
   void settle();
 }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Those who are told of a pool; one that fails does not keep others from hearing. For the engine's
- * lane.
+ * Notifies the listeners of a pool. An exception in one listener does not affect the others. Must
+ * be used only on the engine thread.
  */
 final class PoolListeners {
   private static final Logger LOG = LoggerFactory.getLogger(PoolListeners.class);

@@ -21,12 +21,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The pools of a replica. For the engine's lane alone. */
+/**
+ * Manages the pools of a replica and the connections that they share. Must be used only on the
+ * engine thread.
+ */
 public final class Pools implements PoolLinks {
-  /** Writes in this time are looked after together. */
+  /** The period in which local writes are combined into one attempt to reach absent peers. */
   private static final Duration WRITES_TOGETHER = Duration.ofMillis(100);
 
-  /** Links beyond which this is a node that others come to, and mostly cannot be dialled by. */
+  /**
+   * The number of links above which this node is assumed to be a server. Its peers connect to it,
+   * and most of them cannot be dialled.
+   */
   private static final int FEW_MAX = 64;
 
   private final ReplicaPorts ports;
@@ -35,29 +41,35 @@ public final class Pools implements PoolLinks {
   private final Replicators replicators;
   private final List<Pool> pools = new ArrayList<>();
 
-  /** Those that nobody asked for; they rest while all others do, since somebody wants it quiet. */
+  /**
+   * The pools that were started automatically. They pause while all other pools are paused, because
+   * the application then wants no network activity.
+   */
   private final List<Pool> background = new ArrayList<>();
 
   private final Map<Transport, Announcements> announcements = new LinkedHashMap<>();
 
-  /** Those that somebody may listen to or wait for: the others need not know what links do. */
+  /**
+   * The pools that may have a listener or a waiting caller. The other pools need no link state
+   * changes.
+   */
   private final Set<Pool> watched = new LinkedHashSet<>();
 
   private boolean hasBeenAsked;
   private boolean isWritten;
 
-  /** Begins with the first pool in the background. */
+  /** Created when the first background pool starts. */
   private Optional<Acquaintances> acquaintances = Optional.empty();
 
-  /** Who is connected and answered at which address. */
+  /** The address at which each connected peer has answered. */
   private final Map<PeerId, PeerAddress> answered = new HashMap<>();
 
   private final SingleDials singleDials;
 
-  /** Dials of ended pools that are under way, by peer. */
+  /** The number of running dials of stopped pools, by peer. */
   private final Map<PeerId, Integer> abandoned = new HashMap<>();
 
-  /** Pools over these links, which their owner goes on changing. */
+  /** Creates the manager over a live view of the links. */
   Pools(
       ReplicaPorts ports,
       Map<PeerId, PeerLink> links,
@@ -74,7 +86,10 @@ public final class Pools implements PoolLinks {
     return new Pool(ports, topic, options, false, this);
   }
 
-  /** Makes a pool that rests while the others do, and does not count as one of them. */
+  /**
+   * Creates a background pool. It pauses while all other pools are paused, and does not count as
+   * one of them.
+   */
   public Pool makeBackground(Topic topic) {
     return new Pool(ports, topic, PoolOptions.defaults(), true, this);
   }
@@ -94,7 +109,7 @@ public final class Pools implements PoolLinks {
 
   void close() {
     all().forEach(Pool::cancel);
-    acquaintances.ifPresent(Acquaintances::stop); // behind the connections that pools let go
+    acquaintances.ifPresent(Acquaintances::stop); // after the pools have released their links
     singleDials.close();
   }
 
@@ -109,7 +124,7 @@ public final class Pools implements PoolLinks {
     acquaintances.ifPresent(Acquaintances::networkChanged);
   }
 
-  /** Something was written here: whoever is away may be back, and does not have it. */
+  /** Dials absent peers sooner after a local write, because they may be back and lack the write. */
   void written() {
     if (!isWritten) {
       isWritten = true;
@@ -129,11 +144,11 @@ public final class Pools implements PoolLinks {
     singleDials.check(peer);
     all().forEach(pool -> pool.connected(peer));
     if (!isCrowded() || link(peer).filter(PeerLink::isDialler).isPresent()) {
-      announcements.values().forEach(Announcements::linked); // else the peer asks under its topics
+      announcements.values().forEach(Announcements::linked); // otherwise the peer announces itself
     }
   }
 
-  /** Nobody dials this peer unasked until there is a connection again. */
+  /** Stops dialling a peer automatically until the peer connects again. */
   void part(PeerId peer) {
     singleDials.forget(peer);
     acquaintances.ifPresent(known -> known.forget(peer));
@@ -171,14 +186,14 @@ public final class Pools implements PoolLinks {
         .anyMatch(duty -> address.text().equals(duty) || address.text().startsWith(duty + "/p2p/"));
   }
 
-  /** A peer that somebody named is remembered like any other. */
+  /** Records the addresses of the connected replicator peers, like those of any other peer. */
   void dutyDialled() {
     duties().stream()
         .filter(Replicator::isConnected)
         .forEach(duty -> duty.peer().ifPresent(peer -> answered(peer, duty.address())));
   }
 
-  /** A dial that somebody asked for once was answered. */
+  /** Records that a peer has answered a one-off dial. */
   public void dialledOnce(PeerId peer, PeerAddress address) {
     answered(peer, address);
     singleDials.answered(peer, address);
@@ -193,8 +208,8 @@ public final class Pools implements PoolLinks {
   }
 
   /**
-   * Those of a transport that has a place where all peers of a topic meet are found there; others
-   * by hints, and so are those whom nobody has asked for.
+   * Returns the discovery mechanisms for a pool. If a transport has a rendezvous service that finds
+   * all peers of a topic, that service is used. Other transports, and background pools, use hints.
    */
   @Override
   public List<PeerDiscovery> ways(Pool pool) {
@@ -217,8 +232,8 @@ public final class Pools implements PoolLinks {
   }
 
   /**
-   * Returns true if nobody wants a new connection: it comes of a dial that was given up, or of
-   * somebody else's while all pools are paused.
+   * Returns true if nothing needs a new connection, and it either results from an abandoned dial or
+   * is incoming while all pools are paused.
    */
   boolean isUnwanted(PeerId peer, boolean isDialler) {
     boolean isLate =

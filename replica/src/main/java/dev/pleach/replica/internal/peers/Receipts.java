@@ -32,14 +32,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Who waits until peers have documents as they were here when the wait began. Two things prove
- * that, and peers say both of what is durable alone: an agreement on the scope since the document
- * moved, which is remembered over restarts; and the end of an exchange of the document. The second
- * is asked for, since a scope in which somebody writes all the time is never agreed on. For the
- * engine's lane alone.
+ * Waits until peers have stored documents in the state that they had here when the wait began.
+ *
+ * <p>Two events prove this, and peers report both only for durable data: an agreement on the scope
+ * after the document's last change, which is remembered across restarts, and the end of an exchange
+ * of the document. This class requests such exchanges, because a scope with continuous writes is
+ * never agreed on. Must be used only on the engine thread.
  */
 public final class Receipts implements ReplicaEvents.Listener {
-  /** Documents that one peer is asked about at a time; an agreement does for any number. */
+  /**
+   * The maximum number of documents that one peer is queried about at a time. An agreement on a
+   * scope covers any number of documents.
+   */
   private static final int ASKED_MAX = 128;
 
   private static final Duration AGAIN_FIRST = Duration.ofSeconds(1);
@@ -62,13 +66,13 @@ public final class Receipts implements ReplicaEvents.Listener {
     private final CompletableFuture<Boolean> result;
     private final List<Need> needs = new ArrayList<>();
 
-    /** How many of the needs each peer has met. */
+    /** The number of requirements that each peer has met. */
     private final Map<PeerId, Integer> met = new HashMap<>();
 
-    /** Whether all needs are known. */
+    /** True once all requirements are known. */
     private boolean isListed;
 
-    /** Whether a document has left the store too early. */
+    /** True if a document was removed from the store before the wait was satisfied. */
     private boolean isLost;
 
     Wait(int peers, CompletableFuture<Boolean> result) {
@@ -84,7 +88,7 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
   }
 
-  /** A document as it was when a wait began. */
+  /** The state that a document had when a wait began, which peers are required to have. */
   private static final class Need {
     private final Wait wait;
     private final DocumentId document;
@@ -113,14 +117,20 @@ public final class Receipts implements ReplicaEvents.Listener {
     this.links = links;
   }
 
-  /** Completes the result with whether so many peers have a document in time. */
+  /**
+   * Completes the result with true if the given number of peers have a document before the timeout,
+   * and with false otherwise.
+   */
   public void await(
       DocumentId document, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
     inSlices(wait, () -> false, () -> list(wait, Set.of(document), timeout));
   }
 
-  /** As above, of the documents of commits. */
+  /**
+   * Completes the result with true if the given number of peers have the documents of the commits
+   * before the timeout, and with false otherwise.
+   */
   public void await(
       List<Cid> commits, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
@@ -179,13 +189,16 @@ public final class Receipts implements ReplicaEvents.Listener {
     byDocument.computeIfAbsent(document, any -> new LinkedHashSet<>()).add(need);
     byScope.computeIfAbsent(need.scope, any -> new LinkedHashSet<>()).add(need);
     long moved = entry.get().moved();
-    // Who wrote it without recording that did so before moves were recorded.
+    // A document without a recorded change was written before changes were recorded.
     long time = moved > 0 ? moved : StoreTime.read(store.indexes()).since();
     replica.agreedSince(need.scope, time).forEach(peer -> agreed(need, peer));
     return true;
   }
 
-  /** The time begins here, so that what is known already counts however short it is. */
+  /**
+   * Starts the timeout once all requirements are known, so that existing acknowledgements count
+   * even with a very short timeout.
+   */
   private void listed(Wait wait, Duration timeout) {
     wait.isListed = true;
     if (wait.isMet()) {
@@ -201,7 +214,10 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
   }
 
-  /** Schedulers count in nanoseconds, of which "for ever" has too many. */
+  /**
+   * Limits a timeout, because schedulers count in nanoseconds and an infinite timeout would
+   * overflow.
+   */
   private static Duration bounded(Duration timeout) {
     Duration most = Duration.ofDays(36_500);
     if (timeout.isNegative()) {
@@ -247,7 +263,10 @@ public final class Receipts implements ReplicaEvents.Listener {
     byScope.getOrDefault(scope, Set.of()).forEach(need -> agreed(need, peer));
   }
 
-  /** A damaged document has no part in what peers agree on. */
+  /**
+   * Counts an agreement on a scope for one document, unless the document is corrupt. Agreements do
+   * not cover corrupt documents.
+   */
   private void agreed(Need need, PeerId peer) {
     if (!replica.damage().isDamaged(need.document)) {
       meet(need, peer);
@@ -273,7 +292,10 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
   }
 
-  /** What has left the store is agreed on without being anywhere. */
+  /**
+   * Ends the waits for removed documents. A later agreement on the scope would not prove that any
+   * peer has them.
+   */
   @Override
   public void changed(ChangeEvent change) {
     if (!change.isRemoval()) {

@@ -6,30 +6,34 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When somebody is dialled again. While nobody answers, the waits double up to minutes, so that a
- * peer that is away costs no battery; a peer that has answered is there, and is not waited for so
- * long. For the engine's lane alone.
+ * Schedules the next dial of a peer. While the peer does not answer, the delay doubles up to
+ * minutes, so that an absent peer does not drain the battery. The delay is shorter for a peer that
+ * has answered, because that peer is online. Must be used only on the engine thread.
  */
 final class Redial {
-  /** Longest wait for a peer whose last connection worked, and was lost soon after. */
+  /** The maximum delay for a peer whose last connection worked but was lost soon afterwards. */
   private static final Duration WORKED_WAIT_MAX = Duration.ofSeconds(2);
 
-  /** Longest wait for a peer that ends each connection at once, as one does that is full. */
+  /**
+   * The maximum delay for a peer that closes each connection immediately, as a peer at its capacity
+   * does.
+   */
   private static final Duration ANSWERED_WAIT_MAX = Duration.ofSeconds(15);
 
   /**
-   * A connection that lasts so long is a success. It is longer than any wait after one that worked:
-   * two devices that run on copies of one directory have one name, so each pushes the other out.
+   * The duration after which a connection counts as a success. It is longer than any delay after a
+   * working connection, because two devices that run on copies of one directory have the same peer
+   * id and keep displacing each other.
    */
   private static final Duration LASTING = Duration.ofSeconds(5);
 
   /**
-   * What is worth a dial makes a wait so many times shorter: a user who types brings one now and
-   * then, not one for each letter.
+   * The factor by which a reason to dial shortens the delay. A typing user thus causes an
+   * occasional dial, not one per character.
    */
   private static final int HASTE = 20;
 
-  /** No wait is made shorter than this. */
+  /** The lower bound for a shortened delay. */
   private static final Duration HASTY_WAIT_MIN = Duration.ofSeconds(5);
 
   private final ReplicaPorts ports;
@@ -40,14 +44,14 @@ final class Redial {
   private long sinceNanos;
   private long waitNanos;
 
-  /** Something was worth a dial since the last one began. */
+  /** True if there has been a reason to dial since the last dial began. */
   private boolean isHasty;
 
   /**
-   * Waits for nothing yet.
+   * Creates a timer that is not running yet.
    *
-   * @param first wait after the first failure
-   * @param greatest longest wait
+   * @param first the delay after the first failure
+   * @param greatest the maximum delay
    */
   Redial(ReplicaPorts ports, Duration first, Duration greatest, Runnable dial) {
     this.ports = ports;
@@ -60,16 +64,16 @@ final class Redial {
     return timer != null;
   }
 
-  /** Nobody has answered. */
+  /** Schedules the next dial after a dial was not answered. */
   void failed() {
     await(greatest);
   }
 
   /**
-   * A connection has ended.
+   * Schedules the next dial after a connection has ended.
    *
-   * @param hasWorked whether the peer was heard of
-   * @param lastedNanos for how long it lasted, as far as that is of use
+   * @param hasWorked true if the peer sent something over the connection
+   * @param lastedNanos the time for which the connection was usable
    */
   void ended(boolean hasWorked, long lastedNanos) {
     if (lastedNanos >= LASTING.toNanos()) {
@@ -99,7 +103,10 @@ final class Redial {
     dial.run();
   }
 
-  /** Something is worth a dial: there is news for the peer, or it was seen. */
+  /**
+   * Shortens the delay because there is a reason to dial: there is new data for the peer, or the
+   * peer was discovered.
+   */
   void hasten() {
     if (!isHasty) {
       isHasty = true;
@@ -110,7 +117,7 @@ final class Redial {
     }
   }
 
-  /** Forgets all failures, and dials at once if it waits. */
+  /** Resets the failure count, and dials immediately if a dial was scheduled. */
   void dialAnew() {
     boolean hasWaited = timer != null;
     reset();
@@ -119,14 +126,14 @@ final class Redial {
     }
   }
 
-  /** Forgets all failures and waits no longer. */
+  /** Resets the failure count and cancels the timer. */
   void reset() {
     backoff.reset();
     isHasty = false;
     stop();
   }
 
-  /** Waits no longer, and dials nobody. */
+  /** Cancels the timer without dialling. */
   void stop() {
     if (timer != null) {
       timer.cancel();

@@ -17,19 +17,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the store remembers of a replicator, as a state record named {@code replicator/} and the
- * address: DAG-CBOR list of whether it is paused (bool), whether everything is replicated (bool), a
- * list of the ids of the scopes if not (bytes 32 each), and the key of the peer that answered last
- * (bytes 32, or null); then, if documents go one way alone, 1 for pull or 2 for push. Earlier
- * builds wrote one byte 01 for everything.
+ * The persistent settings of a replicator. The state record is named {@code replicator/} and the
+ * address. It contains a DAG-CBOR list of: whether the replicator is paused (bool), whether
+ * everything is replicated (bool), otherwise the ids of the scopes (a list, 32 bytes each), and the
+ * key of the peer that answered last (32 bytes, or null). For one-way replication, 1 for pull or 2
+ * for push follows. Earlier releases wrote the single byte 01, which means everything.
  *
- * @param peer remembered so that the selection holds from the first word, whoever dials
+ * @param peer the peer that answered last; stored so that the selection applies from the first
+ *     message, regardless of which side dials
  */
 record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> peer) {
   static final String PREFIX = StoreSchema.Records.REPLICATORS;
   private static final int ID_BYTES = 32;
 
-  /** Everything, with whoever answers. */
+  /** The settings that replicate everything with any peer that answers. */
   static final ReplicatorRecord PLAIN =
       new ReplicatorRecord(Selection.ALL, false, Optional.empty());
 
@@ -45,7 +46,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     return new ReplicatorRecord(selection, isPaused, Optional.of(other));
   }
 
-  /** Returns what is exchanged with the peer at present. */
+  /** Returns the scopes that are currently exchanged with the peer. */
   Selection offers() {
     return isPaused ? Selection.NOTHING.with(selection.direction()) : selection;
   }

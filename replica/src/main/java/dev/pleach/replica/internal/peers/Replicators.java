@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dials the peers that this replica has a duty to, and dials again when a connection ends ({@link
- * Redial}). The duties decide, too, what is exchanged with these peers, whoever has dialled. For
- * the engine's lane alone.
+ * Runs the replicators: dials their peers, and dials again when a connection ends (see {@link
+ * Redial}). The replicators also determine which scopes are exchanged with their peers, regardless
+ * of which side has dialled. Must be used only on the engine thread.
  */
 public final class Replicators {
   private static final String DENIED = "DENIED: the peer has joined none of our scopes yet";
@@ -42,16 +42,19 @@ public final class Replicators {
   private final Predicate<PeerId> linked;
   private final Map<PeerAddress, Duty> duties = new LinkedHashMap<>();
 
-  /** Connected peers that have greeted us, and whether they share nothing with us. */
+  /**
+   * The connected peers that have completed the handshake, each with a flag that is true if the
+   * peer shares no scope with this replica.
+   */
   private final Map<PeerId, Boolean> greeted = new HashMap<>();
 
   private final ReplicaEvents events;
   private boolean running = true;
 
   /**
-   * Takes what it needs.
+   * Creates an instance without replicators.
    *
-   * @param linked whether a connection to a peer is open now
+   * @param linked tests whether a connection to a peer is currently open
    */
   public Replicators(
       ReplicaPorts ports, ReplicaOptions options, ReplicaEvents events, Predicate<PeerId> linked) {
@@ -61,12 +64,12 @@ public final class Replicators {
     this.linked = linked;
   }
 
-  /** Returns true if a peer is being dialled that no dial has failed for yet. */
+  /** Returns true if a peer is being dialled for which no dial has failed yet. */
   boolean isFirstDial() {
     return duties.values().stream().anyMatch(Duty::isBegun);
   }
 
-  /** Takes up the duties that the store remembers, before anybody is connected. */
+  /** Loads the persistent replicators from the store. Must be called before any peer connects. */
   public void resume() {
     ports
         .store()
@@ -80,7 +83,7 @@ public final class Replicators {
             });
   }
 
-  /** Begins to dial. */
+  /** Starts to dial. */
   public void start() {
     List.copyOf(duties.values()).forEach(Duty::dial);
   }
@@ -90,7 +93,10 @@ public final class Replicators {
     return Dial.transportFor(ports, address);
   }
 
-  /** Keeps a peer up to date while this replica is open, unless there is a duty to it already. */
+  /**
+   * Adds a replicator that lasts only while this replica is open, unless the address already has a
+   * replicator.
+   */
   public void begin(PeerAddress address) {
     Duty known = duties.get(address);
     if (known != null && known.terms.isPaused()) {
@@ -106,9 +112,10 @@ public final class Replicators {
   }
 
   /**
-   * Takes on a duty for ever, or adds to what is replicated by one that there is.
+   * Adds a persistent replicator, or adds scopes to an existing one.
    *
-   * @param direction empty for the one that it has, and both ways at first
+   * @param direction the direction; if empty, an existing replicator keeps its direction and a new
+   *     one uses both directions
    */
   public void keep(PeerAddress address, Selection scopes, Optional<Direction> direction) {
     if (transportFor(address).isEmpty()) {
@@ -132,17 +139,17 @@ public final class Replicators {
     } else if (selection.direction() != known.terms.selection().direction()
         && !known.terms.selection().scopes().stream().allMatch(selection::covers)) {
       throw new IllegalArgumentException(
-          "a replicator has one direction, and that to '"
+          "a replicator has one direction, and the replicator to '"
               + address
               + "' has other collections with "
               + known.terms.selection().direction()
-              + ": name them too, to change it for all");
+              + ": include them too, to change the direction for all");
     } else {
       known.change(known.terms.withSelection(selection.and(known.terms.selection())));
     }
   }
 
-  /** Pauses a duty or takes it up again; returns false if there is none. */
+  /** Pauses or resumes a replicator. Returns false if the address has no replicator. */
   public boolean pause(PeerAddress address, boolean isPaused) {
     Duty duty = duties.get(address);
     if (duty == null) {
@@ -155,7 +162,10 @@ public final class Replicators {
     return true;
   }
 
-  /** Ends a duty; returns the peer it was about, if known, or nothing if there is no duty. */
+  /**
+   * Removes a replicator. Returns empty if there is none, and otherwise the replicator's peer, if
+   * that peer is known.
+   */
   public Optional<Optional<PeerId>> remove(PeerAddress address) {
     Duty duty = duties.get(address);
     if (duty == null) {
@@ -172,8 +182,9 @@ public final class Replicators {
   }
 
   /**
-   * Returns what is exchanged with a peer: all that its duties say, or everything if there is none.
-   * A duty of one way holds against those of both, as an invite may add one.
+   * Returns the scopes that are exchanged with a peer: the union of the selections of its
+   * replicators, or everything if it has none. A one-way replicator takes precedence over two-way
+   * replicators, because an invite may add a two-way replicator.
    */
   Selection offers(PeerId peer) {
     List<Selection> all =
@@ -194,8 +205,9 @@ public final class Replicators {
   }
 
   /**
-   * As {@link #offers}, for a new connection. Who has answered a first dial is told a moment later;
-   * if that dial is for some scopes alone, nobody is offered more before.
+   * Returns the result of {@link #offers} for a new connection. The peer that answers a first dial
+   * is identified only a moment later. If such a dial is limited to some scopes, nothing is offered
+   * on a dialled connection until then.
    */
   Selection offersAtFirst(PeerId peer, boolean isDialler) {
     boolean mayBeAsked =
@@ -209,27 +221,27 @@ public final class Replicators {
     return duties.values().stream().filter(duty -> duty.isAbout(peer));
   }
 
-  /** The connection to a peer is to be made anew at once, and nothing was wrong with the last. */
+  /** Reconnects to a peer immediately, without treating the last connection as a failure. */
   void dialAnew(PeerId peer) {
     about(peer).toList().forEach(Duty::dialAnew);
   }
 
-  /** Returns true if there is a duty to keep this peer up to date now. */
+  /** Returns true if the peer has a replicator that is not paused. */
   boolean isAbout(PeerId peer) {
     return about(peer).anyMatch(duty -> !duty.terms.isPaused());
   }
 
-  /** Whoever did not answer on the last network is dialled at once on this one. */
+  /** Immediately redials the peers that did not answer on the previous network. */
   void networkChanged() {
     duties.values().stream().filter(duty -> !duty.connected).toList().forEach(Duty::dialAnew);
   }
 
-  /** There is something new for whoever is away. */
+  /** Dials absent peers sooner because there is new data for them. */
   void hasten() {
     duties.values().forEach(duty -> duty.redial.hasten());
   }
 
-  /** A peer was seen somewhere. */
+  /** Dials a peer sooner because it was discovered. */
   void seen(PeerId peer) {
     about(peer).forEach(duty -> duty.redial.hasten());
   }
@@ -243,7 +255,10 @@ public final class Replicators {
     about(peer).forEach(duty -> duty.down(reason, true));
   }
 
-  /** A peer has greeted us; it may share nothing with us, which stands in the way of the duty. */
+  /**
+   * Records a completed handshake. If the peer shares no scope with this replica, its replicators
+   * report an error.
+   */
   void greeted(PeerId peer, boolean sharesNothing) {
     greeted.put(peer, sharesNothing);
     about(peer).forEach(duty -> duty.greeted(sharesNothing));
@@ -256,9 +271,10 @@ public final class Replicators {
   }
 
   /**
-   * Lists the duties.
+   * Lists the replicators.
    *
-   * @param behind how many documents are not known to be the same at a peer, of those selected
+   * @param behind returns how many of the selected documents are not known to be identical on a
+   *     peer
    */
   public List<Replicator> list(ToLongBiFunction<PeerId, Selection> behind) {
     return duties.values().stream().map(duty -> duty.view(behind)).toList();
@@ -268,7 +284,7 @@ public final class Replicators {
     private final PeerAddress address;
     private final Redial redial;
 
-    /** Whether the store remembers it. */
+    /** True if the replicator is persistent. */
     private final boolean isKept;
 
     private ReplicatorRecord terms;
@@ -291,17 +307,23 @@ public final class Replicators {
       return terms.peer().equals(Optional.of(peer));
     }
 
-    /** As {@link #isAbout}; an address that names the peer does so before anybody has answered. */
+    /**
+     * Returns true if this replicator's selection applies to a peer. Unlike {@link #isAbout}, this
+     * is also true before any dial was answered if the address contains the peer's id.
+     */
     boolean limits(PeerId peer) {
       return isAbout(peer) || terms.peer().isEmpty() && address.text().endsWith("/p2p/" + peer);
     }
 
-    /** True while a dial is under way for less than all, and nobody knows who will answer. */
+    /**
+     * Returns true while a dial is running for a partial selection and the peer at the address is
+     * still unknown.
+     */
     boolean isSeekingForSome() {
       return dialling && terms.peer().isEmpty() && !terms.selection().equals(Selection.ALL);
     }
 
-    /** True until a dial has succeeded or failed. */
+    /** Returns true until a dial has succeeded or failed. */
     boolean isBegun() {
       return !connected && lastError == null && !terms.isPaused();
     }
@@ -379,7 +401,7 @@ public final class Replicators {
       try {
         change(terms);
       } catch (StoreException e) {
-        LOG.warn("who answers at {} is not remembered: {}", address, e.getMessage());
+        LOG.warn("cannot store which peer answers at {}: {}", address, e.getMessage());
       }
     }
 

@@ -22,9 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests and answers between programs: kind 3 (1), 3 for a request or 4 for an answer (1), the
- * number of the request (8), and the bytes. They travel among the frames of chunks, where earlier
- * releases pass over what they do not know. For the engine's lane alone, but for {@link #answerBy}.
+ * Sends and answers requests between applications on different peers. A frame consists of the frame
+ * kind 3 (1 byte), 3 for a request or 4 for a response (1), the number of the request (8), and the
+ * payload. The frames use the frame kind of chunks, in which earlier releases ignore unknown
+ * messages.
+ *
+ * <p>Must be used only on the engine thread, except for {@link #answerBy}.
  */
 public final class RequestExchange {
   public static final int BYTES_MAX = 1_000;
@@ -35,7 +38,7 @@ public final class RequestExchange {
   private static final int HEAD_BYTES = 2 + Long.BYTES;
   private static final Duration AGAIN = Duration.ofSeconds(2);
 
-  @SuppressWarnings("ArrayRecordComponent") // sent as it is, never compared
+  @SuppressWarnings("ArrayRecordComponent") // sent unchanged, never compared
   private record Asked(PeerId peer, byte[] frame, CompletableFuture<Optional<byte[]>> result) {}
 
   private final ReplicaPorts ports;
@@ -46,9 +49,9 @@ public final class RequestExchange {
       Optional.empty();
 
   /**
-   * Begins with nothing asked.
+   * Creates an exchange without pending requests.
    *
-   * @param send sends a frame to a peer if that can be done now
+   * @param send sends a frame to a peer, if that is currently possible
    */
   RequestExchange(ReplicaPorts ports, BiConsumer<PeerId, byte[]> send) {
     this.ports = ports;
@@ -61,7 +64,8 @@ public final class RequestExchange {
 
   public void ask(
       PeerId peer, byte[] request, Duration timeout, CompletableFuture<Optional<byte[]>> result) {
-    byte[] random = new byte[Long.BYTES]; // no answer from before a restart is taken for this one's
+    byte[] random =
+        new byte[Long.BYTES]; // random, so that responses from before a restart never match
     ports.entropy().fill(random);
     long number = ByteBuffer.wrap(random).getLong();
     asked.put(number, new Asked(peer, frame(REQUEST, number, request), result));
@@ -83,7 +87,10 @@ public final class RequestExchange {
     ports.scheduler().runAfter(pause, () -> repeat(number, left.minus(pause)));
   }
 
-  /** A peer has greeted: what waits for it need not wait for its time. */
+  /**
+   * Sends the pending requests to a peer as soon as its handshake is complete, without waiting for
+   * the next retry.
+   */
   void greeted(PeerId peer) {
     List.copyOf(asked.values()).stream()
         .filter(one -> one.peer().equals(peer))
@@ -93,7 +100,7 @@ public final class RequestExchange {
   private static byte[] frame(byte kind, long number, byte[] bytes) {
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a request or an answer has at most " + BYTES_MAX + " bytes, got " + bytes.length);
+          "a request or a response has at most " + BYTES_MAX + " bytes, got " + bytes.length);
     }
     return ByteBuffer.allocate(HEAD_BYTES + bytes.length)
         .put((byte) FrameCodec.KIND_CHUNK)
@@ -103,7 +110,7 @@ public final class RequestExchange {
         .array();
   }
 
-  /** Takes a frame of kind 3 that is about no chunk. */
+  /** Handles a frame of kind 3 that is not about a chunk. */
   void take(PeerId peer, byte[] frame) {
     if (frame.length < HEAD_BYTES || frame.length > HEAD_BYTES + BYTES_MAX) {
       return;
@@ -133,7 +140,7 @@ public final class RequestExchange {
     if (frame != null) {
       send.accept(peer, frame);
     } else {
-      LOG.warn("a request of {} is not answered: {}", peer, Replicators.messageOf(failure));
+      LOG.warn("a request from {} is not answered: {}", peer, Replicators.messageOf(failure));
     }
   }
 

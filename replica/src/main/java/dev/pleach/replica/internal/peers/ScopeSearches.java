@@ -13,19 +13,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Finds scopes that peers have named without a hint, as those of earlier releases do, by trying
- * every one: first those that other peers have named. Searches take turns, and a third of the
- * lane's time at most. For the engine's lane alone.
+ * Finds the scopes that peers have requested without a hint, as peers of earlier releases do, by
+ * testing every scope. Scopes that other peers have requested are tested first. The searches run
+ * round-robin and use at most one third of the engine thread's time. Must be used only on the
+ * engine thread.
  */
 final class ScopeSearches {
-  /** Scopes that are tried first; a search that waits holds a reference to each. */
+  /**
+   * The maximum number of scopes that are tested first. A waiting search keeps a reference to each.
+   */
   private static final int LIKELY_MAX = 4_096;
 
   private final EngineExecutor lane;
   private final Ticker ticker;
   private final StoredReplica replica;
 
-  /** Those that have had no turn come first: most of them need no second. */
+  /**
+   * The searches that have not had a time slice yet. They run first, because most of them need only
+   * one.
+   */
   private final Map<NamedScopes, Search> fresh = new LinkedHashMap<>();
 
   private final Map<NamedScopes, Search> older = new LinkedHashMap<>();
@@ -37,7 +43,7 @@ final class ScopeSearches {
     this.replica = replica;
   }
 
-  /** Begins a peer's search, or begins it again. */
+  /** Starts or restarts the search for one peer. */
   void begin(NamedScopes named, Collection<ScopeId> likely) {
     older.remove(named);
     fresh.put(named, new Search(named, likely));
@@ -82,7 +88,7 @@ final class ScopeSearches {
       this.likely = likely.stream().limit(LIKELY_MAX).toList().iterator();
     }
 
-    /** Tries scopes until the time is up; returns false if nothing is left to try. */
+    /** Tests scopes until the time slice ends. Returns false if nothing is left to test. */
     boolean goesOn() {
       if (likely.hasNext()) {
         while (likely.hasNext() && named.isSearching() && !lane.isTimeUp()) {
@@ -90,7 +96,7 @@ final class ScopeSearches {
         }
         if (!likely.hasNext()) {
           likely = Collections.emptyIterator();
-          named.showFound(); // what is still missing is most likely the peer's own
+          named.showFound(); // the peer is probably the only one with the missing scopes
         }
         return named.isSearching();
       }

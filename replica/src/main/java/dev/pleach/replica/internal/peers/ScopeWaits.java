@@ -9,16 +9,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
-/** Who waits until single scopes are in sync. For the engine's lane alone. */
+/**
+ * Tracks the callers that wait until individual scopes are in sync. Must be used only on the engine
+ * thread.
+ */
 final class ScopeWaits {
   private record Wait(CompletableFuture<Void> result, long sinceNanos) {}
 
   private final Map<ScopeId, Wait> waits = new HashMap<>();
 
-  /** Of the awaited ones, those that some peer or storage has given all of. */
+  /** The awaited scopes that a peer or a remote storage has delivered completely. */
   private final Set<ScopeId> given = new LinkedHashSet<>();
 
-  /** Returns a result of the caller's own, who may complete it to give up. */
+  /** Returns a separate future for each caller, who may complete it to stop waiting. */
   CompletableFuture<Void> add(ScopeId scope, long nowNanos) {
     return waits
         .computeIfAbsent(scope, any -> new Wait(new CompletableFuture<>(), nowNanos))
@@ -30,14 +33,17 @@ final class ScopeWaits {
     return waits.containsKey(scope);
   }
 
-  /** All that one peer or storage has of a scope is here. */
+  /** Records that everything that one peer or remote storage has of a scope has been received. */
   void given(ScopeId scope) {
     if (isAwaited(scope)) {
       given.add(scope);
     }
   }
 
-  /** Ends the waits for what was given, unless others have more, for a wait that began then. */
+  /**
+   * Completes the waits for the delivered scopes, unless other peers have more. The predicate
+   * receives the scope and the start time of the wait.
+   */
   void check(BiPredicate<ScopeId, Long> isMoreComing) {
     for (ScopeId scope : List.copyOf(given)) {
       Wait wait = waits.get(scope);

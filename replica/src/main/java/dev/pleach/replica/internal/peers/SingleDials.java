@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Dials that somebody has asked for once. The answer may be a connection that is just ending: it
- * was there before, and the other side has closed it a moment ago, or has no time for us yet.
- * Nobody else would dial again, so that is done here, for a short time. For the engine's lane
- * alone.
+ * Retries one-off dials for a short time. Such a dial may be answered with a connection that is
+ * about to end: an existing connection that the peer has just closed, or one for which the peer has
+ * no capacity yet. Nothing else would dial that peer again. Must be used only on the engine thread.
  */
 final class SingleDials {
-  /** A connection that ends later than this after the dial has been one. */
+  /**
+   * The retry period. A connection that ends later than this after the dial counts as a success.
+   */
   private static final Duration SOON = Duration.ofSeconds(10);
 
   private static final Duration WAIT_FIRST = Duration.ofMillis(250);
@@ -28,10 +29,10 @@ final class SingleDials {
   private final Map<PeerId, Wish> wishes = new HashMap<>();
 
   /**
-   * Waits for dials.
+   * Creates an instance without dials.
    *
-   * @param linked who is connected; their owner goes on changing it
-   * @param answered is told who answers where when dialled again
+   * @param linked a live view of the connected peers
+   * @param answered receives each peer that answers a retry, with its address
    */
   SingleDials(ReplicaPorts ports, Set<PeerId> linked, BiConsumer<PeerId, PeerAddress> answered) {
     this.ports = ports;
@@ -39,14 +40,14 @@ final class SingleDials {
     this.answered = answered;
   }
 
-  /** A peer has answered the dial that was asked for. */
+  /** Records that a peer has answered a one-off dial. */
   void answered(PeerId peer, PeerAddress address) {
     forget(peer);
     wishes.put(peer, new Wish(peer, address));
     check(peer);
   }
 
-  /** A connection to this peer has begun or ended. */
+  /** Updates the retry for a peer after a connection to the peer was opened or has ended. */
   void check(PeerId peer) {
     Wish wish = wishes.get(peer);
     if (wish != null) {
@@ -54,7 +55,7 @@ final class SingleDials {
     }
   }
 
-  /** The peer is not to be dialled any more. */
+  /** Stops dialling a peer. */
   void forget(PeerId peer) {
     Wish wish = wishes.remove(peer);
     if (wish != null) {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
-/** Who waits until peers are in sync, and since when. For the engine's lane alone. */
+/**
+ * Tracks the callers that wait until peers are in sync, and when each wait began. Must be used only
+ * on the engine thread.
+ */
 final class SyncWaits {
   private record Wait(CompletableFuture<Void> result, long sinceNanos) {}
 
@@ -21,7 +24,7 @@ final class SyncWaits {
     return waits.isEmpty();
   }
 
-  /** Ends the waits of whom it is true that, having waited since then, they need not go on. */
+  /** Completes each wait whose start time satisfies the predicate. */
   void check(LongPredicate isInSync) {
     if (!waits.isEmpty()) {
       List<Wait> over = waits.stream().filter(one -> isInSync.test(one.sinceNanos())).toList();

@@ -1,6 +1,6 @@
 /**
- * Connections to peers: {@code PeerLinks} accepts them, a {@code PeerLink} runs the session of one.
- * Peers are dialled, and dialled again, by {@code Replicators} if they are named by an address, and
- * by {@code Pool} if they are found by a topic.
+ * Connections to peers. {@code PeerLinks} accepts connections, and a {@code PeerLink} runs the
+ * session of one connection. {@code Replicators} dials and redials the peers that are given by an
+ * address, and {@code PeerPool} the peers that are discovered under a topic.
  */
 package dev.pleach.replica.internal.peers;

@@ -17,7 +17,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** The shape of a pool, for any number of peers. */
+/** Tests the topology that {@link Mesh} computes for any number of peers. */
 class MeshTest {
   @Property
   void everybodyIsReached_andNobodyHasTooMany(

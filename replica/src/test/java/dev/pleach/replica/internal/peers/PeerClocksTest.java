@@ -7,6 +7,7 @@ import dev.pleach.port.PeerId;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link PeerClocks} corrects the local clock with the clocks of peers. */
 class PeerClocksTest {
   private static final long NOW = 1_798_000_000_000L;
   private static final long YEAR = 365 * 86_400_000L;

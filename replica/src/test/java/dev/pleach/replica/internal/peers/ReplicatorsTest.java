@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Tests when {@link Replicators} redials peers that are absent or whose connections end. */
 class ReplicatorsTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
@@ -37,7 +38,7 @@ class ReplicatorsTest {
     return network.transport(new PeerId(keys.peerKey().publicKey()));
   }
 
-  /** As one does that is full, or a proxy with nobody behind it. */
+  /** Closes a connection immediately, like a peer at its capacity or a proxy without a backend. */
   private ConnectionListener closeAtOnce(Connection connection) {
     lane.run(() -> connection.close("no room"));
     return new Unheard();
@@ -56,10 +57,10 @@ class ReplicatorsTest {
     int before = dials.dials;
     dials.changeNetwork();
     lane.pass(Duration.ofMillis(1));
-    assertThat(dials.dials).as("on another network, at once").isEqualTo(before + 1);
+    assertThat(dials.dials).as("immediately after a network change").isEqualTo(before + 1);
   }
 
-  /** Many short connections, as on a bad line, are no reason to wait for long. */
+  /** Many short connections, as on an unreliable network, must not cause a long delay. */
   @Test
   void peerThatWasThereAMomentAgo_isDialledAgainWithinSeconds() {
     KeyStore keys = keys(1);
@@ -73,13 +74,13 @@ class ReplicatorsTest {
       lane.await(there.disconnect(here.peerId()));
     }
     network.cut(here.peerId(), there.peerId());
-    lane.pass(Duration.ofSeconds(4)); // in which a dial fails
+    lane.pass(Duration.ofSeconds(4)); // long enough for a dial to fail
     network.mend(here.peerId(), there.peerId());
     lane.pass(Duration.ofSeconds(5));
     assertThat(lane.await(here.status()).peers()).hasSize(1);
   }
 
-  /** A device that is alone for a night: bob's, whose peer alice is away. */
+  /** A scenario in which Bob cannot reach his only peer, Alice, for eight hours. */
   private final class Night {
     final KeyStore keys = keys(1);
     final KeyStore others = keys(9);
@@ -125,7 +126,10 @@ class ReplicatorsTest {
     assertThat(night.isConnected()).isTrue();
   }
 
-  /** As on a local network. The pool leaves her alone: the replicator is to dial. */
+  /**
+   * Alice is discovered as on a local network. The pool filters her out, so only the replicator can
+   * dial her.
+   */
   @Test
   void peerThatIsSeen_isDialledAtOnce() {
     Night night = new Night();
@@ -151,10 +155,13 @@ class ReplicatorsTest {
     network.mend(night.alice.peerId(), night.bob.peerId());
     night.write();
     lane.pass(Duration.ofSeconds(16));
-    assertThat(night.isConnected()).as("soon after the last letter").isTrue();
+    assertThat(night.isConnected()).as("soon after the last write").isTrue();
   }
 
-  /** Two devices that run on copies of one directory push each other out of every connection. */
+  /**
+   * Simulates two devices that run on copies of one directory and keep displacing each other's
+   * connections.
+   */
   @Test
   void connectionThatNeverLasts_isMadeEachFewSeconds_andAtOnceAfterOneThatDid() {
     KeyStore keys = keys(1);
