@@ -14,9 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
-/** Asks a storage for several contents at a time, and gives them out in the order wanted. */
+/**
+ * Fetches several objects from a remote storage in parallel, and returns them in the requested
+ * order.
+ */
 final class Fetches {
-  /** Contents that are on their way or wait to be taken in. */
+  /** The maximum number of objects that are in flight or wait to be consumed. */
   private static final int AHEAD_MAX = 8;
 
   private final ContentStore contents;
@@ -29,7 +32,7 @@ final class Fetches {
     this.threads = Workers.newPool(scheduler, AHEAD_MAX);
   }
 
-  /** Returns a content, or empty if what the storage gives is another one. */
+  /** Returns an object, or empty if it is missing or does not match its hash. */
   Optional<byte[]> get(Digest address) {
     return contents.get(address).filter(bytes -> Digest.sha256(bytes).equals(address));
   }
@@ -42,7 +45,7 @@ final class Fetches {
     return new Ahead(addresses.iterator());
   }
 
-  /** Contents on their way. */
+  /** Prefetches a sequence of objects. */
   final class Ahead implements AutoCloseable {
     private final Iterator<Digest> addresses;
     private final Deque<CompletableFuture<Optional<byte[]>>> coming = new ArrayDeque<>();
@@ -52,7 +55,7 @@ final class Fetches {
     }
 
     /**
-     * Returns the next content, or empty if it is not there.
+     * Returns the next object, or empty if it is missing.
      *
      * @throws StorageException if the storage fails
      */
@@ -67,7 +70,7 @@ final class Fetches {
       } catch (CompletionException e) {
         throw e.getCause() instanceof StorageException cause
             ? cause
-            : new StorageException("a storage fails: " + e.getMessage(), e);
+            : new StorageException("a remote storage failed: " + e.getMessage(), e);
       }
     }
 

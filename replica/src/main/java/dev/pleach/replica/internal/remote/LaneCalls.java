@@ -9,7 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
-/** Runs tasks on the engine's lane and waits for them, from a thread that may wait. */
+/**
+ * Runs tasks on the engine thread and waits for their results. The calling thread must be allowed
+ * to block.
+ */
 public final class LaneCalls {
   private final EngineExecutor lane;
   private final Store store;
@@ -33,7 +36,7 @@ public final class LaneCalls {
     return get(lane.call(task).toCompletableFuture());
   }
 
-  /** Begins something on the lane, and waits for its end. */
+  /** Starts an asynchronous operation on the engine thread, and waits until it completes. */
   void await(Supplier<CompletionStage<Void>> begin) {
     var unused = get(call(begin).thenApply(done -> true).toCompletableFuture());
   }

@@ -8,16 +8,18 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * One message in a log, which either lies there or is named: {@code RemoteLog.Pair} of Vac's remote
- * log, and what is ours besides (docs/spec/logs.md).
+ * One entry of a log in a remote storage, which either contains a message inline or references it
+ * by address. The format is {@code RemoteLog.Pair} of Vac's remote log, with additional fields
+ * (docs/spec/logs.md).
  *
- * @param address under which the storage keeps the message, sealed; empty if it lies here
- * @param id of the message
- * @param data the message, if it lies here
- * @param end id of the last message that this one says: another than {@code id} if it stands for
- *     several
- * @param seconds when that was written, since 1970 by the writer's clock
- * @param length of the message here, or of what the storage keeps, bytes
+ * @param address the address of the encrypted message in the storage; empty if the message is
+ *     inline
+ * @param id the id of the message
+ * @param data the message, if it is inline
+ * @param end the id of the last original message that this entry covers; differs from {@code id} if
+ *     several messages were merged
+ * @param seconds when that last message was written, in seconds since 1970 by the writer's clock
+ * @param length the length in bytes of the inline message or of the stored object
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by id
 record LogEntry(
@@ -34,12 +36,12 @@ record LogEntry(
   private static final int SECONDS = ProtoWriter.numberTag(7002);
   private static final int LENGTH = ProtoWriter.numberTag(7003);
 
-  /** Before the digest in a CID version 1 of raw bytes by SHA-256. */
+  /** The prefix of the digest in a version 1 CID of raw bytes with SHA-256. */
   private static final byte[] RAW_CID = {0x01, 0x55, 0x12, 0x20};
 
   private static final int DIGEST_BYTES = 32;
 
-  /** Returns the address as other programs know it. */
+  /** Returns an address as a CID, the form that other implementations use. */
   static byte[] cid(Digest digest) {
     return ByteBuffer.allocate(RAW_CID.length + DIGEST_BYTES)
         .put(RAW_CID)
@@ -51,7 +53,7 @@ record LogEntry(
     byte[] digest = new byte[DIGEST_BYTES];
     if (cid.length != RAW_CID.length + DIGEST_BYTES
         || !ByteBuffer.wrap(cid, 0, RAW_CID.length).equals(ByteBuffer.wrap(RAW_CID))) {
-      throw new MalformedException("an address of " + cid.length + " bytes that is no raw CID");
+      throw new MalformedException("an address of " + cid.length + " bytes is not a raw CID");
     }
     ByteBuffer.wrap(cid, RAW_CID.length, DIGEST_BYTES).get(digest);
     return Digest.of(digest);
@@ -96,7 +98,7 @@ record LogEntry(
       }
     }
     if (id.isEmpty() || address.isPresent() == data.isPresent()) {
-      throw new MalformedException("an entry that neither holds a message nor names one");
+      throw new MalformedException("an entry must either contain a message or reference one");
     }
     return new LogEntry(
         address,

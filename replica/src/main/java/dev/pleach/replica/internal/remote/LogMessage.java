@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One message of a log, as MVDS lays messages out: its group is the scope, its body {@code (length
- * (4, big-endian), pack)*}, the packs being those of {@link DocumentPacks}.
+ * One message of a log, in the message layout of MVDS. The group is the scope. The body is {@code
+ * (length (4, big-endian), pack)*}, with packs in the format of {@link DocumentPacks}.
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by id
 record LogMessage(ScopeId scope, byte[] body) {
   private static final int GROUP = ProtoWriter.bytesTag(6001);
   private static final int BODY = ProtoWriter.bytesTag(6003);
 
-  /** Bytes around the body. */
+  /** The encoding overhead in addition to the body, in bytes. */
   static final int OVERHEAD_BYTES = 48;
 
   static LogMessage of(ScopeId scope, Collection<byte[]> packs) {
@@ -41,12 +41,12 @@ record LogMessage(ScopeId scope, byte[] body) {
     return new LogMessage(scope, body.toByteArray());
   }
 
-  /** Returns the bytes; a time of zero is not written. */
+  /** Encodes the message. The timestamp is zero and is therefore omitted. */
   byte[] toBytes() {
     return new ProtoWriter().bytes(GROUP, scope.bytes()).bytes(BODY, body).toBytes();
   }
 
-  /** Returns the id that MVDS gives the message. */
+  /** Returns the id of the message as defined by MVDS. */
   Digest id() {
     byte[] tag = "MESSAGE_ID".getBytes(StandardCharsets.US_ASCII);
     ByteBuffer hashed =
@@ -56,9 +56,9 @@ record LogMessage(ScopeId scope, byte[] body) {
   }
 
   /**
-   * Reads what somebody claims to be a message.
+   * Decodes a message from untrusted bytes.
    *
-   * @throws MalformedException if it is none of this scope
+   * @throws MalformedException if the bytes are not a message of this scope
    */
   static LogMessage read(ScopeId scope, byte[] bytes) {
     byte[] group = {};
@@ -77,14 +77,14 @@ record LogMessage(ScopeId scope, byte[] body) {
     return new LogMessage(scope, body);
   }
 
-  /** Returns what it says of documents, in its order. */
+  /** Decodes the document packs of the message, in their order. */
   List<DocumentPacks.Part> parts() {
     List<DocumentPacks.Part> parts = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(body);
     while (in.hasRemaining()) {
       int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new MalformedException("a message whose packs end early");
+        throw new MalformedException("a message with truncated packs");
       }
       byte[] pack = new byte[length];
       in.get(pack);
@@ -99,7 +99,7 @@ record LogMessage(ScopeId scope, byte[] body) {
     return parts;
   }
 
-  /** Returns one message that says what these do, in fewer bytes. */
+  /** Merges messages into one shorter message with the same blocks. */
   static LogMessage merged(ScopeId scope, List<LogMessage> oldestFirst) {
     Map<DocumentName, List<SignedBlock>> blocks = new LinkedHashMap<>();
     for (LogMessage message : oldestFirst) {

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Entries of a log, the newest first, and where those before them lie: {@code RemoteLog} of Vac's
- * remote log.
+ * One page of a log: entries, newest first, and the address of the previous page. The format is
+ * {@code RemoteLog} of Vac's remote log.
  *
- * @param older address of the page before; empty on the first
+ * @param older the address of the previous page; empty on the first page
  */
 record LogPage(List<LogEntry> entries, Optional<Digest> older) {
   private static final int PAIR = ProtoWriter.bytesTag(1);
   private static final int TAIL = ProtoWriter.bytesTag(2);
 
-  /** A log without entries. */
+  /** The page of a log without entries. */
   static final LogPage EMPTY = new LogPage(List.of(), Optional.empty());
 
   LogPage {
@@ -35,9 +35,9 @@ record LogPage(List<LogEntry> entries, Optional<Digest> older) {
   }
 
   /**
-   * Reads what somebody claims to be a page.
+   * Decodes a page from untrusted bytes.
    *
-   * @throws dev.pleach.dag.codec.MalformedException if it is none
+   * @throws dev.pleach.dag.codec.MalformedException if the bytes are not a page
    */
   static LogPage read(byte[] bytes) {
     List<LogEntry> entries = new ArrayList<>();

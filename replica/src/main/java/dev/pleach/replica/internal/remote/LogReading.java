@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A record of a log that is being read: which of its entries were taken in before, which still are
- * to be. An entry that stands for several is known by the last of them, so that merging entries
- * makes nobody read them again.
+ * Tracks the reading of one log record: which entries have been ingested, and which remain. A
+ * merged entry is identified by its last original message, so that merging entries does not cause
+ * readers to read them again.
  */
 final class LogReading {
   private final String name;
@@ -23,20 +23,26 @@ final class LogReading {
   private final LogRecord record;
   private final Digest digest;
 
-  /** Ends up to which everything was taken in, and entries that were above a gap. */
+  /**
+   * The entry ends up to which everything was ingested. {@link #apart} has the entries that were
+   * ingested after a gap.
+   */
   private final Set<Long> ends = new HashSet<>();
 
   private final Set<Long> apart = new HashSet<>();
 
-  /** Entries that may have to be taken in, the newest first. */
+  /** The entries that may have to be ingested, newest first. */
   private final List<LogEntry> entries = new ArrayList<>();
 
   private final Set<Digest> taken = new HashSet<>();
 
-  /** Whether the entries go down to what was taken in before, or to the beginning. */
+  /**
+   * True if the entries reach back to an entry that was ingested earlier, or to the start of the
+   * log.
+   */
   private boolean hasBottom;
 
-  /** The end of the entry below them, if there is one. */
+  /** The end of the ingested entry that precedes the entries, if there is one. */
   private Optional<Long> bottom = Optional.empty();
 
   LogReading(
@@ -63,7 +69,7 @@ final class LogReading {
     return name;
   }
 
-  /** Returns true for the log that this device writes now. */
+  /** Returns true for the log that this device currently writes. */
   boolean isOwn() {
     return isOwn;
   }
@@ -76,7 +82,10 @@ final class LogReading {
     return record;
   }
 
-  /** Adds a page, the newest first; returns false if nothing before it is needed. */
+  /**
+   * Adds the entries of a page. Pages must be added newest first. Returns false if no older page is
+   * needed.
+   */
   boolean add(LogPage page) {
     for (LogEntry entry : page.entries()) {
       if (ends.contains(entry.end().prefix64())) {
@@ -93,7 +102,7 @@ final class LogReading {
     return !hasBottom;
   }
 
-  /** Returns what is to be taken in, the oldest first. */
+  /** Returns the entries that remain to be ingested, oldest first. */
   List<LogEntry> todo() {
     List<LogEntry> todo = new ArrayList<>();
     for (int i = entries.size() - 1; i >= 0; i--) {
@@ -112,13 +121,13 @@ final class LogReading {
     return hasBottom && todo().isEmpty();
   }
 
-  /** Returns what is to be remembered of it; it is looked at again while it is not whole. */
+  /** Returns the progress to persist. An incompletely read record is read again later. */
   ReadLog toMemory() {
     Set<Long> shown = new HashSet<>();
     record.page().entries().forEach(entry -> shown.add(entry.end().prefix64()));
     Set<Long> whole = new TreeSet<>(ends);
     if (hasBottom) {
-      whole.retainAll(shown); // later records end entries at some of those that this one shows
+      whole.retainAll(shown); // entries of later records end at ends from this record
       bottom.ifPresent(whole::add);
     }
     int gap = entries.size() - 1;

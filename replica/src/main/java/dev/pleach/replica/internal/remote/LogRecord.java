@@ -16,17 +16,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a storage keeps under the name of a log: its newest page, and who says so. Readers that know
- * Vac's {@code RemoteLog} alone find a page.
+ * The signed record that a remote storage stores under the name of a log. It contains the newest
+ * page of the log and identifies the writer. Readers that support only Vac's {@code RemoteLog} can
+ * decode it as a page.
  *
  * @param page the newest entries
- * @param writer the device whose log it is
- * @param log its random name, 32 hexadecimal digits
- * @param number rises with each record of the log
- * @param seen of other logs the numbers up to which the writer has read them
- * @param lacking contents that the writer has looked for in vain
- * @param replaced contents that the log referred to before and that are still there, for whoever
- *     deletes it
+ * @param writer the device that writes the log
+ * @param log the random name of the log, 32 hexadecimal digits
+ * @param number increases with each record of the log
+ * @param seen for other logs, the record numbers up to which the writer has read them
+ * @param lacking the objects that the writer needed but could not find
+ * @param replaced the objects that the log no longer references but that still exist, so that a
+ *     device that deletes the log can delete them too
  */
 record LogRecord(
     LogPage page,
@@ -47,7 +48,7 @@ record LogRecord(
   private static final int SEEN_NUMBER = ProtoWriter.numberTag(2);
   private static final int LOG_BYTES = 16;
 
-  /** Tag and length before a signature, which stands last. */
+  /** The size of the tag and the length that precede the signature, which is the last field. */
   private static final int SIGNATURE_HEAD_BYTES = 4;
 
   LogRecord {
@@ -57,9 +58,10 @@ record LogRecord(
   }
 
   /**
-   * Signs it.
+   * Encodes and signs the record.
    *
-   * @param folder where it lies, so that it means nothing elsewhere
+   * @param folder the record's folder; it is signed too, so that the record is invalid in any other
+   *     folder
    */
   byte[] toBytes(SigningKey key, String folder) {
     ProtoWriter out = page.write(new ProtoWriter());
@@ -88,9 +90,10 @@ record LogRecord(
   }
 
   /**
-   * Reads what a storage gives.
+   * Decodes and verifies a record from a remote storage.
    *
-   * @throws MalformedException if it is no record that its writer has signed for this folder
+   * @throws MalformedException if the bytes are not a record that its writer has signed for this
+   *     folder
    */
   static LogRecord read(byte[] bytes, String folder) {
     byte[] key = {};
@@ -121,12 +124,12 @@ record LogRecord(
     if (key.length != Signature.BYTES / 2
         || log.length != LOG_BYTES
         || signature.length != Signature.BYTES) {
-      throw new MalformedException("a log that nobody has signed");
+      throw new MalformedException("a log without a signature");
     }
     PublicKey writer = PublicKey.of(key);
     byte[] unsigned = Arrays.copyOf(bytes, bytes.length - Signature.BYTES - SIGNATURE_HEAD_BYTES);
     if (!writer.verifies(said(unsigned, folder), Signature.of(signature))) {
-      throw new MalformedException("a log whose signature is not that of its writer");
+      throw new MalformedException("a log whose signature does not match its writer");
     }
     return new LogRecord(
         LogPage.read(unsigned), writer, Hex.format(log), number, seen, lacking, replaced);

@@ -9,24 +9,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds messages to the newest page of a log and keeps that short: a few messages lie in it, further
- * ones are contents of the storage, of which neighbours that are short become one, and the oldest
- * go to a page of their own. So a small log is one record, a long one a few contents of some
- * hundred kilobytes, and whoever lacks the last messages alone reads little else.
+ * Appends messages to the newest page of a log, and keeps that page short. A few messages are
+ * stored inline in the page. Further messages become separate objects in the storage, adjacent
+ * small objects are merged, and the oldest entries move to a page of their own. A small log is
+ * therefore one record, and a long log is a few objects of some hundred kilobytes each. A reader
+ * that lacks only the latest messages reads little else.
  */
 final class LogWriter {
-  /** Most bytes of all messages that lie in the page. */
+  /** The maximum total size of the inline messages of a page, in bytes. */
   static final int HERE_BYTES_MAX = 2_048;
 
-  /** Shorter contents are merged with their neighbours. */
+  /** The size below which an object is merged with its neighbours. */
   static final int SHORT_BYTES = 1 << 18;
 
-  /** So many short contents may stand there, and so many of the oldest then become one. */
+  /**
+   * The number of small objects at which the oldest {@link #MERGED} of them are merged into one.
+   */
   static final int SHORT_MAX = 16;
 
   static final int MERGED = 12;
 
-  /** Most entries on a page; half of them go when there are more. */
+  /**
+   * The maximum number of entries on a page. If there are more, half of them move to an older page.
+   */
   static final int ENTRIES_MAX = 192;
 
   private final ScopeId scope;
@@ -40,7 +45,10 @@ final class LogWriter {
     this(scope, contents, seal, SHORT_BYTES, ENTRIES_MAX);
   }
 
-  /** For tests, which need not write gigabytes to see a log of many pages. */
+  /**
+   * Creates a writer with custom limits, so that tests need not write gigabytes to get a log of
+   * many pages.
+   */
   LogWriter(ScopeId scope, ContentStore contents, Seal seal, int shortBytes, int entriesMax) {
     this.shortBytes = shortBytes;
     this.entriesMax = entriesMax;
@@ -50,16 +58,17 @@ final class LogWriter {
   }
 
   /**
-   * A page, and the contents that nothing refers to once it is written.
+   * The new page, and the objects that are no longer referenced once it is written.
    *
-   * @param replaced their addresses
+   * @param replaced the addresses of those objects
    */
   record Written(LogPage page, List<Digest> replaced) {}
 
   /**
-   * Adds a message; contents that the page refers to are in the storage when this returns.
+   * Appends a message. All objects that the returned page references are in the storage when this
+   * method returns.
    *
-   * @param seconds when it is written, since 1970
+   * @param seconds the time of writing, in seconds since 1970
    */
   Written append(LogPage page, LogMessage message, long seconds) {
     List<LogEntry> entries = new ArrayList<>(page.entries());
@@ -79,7 +88,7 @@ final class LogWriter {
     return new Written(new LogPage(entries, older), replaced);
   }
 
-  /** Once the messages on the page are too long together they become one content. */
+  /** Merges the inline messages into one object if their total size exceeds the limit. */
   private void mergeHere(List<LogEntry> entries) {
     int count = 0;
     long bytes = 0;
@@ -93,7 +102,10 @@ final class LogWriter {
     }
   }
 
-  /** Where one of them is gone they stay as they are: the whole log is then written again. */
+  /**
+   * Merges the oldest small objects. If one of them is missing, they are left unchanged, because
+   * the entire log is then rewritten.
+   */
   private void mergeShort(List<LogEntry> entries, List<Digest> replaced) {
     int from = 0;
     while (from < entries.size() && entries.get(from).data().isPresent()) {
@@ -121,7 +133,9 @@ final class LogWriter {
     }
   }
 
-  /** Puts one entry, whose message is a content, in the place of these with their messages. */
+  /**
+   * Replaces the given entries with one entry that references an object with their merged messages.
+   */
   private void merge(List<LogEntry> newestFirst, List<byte[]> bytes) {
     List<LogMessage> messages = new ArrayList<>();
     bytes.forEach(one -> messages.add(LogMessage.read(scope, one)));

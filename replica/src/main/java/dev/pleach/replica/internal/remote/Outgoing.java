@@ -25,16 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the blocks that are here and not in the storage, a part at a time. For the engine's lane
- * alone.
+ * Finds the local blocks that a remote storage lacks, one batch at a time. Must be used only on the
+ * engine thread.
  */
 final class Outgoing {
   private static final Logger LOG = LoggerFactory.getLogger(Outgoing.class);
 
-  /** Blocks that are looked for in one turn of the lane. */
+  /** The maximum number of blocks that are collected in one time slice. */
   private static final int BLOCKS_MAX = 1_024;
 
-  /** Their bytes, of which the last block may bring as many again. */
+  /**
+   * The size limit of those blocks. The last block may exceed the limit by the same amount again.
+   */
   private static final long BYTES_MAX = 1 << 18;
 
   private static final int DOCUMENTS_MAX = 256;
@@ -45,7 +47,7 @@ final class Outgoing {
   private final Arrivals arrivals;
   private final MovedDocuments moved;
 
-  /** Whose blocks are wanted; all if empty. */
+  /** The authors whose blocks are selected. An empty set selects all authors. */
   private final Set<AuthorId> authors;
 
   private final Deque<DocumentId> documents = new ArrayDeque<>();
@@ -70,13 +72,13 @@ final class Outgoing {
     this.position = position;
   }
 
-  /** Looks for blocks of all documents that have moved since a position. */
+  /** Creates a scanner for the blocks of all documents that have changed since a position. */
   static Outgoing since(
       ScopeId scope, StorageMemory memory, Store store, DocumentRows rows, Position position) {
     return new Outgoing(scope, memory, store, rows, Set.of(), List.of(), Optional.of(position));
   }
 
-  /** Looks for blocks of some authors in some documents. */
+  /** Creates a scanner for the blocks of the given authors in the given documents. */
   static Outgoing of(
       ScopeId scope,
       StorageMemory memory,
@@ -88,13 +90,14 @@ final class Outgoing {
   }
 
   /**
-   * What is to be written.
+   * One batch of blocks to upload.
    *
-   * @param documents the blocks of each
-   * @param blocks how many there are
-   * @param stored of each document the ords of those in the storage once this is
-   * @param position up to which all that moved is there then, if that can be said
-   * @param isLast whether there is nothing behind it
+   * @param documents the blocks of each document
+   * @param blocks the total number of blocks
+   * @param stored for each document, the ordinals of the blocks that are in the storage after this
+   *     batch is written
+   * @param position the position up to which all changes are then in the storage, if it is known
+   * @param isLast true if no further batch follows
    */
   record Part(
       Map<DocumentName, List<SignedBlock>> documents,
@@ -104,9 +107,9 @@ final class Outgoing {
       boolean isLast) {}
 
   /**
-   * Returns the next part.
+   * Returns the next batch.
    *
-   * @param known of documents the ords that are about to be noted as stored
+   * @param known for each document, the ordinals that are about to be recorded as stored
    */
   Part next(Map<DocumentId, Ranges> known) {
     Map<DocumentName, List<SignedBlock>> found = new LinkedHashMap<>();
@@ -126,7 +129,7 @@ final class Outgoing {
           stored.put(document, there);
           blocks += lacking.size();
           if (blocks == BLOCKS_MAX || bytes >= BYTES_MAX) {
-            documents.addFirst(document); // it may have more
+            documents.addFirst(document); // it may have more blocks
           }
         }
       }
@@ -161,7 +164,7 @@ final class Outgoing {
       return found.stream().map(Arrivals.Arrived::block).toList();
     } catch (CorruptDataException e) {
       LOG.warn("document {} is not written to the storage: {}", document, e.getMessage());
-      return List.of(); // it moves once it can be read again
+      return List.of(); // its repair will count as a change
     }
   }
 }

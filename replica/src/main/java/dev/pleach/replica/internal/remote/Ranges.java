@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A set of numbers that mostly follow each other, as ranges: first and last (8 each), rising. */
+/**
+ * A set of mostly consecutive numbers, stored as ranges. The encoding is the first and last number
+ * of each range (8 bytes each), in ascending order.
+ */
 final class Ranges {
   private final TreeMap<Long, Long> lastByFirst = new TreeMap<>();
 
@@ -23,7 +26,7 @@ final class Ranges {
     return out.array();
   }
 
-  /** Returns how many ranges there are. */
+  /** Returns the number of ranges. */
   int count() {
     return lastByFirst.size();
   }
@@ -33,7 +36,7 @@ final class Ranges {
     return before != null && before.getValue() >= number;
   }
 
-  /** Returns the least number from 1 on that is not in it. */
+  /** Returns the smallest positive number that is not in the set. */
   long firstLacking() {
     Long last = lastByFirst.get(1L);
     return last == null ? 1 : last + 1;

@@ -4,9 +4,10 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.RemoteStorage;
 
 /**
- * Where the logs of a scope lie in a storage, and what reading and writing there takes.
+ * The folder of a scope's logs in a remote storage, with the objects needed to read and write
+ * there.
  *
- * @param name what the names of their records begin with
+ * @param name the name prefix of the logs' records
  */
 record ScopeFolder(
     ScopeId scope,

@@ -38,32 +38,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log that this device writes of one scope into a storage. What others write is read by {@link
- * ScopeReader}.
+ * Writes this device's log of one scope to a remote storage. {@link ScopeReader} reads the logs of
+ * other devices.
  *
- * <p>If the record there is not as this device left it, if the storage was emptied, restored or
- * exchanged, or this device was, then all that it knows of the storage may be wrong. It is
- * forgotten, a new log is begun, and whatever the storage lacks is written to that. For the
- * storage's own thread.
+ * <p>If the stored record is not as this device left it, the storage or this device was emptied,
+ * restored or replaced, and everything that this device knows about the storage may be wrong. That
+ * state is then discarded, a new log is started, and everything that the storage lacks is written
+ * to the new log.
+ *
+ * <p>Must be used only on the storage's worker thread.
  */
 final class ScopeLog {
   private static final Logger LOG = LoggerFactory.getLogger(ScopeLog.class);
   private static final int NAME_BYTES = 16;
 
-  /** Bytes of packs that are written as one message. */
+  /** The size of the packs that are written as one message, in bytes. */
   private static final int MESSAGE_BYTES = 3 << 17;
 
   /**
-   * What was merged stays as long, for readers who have an older record, and until that arrives.
+   * The time for which merged objects are retained, for readers that have an older record and until
+   * the new record reaches them.
    */
   private static final long REPLACED_SECONDS = 7L * 24 * 60 * 60;
 
   private static final int REPLACED_MAX = 128;
 
-  /** Most other logs of which a record says how far they were read. */
+  /** The maximum number of other logs for which a record reports the read progress. */
   private static final int SEEN_MAX = 800;
 
-  /** Most contents that a record asks for. */
+  /** The maximum number of missing objects that a record requests. */
   private static final int LACKING_MAX = 64;
 
   private static final byte[] NONE = {};
@@ -83,25 +86,31 @@ final class ScopeLog {
   private Optional<OwnLog> own = Optional.empty();
   private LogPage page = LogPage.EMPTY;
 
-  /** Whether the page is that of the record; if not it is read when the record is found. */
+  /**
+   * True if {@link #page} is the page of the current record. Otherwise the page is loaded when the
+   * record is found.
+   */
   private boolean isRead;
 
   private boolean isChecked;
 
-  /** Whether a part of the log cannot be read, though it may have its name and length. */
+  /**
+   * True if a part of the log cannot be read, even though an object with the right name and length
+   * may exist.
+   */
   private boolean isDoubted;
 
-  /** Contents that the log says this device lacks. */
+  /** The objects that the log reports as missing on this device. */
   private Set<Digest> said = Set.of();
 
-  /** Whether the record that is there refers to what is gone. */
+  /** True if the stored record references objects that no longer exist. */
   private boolean isAnew;
 
   /**
-   * Makes the log of this device.
+   * Creates the publisher of this device's log.
    *
-   * @param key signs it
-   * @param written is told of blocks that are there from now on, and how many
+   * @param key the key that signs the log
+   * @param written receives the number of blocks each time blocks have been written
    */
   ScopeLog(
       ScopeFolder place, SigningKey key, Entropy entropy, WallClock clock, LongConsumer written) {
@@ -122,7 +131,7 @@ final class ScopeLog {
     return own.orElseThrow();
   }
 
-  /** Returns true if it is known where the log stands. */
+  /** Returns true if the stored version of the log's record is known. */
   boolean isFound() {
     return own.flatMap(OwnLog::version).isPresent();
   }
@@ -137,20 +146,20 @@ final class ScopeLog {
     return folder + "/" + own().name();
   }
 
-  /** How a log was found. */
+  /** The state in which the log was found in the storage. */
   enum Found {
-    /** As this device left it. */
+    /** The log is as this device left it. */
     AS_LEFT,
-    /** Not at all, since this device has not been here. */
+    /** There is no log, because this device has never written to the storage. */
     NEW,
-    /** In another state, so that what was known of the storage is forgotten. */
+    /** The log was changed or deleted, so the local state about the storage was discarded. */
     CHANGED
   }
 
   /**
-   * Finds the log as it was left, or begins a new one.
+   * Checks that the log is as this device left it, and otherwise starts a new log.
    *
-   * @param names what is in the folder
+   * @param names the records in the folder, with their versions
    */
   Found find(SortedMap<String, String> names) {
     if (own.isEmpty()) {
@@ -163,12 +172,13 @@ final class ScopeLog {
     if (!isAsLeft(names.get(name()))) {
       if (names.containsKey(name())) {
         LOG.warn(
-            "{}: the log of this device is not as it was left; a new one is begun, and whatever"
-                + " the storage lacks is written again",
+            "{}: the log of this device is not as it was left; starting a new log and"
+                + " writing everything that the storage lacks",
             storage.address());
       } else {
         LOG.info(
-            "{}: a log of this device was deleted, as after an erasure; a new one is begun",
+            "{}: a log of this device was deleted, as happens after an erasure; starting a"
+                + " new log",
             storage.address());
       }
       begin(newName(), 0);
@@ -178,16 +188,17 @@ final class ScopeLog {
   }
 
   /**
-   * Looks, once, whether all that the log refers to is there. If not, or in doubt, what was known
-   * of the storage is forgotten, so that everything is written again under the same name.
+   * Checks once that all objects that the log references exist. If some are missing, or the log is
+   * suspect, discards the local state about the storage, so that everything is written again under
+   * the same name. Returns true if the log is intact.
    */
   boolean isSound() {
     if (!isDoubted && (isChecked || isComplete())) {
       isChecked = true;
       return true;
     }
-    LOG.warn("{}: a part of what was there is gone; it is written again", storage.address());
-    // Contents that nothing remembers would stay for ever, whatever is erased.
+    LOG.warn("{}: some stored data is missing; writing it again", storage.address());
+    // Objects that nothing lists would remain permanently, even after an erasure.
     List<Digest> former =
         new ArrayList<>(own().replaced().stream().map(Replaced::content).toList());
     var unused = walk(entry -> entry.address().map(former::add).orElse(true), former::add);
@@ -204,7 +215,7 @@ final class ScopeLog {
     return false;
   }
 
-  /** Forgets what was known of the storage, and begins a new log. */
+  /** Discards the local state about the storage, and starts a new log. */
   void beginAnew() {
     begin(newName(), 0);
   }
@@ -215,11 +226,14 @@ final class ScopeLog {
     return Hex.format(random);
   }
 
-  /** Forgets what was known of the storage. */
+  /**
+   * Discards the local state about the storage, and starts an empty log with the given name and
+   * number.
+   */
   private void begin(String name, long number) {
     own.filter(log -> !log.name().equals(name) && log.record().length > 0).ifPresent(this::abandon);
     while (lane.call(memory::forgetSome)) {
-      LOG.debug("{}: forgetting what was known", storage.address());
+      LOG.debug("{}: discarding the local state about the storage", storage.address());
     }
     byte[] record = own.filter(log -> log.name().equals(name)).map(OwnLog::record).orElse(NONE);
     Optional<String> version = record.length == 0 ? Optional.empty() : own().version();
@@ -232,7 +246,10 @@ final class ScopeLog {
     isDoubted = false;
   }
 
-  /** Whatever becomes of a log, a {@link Sweep} is to find its contents. */
+  /**
+   * Remembers the last record of a log, so that a {@link Sweep} can find its objects whatever
+   * happens to the log.
+   */
   private void abandon(OwnLog log) {
     lane.run(
         () ->
@@ -242,7 +259,10 @@ final class ScopeLog {
                         new StorageMemory.Abandoned(memory.swept().discards(), log.record())))));
   }
 
-  /** A record that was on its way when the device went out may not have arrived: it is repeated. */
+  /**
+   * Returns true if the stored record is as this device left it. A record that was being written
+   * when the device stopped may not have arrived, and is written again.
+   */
   private boolean isAsLeft(@Nullable String present) {
     if (own().number() == 0) {
       return present == null;
@@ -266,7 +286,10 @@ final class ScopeLog {
     return isFound();
   }
 
-  /** Remembers it, so that the next start need not read the record to know it. */
+  /**
+   * Persists the version of the stored record, so that the next start need not read the record to
+   * recognize it.
+   */
   private void arrived(Optional<String> version) {
     remember(own().at(version));
   }
@@ -276,20 +299,23 @@ final class ScopeLog {
     own = Optional.of(log);
   }
 
-  /** The log could not be read whole. */
+  /** Records that the log could not be read completely. */
   void doubt() {
     isDoubted = true;
   }
 
   /**
-   * Returns true while the log is being written again. It then counts on no other: their writers
-   * may be doing the same, and each would leave out what the other one had.
+   * Returns true while the log is being rewritten. The log then relies on no other log, because the
+   * other writers may also be rewriting theirs, and each would omit what the other had.
    */
   boolean isAnew() {
     return isAnew;
   }
 
-  /** The storage may lack blocks of any document, not only of those that have moved. */
+  /**
+   * Resets the upload position, because the storage may lack blocks of any document, not only of
+   * changed ones.
+   */
   void rewind() {
     reached(Position.START);
   }
@@ -299,12 +325,15 @@ final class ScopeLog {
         || storage.contents().has(entry.address().get(), (int) entry.length());
   }
 
-  /** Returns true if all that the log refers to is there. */
+  /** Returns true if all objects that the log references exist. */
   private boolean isComplete() {
     return walk(this::isThere, older -> {});
   }
 
-  /** Visits entries and pages; returns false if a visit does, or a page is not there. */
+  /**
+   * Visits the entries and pages of the log. Returns false if the entry visitor returns false or a
+   * page is missing.
+   */
   private boolean walk(Predicate<LogEntry> entries, Consumer<Digest> pages) {
     Optional<LogPage> at = Optional.of(page);
     while (at.isPresent()) {
@@ -321,7 +350,7 @@ final class ScopeLog {
     return false;
   }
 
-  /** Writes everything that is here and not in the storage; returns how many blocks that was. */
+  /** Writes all local blocks that the storage lacks, and returns their number. */
   long writeAll(Map<String, ReadLog> seen, Set<Digest> lacking) {
     boolean isToSay = isToSay(lacking);
     long blocks =
@@ -335,8 +364,9 @@ final class ScopeLog {
   }
 
   /**
-   * Takes up what this device lacks. While a tool brings a large folder here that is much, and ever
-   * less: then it is said again only once half of what was said has come.
+   * Updates the list of missing objects, and returns true if it should be published. While a file
+   * sync tool downloads a large folder, the list is long and keeps shrinking. It is therefore
+   * published again only after half of the reported objects have arrived.
    */
   private boolean isToSay(Set<Digest> lacking) {
     Set<Digest> still = new TreeSet<>(said);
@@ -351,20 +381,20 @@ final class ScopeLog {
     return isNews;
   }
 
-  /** Says how far others were read, though there is nothing else to say. */
+  /** Publishes how far the other logs have been read, even though there are no new blocks. */
   void acknowledge(Map<String, ReadLog> seen) {
     publish(new Written(page, List.of()), seen, Map.of(), Optional.empty());
   }
 
   /**
-   * Returns true if somebody who has read the log up to this record has read all that it has to
-   * say.
+   * Returns true if a reader that has read the log up to the given record number has read all its
+   * entries.
    */
   boolean isSaid(long number) {
     return own().added() > 0 && number >= own().added();
   }
 
-  /** Writes what some authors have done in some documents. */
+  /** Writes the blocks of the given authors in the given documents. */
   long write(Map<String, ReadLog> seen, Set<AuthorId> authors, Collection<DocumentId> documents) {
     return write(
         seen, () -> Outgoing.of(scope, memory, lane.store(), lane.rows(), authors, documents));
@@ -408,7 +438,10 @@ final class ScopeLog {
     publish(writer.append(page, message, clock.millis() / 1_000), seen, stored, position);
   }
 
-  /** What the page refers to is there; it is noted here before others can read it. */
+  /**
+   * Publishes a page whose objects are already stored. The new record is persisted locally before
+   * other devices can read it.
+   */
   private void publish(
       Written written,
       Map<String, ReadLog> seen,
@@ -457,27 +490,30 @@ final class ScopeLog {
     arrived(version);
     if (version.isEmpty()) {
       throw new StorageException(
-          storage.address() + ": somebody else has written into the log of this device");
+          storage.address() + ": another writer has modified the log of this device");
     }
   }
 
   /**
-   * Writes the record; empty if somebody else has written there. The first one of a log must be
-   * listed afterwards: where a storage hides what it takes, this log would be taken for lost and
-   * all be written again, at each look.
+   * Writes the record. Returns empty if another writer has modified it. The first record of a log
+   * must appear in the listing afterwards. If a storage hid the files that it accepts, this log
+   * would be considered lost, and everything would be rewritten at each poll.
    */
   private Optional<String> put(Optional<String> last) {
     Optional<String> version = storage.names().write(name(), own().record(), last);
     if (own().before().isEmpty() && !storage.names().list(folder).containsKey(name())) {
       throw new StorageException(
           storage.address()
-              + ": what this device has just written cannot be found there; a tool that keeps it"
-              + " must leave all files on this device");
+              + ": the data that this device has just written cannot be found there; a tool"
+              + " that syncs the folder must leave all files on this device");
     }
     return version;
   }
 
-  /** Drops what was merged long ago. */
+  /**
+   * Deletes the objects that were merged long ago, and returns the updated list of replaced
+   * objects.
+   */
   private List<Replaced> replaced(List<Replaced> before, List<Digest> more) {
     long now = clock.millis() / 1_000;
     List<Replaced> kept = new ArrayList<>();

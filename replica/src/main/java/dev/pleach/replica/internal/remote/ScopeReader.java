@@ -28,14 +28,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads what other devices have written of one scope into a storage, the oldest first over all
- * logs, since what one says may stand on what another does. For the storage's own thread.
+ * Reads the logs of one scope that other devices have written to a remote storage. Entries are read
+ * oldest first across all logs, because blocks in one log may depend on blocks in another.
+ *
+ * <p>Must be used only on the storage's worker thread.
  */
 final class ScopeReader {
-  /** Blocks that are taken in during one turn of the lane. */
+  /** The number of blocks that are ingested in one time slice of the engine thread. */
   private static final int BLOCKS_AT_ONCE = 512;
 
-  /** Entries after which is written down what was read. */
+  /** The number of entries after which the read progress is persisted. */
   private static final int NOTED_AFTER = 16;
 
   private final ScopeId scope;
@@ -52,51 +54,63 @@ final class ScopeReader {
   private Optional<SortedMap<String, ReadLog>> logs = Optional.empty();
   private final List<StorageFinding> findings = new ArrayList<>();
 
-  /** By the record's name what turned out once and is so until the log goes on. */
+  /**
+   * The rollbacks and forks that were detected, by record name. Each remains until its log
+   * advances.
+   */
   private final SortedMap<String, StorageFinding> turnedBack = new TreeMap<>();
 
-  /** Of each log the newest record that somebody has read, as far as others say. */
+  /** For each log, the newest record number that any other device reports to have read. */
   private final Map<String, Long> newest = new HashMap<>();
 
-  /** Contents that were not there when it was read last, and those of them that were not before. */
+  /**
+   * The objects that were missing in the last read. {@link #lacking} has those that were also
+   * missing in the read before.
+   */
   private Set<Digest> absent = Set.of();
 
   private Set<Digest> lacking = Set.of();
 
-  /** Contents that others look for in vain. */
+  /** The objects that other devices report as missing. */
   private final Set<Digest> asked = new HashSet<>();
 
-  /** Those of them that were looked after since the start: records go on saying what they said. */
+  /**
+   * The reported objects that have been handled since the start. Later records repeat the same
+   * reports.
+   */
   private final Set<Digest> heard = new HashSet<>();
 
-  /** Documents about which more is known than is written down; for the lane. */
+  /**
+   * The stored ordinals of documents that have not been persisted yet. Used only on the engine
+   * thread.
+   */
   private final Map<DocumentId, Ranges> noted = new HashMap<>();
 
-  /** Records that were read once, and were gone or unreadable at the last look. */
+  /** The records that were read earlier, and were missing or unreadable in the last poll. */
   private Set<String> missed = Set.of();
 
-  /** True if a record that was read has turned back, or was missed twice. */
+  /** True if a record that was read earlier has been rolled back, or was missing twice. */
   private boolean isRecordLost;
 
-  /** True if the log of this device was read at the last look, and not whole. */
+  /** True if the last poll read this device's log and found it incomplete. */
   private boolean isOwnBroken;
 
-  /** False while the blocks of other logs do not count as being there. */
+  /** False while the blocks in other logs do not count as stored. */
   private boolean isRelying = true;
 
-  /** Entries whose blocks wait for others, and those blocks. */
+  /** The entries whose blocks wait for other blocks, together with the waiting blocks. */
   private final List<Waiting> waiting = new ArrayList<>();
 
   private record Waiting(LogReading log, LogEntry entry, List<Block> blocks) {}
 
-  /** An entry that is to be read, and whose it is. */
+  /** An entry that remains to be read, and its log. */
   private record Todo(LogReading log, LogEntry entry) {}
 
   /**
-   * Makes a reader.
+   * Creates a reader.
    *
-   * @param self this device, under whose name there may be logs that it does not write any more
-   * @param taken is told of blocks that were not here before, and how many
+   * @param self this device, which may have former logs that it no longer writes
+   * @param taken receives the number of new blocks each time blocks have been ingested
    */
   ScopeReader(
       ScopeFolder place, PeerId self, StorageIntake intake, Fetches fetches, LongConsumer taken) {
@@ -112,40 +126,45 @@ final class ScopeReader {
     this.taken = taken;
   }
 
-  /** Returns what is known of logs, by the names of their records. */
+  /** Returns the read progress of the logs, by record name. */
   SortedMap<String, ReadLog> logs() {
     return logs.orElseGet(TreeMap::new);
   }
 
-  /** Returns what was amiss when it was read last. */
+  /** Returns the problems that the last read has found. */
   List<StorageFinding> findings() {
     return Stream.concat(turnedBack.values().stream(), findings.stream()).toList();
   }
 
-  /** Returns the newest record of a log that another device has read, as far as is known. */
+  /** Returns the newest record number of a log that another device is known to have read. */
   long readByOthers(String log) {
     return newest.getOrDefault(log, 0L);
   }
 
-  /** Returns contents that are not there though there was time for them to come. */
+  /** Returns the objects that are still missing although they have had time to arrive. */
   Set<Digest> lacking() {
     return lacking;
   }
 
-  /** Returns what others have said since the last time that they lack. */
+  /**
+   * Returns and clears the objects that other devices have reported as missing since the last call.
+   */
   Set<Digest> takeAsked() {
     Set<Digest> taken = Set.copyOf(asked);
     asked.clear();
     return taken;
   }
 
-  /** What was known of the storage is forgotten. */
+  /** Discards the in-memory state after the local state about the storage was reset. */
   void forget() {
     isRecordLost = false;
     logs = Optional.empty();
   }
 
-  /** Forgets records that nothing counts on, so that nobody misses them. */
+  /**
+   * Removes the progress of records that nothing relies on, so that they are not reported as
+   * missing.
+   */
   void forget(Set<String> names) {
     if (logs().keySet().removeAll(names)) {
       lane.run(() -> memory.write(names.stream().map(memory::delete).toList()));
@@ -153,10 +172,11 @@ final class ScopeReader {
   }
 
   /**
-   * Forgets which blocks are there: the next look reads all logs again, also that of this device.
-   * So only what the storage lacks is added to that, and nothing leaves it that others count on.
+   * Discards the information about which blocks the storage has. The next poll reads all logs
+   * again, including this device's log. Only the blocks that the storage lacks are then added to
+   * that log, and nothing that other devices rely on is removed from it.
    *
-   * @param own the name of its record
+   * @param own the record name of this device's log
    */
   void recount(String own) {
     boolean isMore = true;
@@ -167,22 +187,22 @@ final class ScopeReader {
     forget();
   }
 
-  /** Returns true if the last look has read the log of this device, and not whole. */
+  /** Returns true if the last poll read this device's log and found it incomplete. */
   boolean isOwnBroken() {
     return isOwnBroken;
   }
 
-  /** Says whether the blocks of other logs count as being there. */
+  /** Sets whether the blocks in other logs count as stored. */
   void relies(boolean is) {
     isRelying = is;
   }
 
   /**
-   * Takes in all that is new.
+   * Ingests all new entries.
    *
-   * @param names the records in the folder
-   * @param own the name of our own
-   * @return how many blocks were new
+   * @param names the records in the folder, with their versions
+   * @param own the record name of this device's log
+   * @return the number of new blocks
    */
   long read(SortedMap<String, String> names, String own) {
     if (logs.isEmpty()) {
@@ -207,7 +227,10 @@ final class ScopeReader {
     return blocks;
   }
 
-  /** A record may be missed once while a tool replaces it. */
+  /**
+   * Opens the records that have changed. A record may be missing once, while a file sync tool
+   * replaces it.
+   */
   private List<LogReading> openChanged(SortedMap<String, String> names, String own) {
     Set<String> before = missed;
     missed = new HashSet<>(logs().keySet());
@@ -229,7 +252,7 @@ final class ScopeReader {
   private Optional<LogReading> open(String name, boolean isOwn) {
     Optional<NameSystem.Named> there = storage.names().read(name);
     if (there.isEmpty()) {
-      return Optional.empty(); // it has gone meanwhile
+      return Optional.empty(); // it was deleted in the meantime
     }
     byte[] bytes = there.get().bytes();
     Digest digest = Digest.sha256(bytes);
@@ -244,7 +267,7 @@ final class ScopeReader {
               1,
               "its record cannot be read ("
                   + e.getMessage()
-                  + "); whoever wrote it writes it again, and if it stays so it can be deleted"));
+                  + "); its writer will write it again, and if it stays unreadable it can be deleted"));
       return Optional.empty();
     }
     findTurnedBack(name, record, digest);
@@ -288,7 +311,7 @@ final class ScopeReader {
                 before == null ? List.of() : before.apart()));
   }
 
-  /** Goes back to what was read before, or to the beginning. */
+  /** Adds pages back to the entries that were read earlier, or to the start of the log. */
   private void addPages(LogReading log) {
     Set<Digest> visited = new HashSet<>();
     LogPage page = log.record().page();
@@ -316,10 +339,11 @@ final class ScopeReader {
   }
 
   /**
-   * Returns true if something has gone that was read here once, and so counts as being there.
+   * Returns true if data is missing that this device has read earlier and therefore still counts as
+   * stored.
    *
    * @param names the records in the folder
-   * @param soughtInVain contents that others look for
+   * @param soughtInVain the objects that other devices report as missing
    */
   boolean isMistaken(Set<String> names, Set<Digest> soughtInVain) {
     List<Digest> unsure = soughtInVain.stream().filter(one -> !absent.contains(one)).toList();
@@ -373,7 +397,7 @@ final class ScopeReader {
     return blocks;
   }
 
-  /** What cannot be opened is as good as gone. */
+  /** Decrypts an object. An object that cannot be decrypted is treated as missing. */
   private Optional<byte[]> opened(byte[] content) {
     try {
       return Optional.of(seal.open(content));
@@ -412,7 +436,7 @@ final class ScopeReader {
     return blocks;
   }
 
-  /** Returns parts in groups that are short, and have no document twice. */
+  /** Splits parts into small groups in which no document occurs twice. */
   private static List<List<DocumentPacks.Part>> turns(List<DocumentPacks.Part> parts) {
     List<List<DocumentPacks.Part>> turns = new ArrayList<>();
     Set<DocumentId> documents = new HashSet<>();
@@ -432,9 +456,10 @@ final class ScopeReader {
   }
 
   /**
-   * Returns where is noted which blocks a log has. Those of our former logs, as there are after a
-   * backup was restored, count as lacking: if a part got lost, nobody would write it again. So do
-   * those of all others while nothing may count on them.
+   * Returns the range sets in which the blocks of a log are recorded as stored. Blocks in this
+   * device's former logs, which exist after a backup was restored, are not recorded: if a part of
+   * such a log were lost, no device would write it again. Blocks in other logs are not recorded
+   * either while this device must not rely on them.
    */
   private Function<DocumentId, Ranges> storedBy(LogReading log) {
     return !log.isOwn() && (log.writer().equals(self) || !isRelying)
@@ -442,7 +467,10 @@ final class ScopeReader {
         : document -> noted.computeIfAbsent(document, memory::stored);
   }
 
-  /** What waited may have come in with what was read after it. */
+  /**
+   * Rechecks the waiting entries, because later entries may have supplied the blocks that they
+   * depend on.
+   */
   private void settle() {
     for (Waiting one : waiting) {
       if (lane.call(() -> intake.note(one.blocks(), storedBy(one.log()))).isEmpty()) {
@@ -476,17 +504,19 @@ final class ScopeReader {
             Optional.of(log.writer()),
             lacking,
             isWaiting
-                ? lacking + " of its entries stand on something that is not there yet"
+                ? lacking + " of its entries depend on data that is not there yet"
                 : Math.max(1, lacking) + " of its parts are not there yet, or were lost"));
   }
 
-  /** Whoever wrote last has read the others up to some number. */
+  /**
+   * Detects stale records, using the record numbers up to which other writers report to have read
+   * each log.
+   */
   private void findStale(List<LogReading> readings) {
     readings.forEach(
         log -> log.record().seen().forEach((other, upTo) -> newest.merge(other, upTo, Math::max)));
     readings.forEach(log -> log.record().lacking().stream().filter(heard::add).forEach(asked::add));
-    Map<String, Long> here =
-        new HashMap<>(); // copies that tools have made are older, and no matter
+    Map<String, Long> here = new HashMap<>(); // copies made by sync tools are older, and ignored
     logs().values().forEach(log -> here.merge(log.log(), log.number(), Math::max));
     logs()
         .forEach(

@@ -8,14 +8,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Keeps what lies in storages from whoever may look there without knowing the scope: a byte 00, a
- * random nonce (12), and the bytes under ChaCha20-Poly1305 (RFC 8439). No message of a log begins
- * with that byte, so what was written for everybody's eyes is read as it is.
+ * Encrypts the data in remote storages, to protect it from anyone who can read the storage but does
+ * not know the scope's secret. The format is the byte 00, a random nonce (12 bytes), and the
+ * ciphertext of ChaCha20-Poly1305 (RFC 8439). No plaintext message of a log begins with the byte
+ * 00, so data that was written unencrypted is read unchanged.
  */
 final class Seal {
   private static final int NONCE_BYTES = SealingKey.NONCE_BYTES;
 
-  /** Bytes that are added. */
+  /** The number of bytes that encryption adds. */
   static final int OVERHEAD_BYTES = 1 + NONCE_BYTES + SealingKey.TAG_BYTES;
 
   private final SealingKey key;
@@ -23,9 +24,9 @@ final class Seal {
   private final boolean isPublic;
 
   /**
-   * Makes one for a scope.
+   * Creates the cipher of a scope.
    *
-   * @param isPublic true if everybody may read what is written
+   * @param isPublic true to write unencrypted data that everyone can read
    */
   Seal(ScopeSecret secret, Entropy entropy, boolean isPublic) {
     this.key = SealingKey.of(secret.storageKey());
@@ -48,16 +49,16 @@ final class Seal {
   }
 
   /**
-   * Opens what somebody has written.
+   * Decrypts stored data.
    *
-   * @throws MalformedException if it was changed, or sealed by somebody who does not know the scope
+   * @throws MalformedException if the data was modified, or was not encrypted with this scope's key
    */
   byte[] open(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != 0) {
       return bytes;
     }
     if (bytes.length < OVERHEAD_BYTES) {
-      throw new MalformedException("it is cut off");
+      throw new MalformedException("it is truncated");
     }
     byte[] nonce = Arrays.copyOfRange(bytes, 1, 1 + NONCE_BYTES);
     return key.open(nonce, Arrays.copyOfRange(bytes, 1 + NONCE_BYTES, bytes.length))

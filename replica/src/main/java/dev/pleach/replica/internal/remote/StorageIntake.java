@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Gives blocks from a storage to the same intake as those of peers, and notes which of them are
- * here and there. For the engine's lane alone.
+ * Passes blocks from a remote storage to the same receiver as blocks from peers, and records which
+ * blocks exist both locally and in the storage. Must be used only on the engine thread.
  */
 final class StorageIntake {
   private final ScopeId scope;
@@ -29,9 +29,9 @@ final class StorageIntake {
   private final Consumer<Boolean> isTaking;
 
   /**
-   * Makes one for a scope.
+   * Creates the receiver for a scope.
    *
-   * @param isTaking is told when blocks begin to come in, and when that ends
+   * @param isTaking receives true when the ingestion of blocks begins, and false when it ends
    */
   StorageIntake(
       ScopeId scope,
@@ -47,19 +47,19 @@ final class StorageIntake {
   }
 
   /**
-   * What became of blocks.
+   * The result of ingesting blocks.
    *
-   * @param added how many were new
-   * @param waiting those that are not here: they lack something that they stand on, or were refused
+   * @param added the number of new blocks
+   * @param waiting the blocks that were not stored, because they lack a dependency or were rejected
    */
   record Taken(int added, List<Block> waiting) {}
 
   /**
-   * Takes parts in, in one disk sync as far as that can be.
+   * Ingests parts, with one disk sync if possible.
    *
-   * @param parts of one document each
-   * @param stored returns the ords of the blocks of a document that are in the storage; those of
-   *     the parts are added
+   * @param parts the parts, each of one document
+   * @param stored returns the ordinals of a document's blocks that are in the storage; this method
+   *     adds the ordinals of the parts' blocks
    */
   Taken take(List<DocumentPacks.Part> parts, PeerId writer, Function<DocumentId, Ranges> stored) {
     List<Delivery> deliveries = new ArrayList<>();
@@ -112,7 +112,10 @@ final class StorageIntake {
         .toList();
   }
 
-  /** Notes where blocks stand that are in the storage; returns those that are not here. */
+  /**
+   * Records the ordinals of blocks that are in the storage. Returns the blocks that are not stored
+   * locally.
+   */
   List<Block> note(List<Block> blocks, Function<DocumentId, Ranges> stored) {
     List<Block> absent = new ArrayList<>();
     for (Block block : blocks) {

@@ -21,18 +21,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What this device knows of one scope in one storage. All of it can be found out again by reading
- * the storage, so it may be forgotten at any time. For the engine's lane alone.
+ * Persists what this device knows about one scope in one remote storage. All of this state can be
+ * rebuilt by reading the storage, so it may be discarded at any time. Must be used only on the
+ * engine thread.
  *
- * <p>Table {@code storage}, whose keys begin with the first 16 bytes of SHA-256 over the storage's
- * address, a byte 00 and the scope's id:
+ * <p>The keys of the table {@code storage} begin with the first 16 bytes of the SHA-256 of the
+ * storage's address, a byte 00 and the scope's id. The rest of the key is one of:
  *
  * <ul>
  *   <li>0 → {@link OwnLog}
  *   <li>1 name of a record (UTF-8) → {@link ReadLog}
- *   <li>2 document id(32) → {@link Ranges} of the ords of those blocks that are in the storage
- *   <li>3 → {@link Swept}, as erasures(8) discards(8)
- *   <li>4 SHA-256(32) of a record → {@link Abandoned}, as discards(8) and the record
+ *   <li>2 document id (32) → {@link Ranges} of the ordinals of the blocks that are in the storage
+ *   <li>3 → {@link Swept}, as erasures (8) discards (8)
+ *   <li>4 SHA-256 (32) of a record → {@link Abandoned}, as discards (8) and the record
  * </ul>
  */
 final class StorageMemory {
@@ -44,7 +45,7 @@ final class StorageMemory {
   private static final byte SWEPT = 3;
   private static final byte ABANDONED = 4;
 
-  /** Rows that are deleted in one batch. */
+  /** The number of rows that are deleted in one batch. */
   private static final int FORGOTTEN_AT_ONCE = 4_096;
 
   private final Store store;
@@ -59,16 +60,17 @@ final class StorageMemory {
   }
 
   /**
-   * The log that this device writes.
+   * The state of the log that this device writes.
    *
-   * @param name its random name, 32 hexadecimal digits
-   * @param number of its newest record
-   * @param added number of the newest that had something new to say
-   * @param record the bytes of that, which may not have arrived yet
-   * @param version of that record in the storage; empty until it is known to have arrived
-   * @param before SHA-256 of the record that it replaces; empty if none
-   * @param position up to which documents that moved are in the storage
-   * @param replaced contents that nothing refers to any more, and since when (seconds since 1970)
+   * @param name the random name of the log, 32 hexadecimal digits
+   * @param number the number of the newest record
+   * @param added the number of the newest record that added entries
+   * @param record the bytes of the newest record, which may not have reached the storage yet
+   * @param version the version of that record in the storage; empty until the record is known to
+   *     have arrived
+   * @param before the SHA-256 of the record that it replaces; empty if there is none
+   * @param position the position up to which changed documents are in the storage
+   * @param replaced the objects that are no longer referenced, and since when (seconds since 1970)
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record OwnLog(
@@ -84,34 +86,36 @@ final class StorageMemory {
       replaced = List.copyOf(replaced);
     }
 
-    /** Returns the log with its record at this version. */
+    /** Returns a copy with the given version of the stored record. */
     OwnLog at(Optional<String> there) {
       return new OwnLog(name, number, added, record, there, before, position, replaced);
     }
 
-    /** Returns the log with these contents to be dropped in time. */
+    /** Returns a copy with the given objects, which are to be deleted later. */
     OwnLog replacing(List<Replaced> contents) {
       return new OwnLog(name, number, added, record, version, before, position, contents);
     }
 
-    /** Returns the log with all that moved up to there in the storage. */
+    /** Returns a copy with the given position, up to which all changes are in the storage. */
     OwnLog upTo(Position reached) {
       return new OwnLog(name, number, added, record, version, before, reached, replaced);
     }
   }
 
-  /** A content that was merged into another one. */
+  /** An object that was merged into another object. */
   record Replaced(Digest content, long seconds) {}
 
   /**
-   * How far a log was read.
+   * The read progress of a log.
    *
-   * @param version of the record, as the storage says it; empty while something of it is lacking
-   * @param log its name, as its writer says it
-   * @param number of the record
-   * @param digest of the record's bytes
-   * @param ends the first 8 bytes of the {@link LogEntry#end}s up to each of which all was taken in
-   * @param apart the same of the ids of entries that were taken in above a gap
+   * @param version the version of the record in the storage; empty while a part of the log is
+   *     missing
+   * @param log the name of the log, as given by its writer
+   * @param number the number of the record
+   * @param digest the digest of the record's bytes
+   * @param ends the first 8 bytes of each {@link LogEntry#end} up to which all entries were
+   *     ingested
+   * @param apart the first 8 bytes of the ids of the entries that were ingested after a gap
    */
   record ReadLog(
       String version, String log, long number, Digest digest, List<Long> ends, List<Long> apart) {
@@ -120,17 +124,17 @@ final class StorageMemory {
       apart = List.copyOf(apart);
     }
 
-    /** Of a log that is yet to be read. */
+    /** The progress of a log that has not been read yet. */
     static final ReadLog UNREAD =
         new ReadLog("", "", 0, Digest.sha256(new byte[0]), List.of(), List.of());
 
-    /** Returns true if all that the record says was taken in. */
+    /** Returns true if all entries of the record were ingested. */
     boolean isWhole() {
       return !version.isEmpty();
     }
   }
 
-  /** The {@link Erased.Losses} of the scope that the storage was last looked through for. */
+  /** The {@link Erased.Losses} of the scope at the time of the last sweep of the storage. */
   record Swept(long erasures, long discards) {
     static Swept of(Erased.Losses losses) {
       return new Swept(losses.erasures(), losses.discards());
@@ -153,9 +157,10 @@ final class StorageMemory {
   }
 
   /**
-   * The last record of a log that this device wrote before.
+   * The last record of a log that this device no longer writes.
    *
-   * @param discards as long as the scope's are the same, all that the log says is on this device
+   * @param discards the scope's discard count; while that count is unchanged, all blocks of the log
+   *     are on this device
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Abandoned(long discards, byte[] record) {}
@@ -242,7 +247,7 @@ final class StorageMemory {
         all);
   }
 
-  /** Returns what is known of logs, by the names of their records. */
+  /** Returns the read progress of the logs, by record name. */
   SortedMap<String, ReadLog> read() {
     SortedMap<String, ReadLog> found = new TreeMap<>();
     byte[] from = key(READ, new byte[0]);
@@ -274,7 +279,7 @@ final class StorageMemory {
     return IndexRow.put(TABLE, key(name), DagCbor.encode(value));
   }
 
-  /** Returns the row that forgets how far the log of this record was read. */
+  /** Returns the row that deletes the read progress of a record. */
   IndexRow delete(String name) {
     return IndexRow.delete(TABLE, key(name));
   }
@@ -309,7 +314,7 @@ final class StorageMemory {
     return numbers;
   }
 
-  /** Returns which blocks of a document are in the storage, by their ords. */
+  /** Returns the ordinals of a document's blocks that are in the storage. */
   Ranges stored(DocumentId document) {
     return store
         .indexes()
@@ -328,14 +333,17 @@ final class StorageMemory {
     }
   }
 
-  /** Forgets all but abandoned logs, a part at a time; returns false once there is nothing. */
+  /**
+   * Deletes one batch of the state, except for abandoned logs. Returns false once nothing is left.
+   */
   boolean forgetSome() {
     return forgetSome(OWN, SWEPT);
   }
 
   /**
-   * As {@link #forgetSome()}, but only which blocks are there and what was read. That goes last: if
-   * this is cut off, it still shows that something has gone.
+   * Deletes one batch of the stored ordinals and the read progress, and returns false once nothing
+   * is left. The read progress is deleted last, so that it still reveals the loss of data if the
+   * deletion is interrupted.
    */
   boolean forgetSomeBlocks() {
     return forgetSome(DOCUMENT, DOCUMENT) || forgetSome(READ, READ);

@@ -43,17 +43,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a replica and a storage alike. What is written here goes there some seconds later; what
- * others write is looked for at the start, when the storage tells of it, and from time to time,
- * ever more seldom while nothing comes. What peers send is left to them for a minute: most of them
- * write to the storage themselves.
+ * Keeps a replica in sync with one remote storage. Local writes are uploaded after some seconds.
+ * The writes of other devices are read at the start, when the storage reports a change, and by
+ * polling, at increasing intervals while nothing changes. Blocks from peers are uploaded only after
+ * one minute, because most peers write to the storage themselves.
  */
 public final class StorageWorker implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(StorageWorker.class);
   private static final Duration OWN_AFTER = Duration.ofSeconds(5);
   private static final Duration ALL_AFTER = Duration.ofSeconds(60);
 
-  /** Collections are joined one by one, and tools bring files one by one. */
+  /**
+   * The delays that combine several events: collections are joined one by one, and sync tools
+   * deliver files one by one.
+   */
   private static final Duration JOINED_AFTER = Duration.ofMillis(100);
 
   private static final Duration CHANGED_AFTER = Duration.ofMillis(500);
@@ -61,7 +64,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private static final Duration LOOK_AFTER_MIN = Duration.ofSeconds(15);
   private static final Duration LOOK_AFTER_MAX = Duration.ofMinutes(5);
 
-  /** Somebody has pulled a stick, and puts it back. */
+  /**
+   * The maximum poll interval after a failure. For example, a USB drive may be removed and plugged
+   * in again.
+   */
   private static final Duration LOOK_AFTER_TROUBLE = Duration.ofSeconds(30);
 
   private final RemoteStorage storage;
@@ -90,13 +96,16 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   private final Map<ScopeId, Place> places = new HashMap<>();
 
-  /** Erased scopes whose logs were deleted since the start. */
+  /** The erased scopes whose logs have been deleted since the start. */
   private final Set<ScopeId> wiped = new HashSet<>();
 
-  /** Documents that this device has written to and that are on no way to the storage yet. */
+  /** The locally modified documents whose upload has not started yet. */
   private final Map<ScopeId, Set<DocumentId>> written = new HashMap<>();
 
-  /** How many commits this device has made since the start, and how many of them are there. */
+  /**
+   * The number of local commits since the start. {@link #commitsThere} counts those that are in the
+   * storage.
+   */
   private final AtomicLong commits = new AtomicLong();
 
   private volatile long commitsThere;
@@ -113,9 +122,9 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private volatile StorageStatus status;
 
   /**
-   * Makes one; {@link #start} begins.
+   * Creates a worker, which does nothing until {@link #start} is called.
    *
-   * @param isPublic true if everybody who can see the storage may read what is written there
+   * @param isPublic true if everyone who can access the storage may read the written data
    */
   public StorageWorker(
       RemoteStorage storage,
@@ -136,7 +145,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             storage.address(), Optional.empty(), false, 0, 0, 0, List.of(), Optional.empty());
   }
 
-  /** Begins; for the engine's lane. */
+  /** Starts the worker. Must be called on the engine thread. */
   public void start() {
     engine.events().listen(this);
     thread.run(this::syncAll);
@@ -155,7 +164,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         now.trouble());
   }
 
-  /** Returns a content that the storage keeps under this name, or empty. */
+  /** Returns the object that the storage has under this hash, or empty. */
   public CompletableFuture<Optional<byte[]>> fetch(Digest name) {
     return fetches
         .begin(name)
@@ -167,7 +176,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   /**
-   * Deletes the chunks of a set there, after all that is on its way; see {@link StoredChunks#drop}.
+   * Deletes the chunks of a set from the storage, after all pending work. See {@link
+   * StoredChunks#drop}.
    */
   public CompletableFuture<Void> drop(ChunkSet set, Map<Digest, byte[]> known) {
     return CompletableFuture.supplyAsync(
@@ -179,7 +189,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         .thenAccept(done -> {});
   }
 
-  /** Reads and writes everything now; fails if the storage cannot be used. */
+  /** Reads and writes everything now. The result fails if the storage cannot be used. */
   public CompletableFuture<StorageStatus> sync() {
     CompletableFuture<StorageStatus> result = new CompletableFuture<>();
     thread.run(
@@ -199,7 +209,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return result;
   }
 
-  /** Does all that is to be done once more, and ends. */
+  /** Runs a final sync, and then stops the worker. */
   public CompletableFuture<StorageStatus> finish() {
     isEnding = true;
     return sync()
@@ -210,7 +220,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             });
   }
 
-  /** A drive that was not there before may be by now. */
+  /**
+   * Starts to watch the storage for changes, unless it is already watched. A drive that was missing
+   * earlier may be available now.
+   */
   private void watch() {
     if (watch.isEmpty()) {
       watch = storage.names().watch(() -> thread.run(() -> allWithin(CHANGED_AFTER)));
@@ -224,7 +237,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     try {
       lane.run(() -> engine.events().ignore(this));
     } catch (ReplicaClosedException e) {
-      LOG.debug("nobody tells of anything any more");
+      LOG.debug("the replica is closed and sends no more events");
     }
   }
 
@@ -242,10 +255,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
-  /** Whether what is committed comes from this storage; for the engine's lane. */
+  /** True while the committed blocks come from this storage. Used only on the engine thread. */
   private boolean isTaking;
 
-  /** On the engine's lane. */
+  /** Schedules an upload after a commit. Called on the engine thread. */
   private void committed(ScopeId scope, DocumentId document, Optional<PeerId> from) {
     if (isClosed) {
       return;
@@ -262,7 +275,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
-  /** Looks through all after this time, unless that is to happen before. */
+  /** Schedules a full sync after the delay, unless one is already scheduled earlier. */
   private void allWithin(Duration delay) {
     if (isClosed) {
       return;
@@ -283,7 +296,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     run(false);
   }
 
-  /** Failures are told by the status, and it is tried again. */
+  /** Runs one sync. A failure is reported in the status, and the sync is retried. */
   private void run(boolean isAllAsked) {
     if (isClosed) {
       return;
@@ -311,10 +324,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       isClosed = true;
       say(false, status.lastSync(), Optional.empty());
       return;
-    } catch (StorageException | StoreException e) { // one of the two is away
+    } catch (StorageException | StoreException e) { // the storage or the store is unavailable
       trouble(String.valueOf(e.getMessage()), e);
     } catch (RuntimeException e) {
-      LOG.error("{}: cannot be kept alike with this device", storage.address(), e);
+      LOG.error("{}: cannot be synced with this device", storage.address(), e);
       trouble(storage.address() + ": " + e, e);
     }
     lookLater(isAll);
@@ -326,14 +339,17 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     Problem problem = Problem.of(kind, message).withCause(cause);
     ports.scheduler().run(() -> engine.events().report(problem));
     if (isEnding) {
-      LOG.warn("{}; what was written last stays on this device until it starts again", message);
+      LOG.warn("{}; the latest writes stay on this device until it starts again", message);
     } else if (!status.trouble().equals(Optional.of(message))) {
-      LOG.warn("{}; it is tried again", message);
+      LOG.warn("{}; trying again", message);
     }
     say(false, status.lastSync(), Optional.of(message));
   }
 
-  /** Somebody who writes may be answered soon; if nothing happens, nothing is looked at. */
+  /**
+   * Schedules the next poll. The interval is short after activity, because a response may follow
+   * soon, and grows while nothing changes.
+   */
   private void lookLater(boolean isAll) {
     if (isAll) {
       allDue.ifPresent(Scheduler.Cancellation::cancel);
@@ -344,14 +360,14 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     if (lookAfter.compareTo(longest) > 0) {
       lookAfter = longest;
     }
-    allWithin(lookAfter); // also where the system tells of changes: it may miss some
+    allWithin(lookAfter); // also with change notifications, which may miss changes
   }
 
   private static void close(AutoCloseable watch) {
     try {
       watch.close();
     } catch (Exception e) {
-      LOG.debug("a storage is watched on", e);
+      LOG.debug("cannot stop watching a remote storage", e);
     }
   }
 
@@ -362,7 +378,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return taken;
   }
 
-  /** Whether others may write is said by the member log, so that comes first; then erasures. */
+  /**
+   * Returns the joined scopes in sync order. Member logs come first, because they determine who may
+   * write, followed by the scopes that have erasures.
+   */
   private List<ScopeMembership> memberships() {
     List<ScopeMembership> all = new ArrayList<>(engine.scopes().all().values());
     Set<ScopeMembership> withList =
@@ -389,7 +408,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       }
       place.sweep().begin(names, place::beginAnew);
       in = read(place, names);
-      lane.await(engine.erasures()::done); // what is erased is not written again
+      lane.await(engine.erasures()::done); // so that erased data is not written again
       boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
       if (areOthers && place.reader().findings().isEmpty()) {
         lane.run(() -> engine.links().readFromStorage(membership.scopeId()));
@@ -407,7 +426,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     hasFound |= in > 0 || out > 0;
   }
 
-  /** Takes in what is new; if something has gone, finds out anew which blocks are there. */
+  /**
+   * Ingests the new entries. If stored data has been lost, determines again which blocks the
+   * storage has.
+   */
   private long read(Place place, SortedMap<String, String> names) {
     ScopeReader reader = place.reader();
     reader.relies(!place.sweep().isDeleting() && !place.log().isAnew());
@@ -415,7 +437,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     Set<Digest> asked = reader.takeAsked();
     chunks.asked(asked);
     if (reader.isMistaken(names.keySet(), asked)) {
-      LOG.warn("{}: a part of what was there is gone; all is read again", storage.address());
+      LOG.warn("{}: some stored data is missing; reading everything again", storage.address());
       place.log().rewind();
       reader.recount(place.log().name());
       chunks.forget();
@@ -424,7 +446,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return in;
   }
 
-  /** What is lost is written again, once all logs are known. */
+  /** Writes lost data again, once all logs have been read. */
   private void mend() {
     for (ScopeMembership membership : lane.call(this::memberships)) {
       Place place = places.get(membership.scopeId());
@@ -436,7 +458,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
-  /** Deletes the logs of erased scopes, and what is known of those of discarded ones. */
+  /** Deletes the logs of erased scopes, and the local sync state of discarded scopes. */
   private void forgetLost() {
     Erased erased = engine.localStore().erased();
     for (Map.Entry<ScopeId, ScopeSecret> scope : erased.wholeScopes().entrySet()) {
@@ -452,7 +474,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
-  /** Whoever joins has to know that somebody has heard of it. */
+  /**
+   * Acknowledges new member log entries, and checks whether this device's entries were
+   * acknowledged. A joining device must know that a member has received its join.
+   */
   private void tellMembers(Place place, ScopeId scope, boolean isNews) {
     if (isNews) {
       place.log().acknowledge(place.reader().logs());

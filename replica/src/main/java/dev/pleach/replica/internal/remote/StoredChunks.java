@@ -20,9 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Brings the chunks of attachments into a storage, where they are contents like others: they are
- * encrypted, and have the names that they have here. A state record {@code chunks/} and the head of
- * SHA-256 over the storage's address remembers how far that has come. For the storage's own thread.
+ * Uploads the chunks of attachments to a remote storage. Chunks are already encrypted, and are
+ * stored there as ordinary objects under the same hashes as here. The progress is stored in a state
+ * record named {@code chunks/} and a prefix of the SHA-256 of the storage's address.
+ *
+ * <p>Must be used only on the storage's worker thread.
  */
 final class StoredChunks {
   private static final int TOGETHER = 64;
@@ -35,7 +37,7 @@ final class StoredChunks {
   private final LaneCalls lane;
   private final String record;
 
-  /** How often chunks were looked for that are not there. */
+  /** The number of failed lookups for each missing chunk. */
   private final Map<Digest, Integer> inVain = new ConcurrentHashMap<>();
 
   StoredChunks(Store store, ContentStore contents, String address, LaneCalls lane) {
@@ -47,7 +49,7 @@ final class StoredChunks {
     this.record = StoreSchema.Records.UPLOADED_CHUNKS + place.substring(0, NAME_CHARS);
   }
 
-  /** A chunk was looked for there, from any thread. */
+  /** Records the result of a lookup of a chunk in the storage. Thread-safe. */
   void looked(Digest name, boolean isThere) {
     if (isThere) {
       inVain.remove(name);
@@ -56,7 +58,7 @@ final class StoredChunks {
     }
   }
 
-  /** Returns chunks that were looked for in vain, and then again after a while. */
+  /** Returns the chunks that were missing in more than one lookup. */
   Set<Digest> lacking() {
     return inVain.entrySet().stream()
         .filter(one -> one.getValue() > 1)
@@ -64,17 +66,20 @@ final class StoredChunks {
         .collect(Collectors.toSet());
   }
 
-  /** Writes those again that others lack, if they are here; what is damaged there is replaced. */
+  /**
+   * Uploads again the chunks that other devices report as missing, if they are stored here. This
+   * replaces corrupt copies in the storage.
+   */
   void asked(Set<Digest> names) {
     names.forEach(name -> table.find(name).ifPresent(contents::put));
   }
 
-  /** Forgets how far it has come. */
+  /** Resets the upload progress. */
   void forget() {
     lane.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
   }
 
-  /** Writes what is here and not there; returns how many chunks that was. */
+  /** Uploads the local chunks that the storage lacks, and returns their number. */
   int write() {
     int[] count = {0};
     Optional<byte[]> reached = store.states().get(record);
@@ -94,7 +99,10 @@ final class StoredChunks {
     return count[0];
   }
 
-  /** Reads page by page: a scan that waits for a storage would keep the store from compacting. */
+  /**
+   * Uploads all chunks, reading them page by page. A scan that waits for a remote storage would
+   * prevent the store from compacting.
+   */
   private int writeAll() {
     int count = 0;
     byte[] from = {};
@@ -112,9 +120,11 @@ final class StoredChunks {
   }
 
   /**
-   * Deletes a chunk there, after those that it names, so that another attempt finds what is left.
+   * Deletes a chunk from the storage after the chunks that it references, so that a retry can find
+   * the remaining ones.
    *
-   * @param known chunks that name others: they are the last to get there, and may not have
+   * @param known the local chunks that reference other chunks; they are uploaded last, and may be
+   *     missing from the storage
    */
   void drop(ChunkSet.Part part, Map<Digest, byte[]> known) {
     inVain.remove(part.name());

@@ -25,16 +25,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Rids a storage of the erased documents of one scope. After an erasure all logs are looked
- * through. If one holds such a document, a new log of this device replaces them: they are read, all
- * that is here is written, and they are deleted, whoever has written them. A device whose log has
- * gone begins a new one, as it does when a folder was emptied; so it does not matter whether that
- * device ever comes back.
+ * Removes the erased documents of one scope from a remote storage. After an erasure, all logs are
+ * scanned. If a log contains an erased document, a new log of this device replaces all logs: they
+ * are read, all local data is written, and they are deleted, regardless of who wrote them. A device
+ * whose log was deleted starts a new log, as it does when a folder was emptied, so it does not
+ * matter whether that device ever returns.
  *
- * <p>The new log counts on no other, and is younger than all that it replaces. So two devices that
- * sweep at one time leave everything in the storage. A device that was writing while its log was
- * deleted leaves a rest that nobody can read whole; it deletes that itself, as it has all of it.
- * For the storage's own thread.
+ * <p>The new log relies on no other log, and is newer than all logs that it replaces. Two devices
+ * that sweep at the same time therefore leave all data in the storage. A device that was writing
+ * while its log was deleted leaves a remainder that no other device can read completely. That
+ * device deletes the remainder itself, because it has all of its data.
+ *
+ * <p>Must be used only on the storage's worker thread.
  */
 final class Sweep {
   private final ScopeId scope;
@@ -47,11 +49,11 @@ final class Sweep {
   private final Fetches fetches;
 
   /**
-   * A record as it was looked through.
+   * The result of scanning one log record.
    *
-   * @param contents all that it refers to, as far as it could be read
-   * @param absent those of them that were not there
-   * @param isSoiled whether it holds an erased document
+   * @param contents all objects that the record references, as far as they could be determined
+   * @param absent the referenced objects that were missing
+   * @param isSoiled true if the log contains an erased document
    */
   private record Found(
       String version,
@@ -61,13 +63,15 @@ final class Sweep {
       Set<Digest> absent,
       boolean isSoiled) {}
 
-  /** The records that the sweep is not through with, copies that tools have made among them. */
+  /**
+   * The records that the sweep has not finished yet, including copies that sync tools have made.
+   */
   private final Map<String, Found> left = new TreeMap<>();
 
-  /** Logs that are deleted once they are read. */
+  /** The logs that are deleted once they have been read. */
   private final Set<String> doomed = new HashSet<>();
 
-  /** What the sweep that is under way is for. */
+  /** The erasure and discard counts that the running sweep covers. */
   private Optional<Swept> begun = Optional.empty();
 
   Sweep(ScopeFolder place, Erased erased, Fetches fetches) {
@@ -81,22 +85,24 @@ final class Sweep {
     this.fetches = fetches;
   }
 
-  /** True if something has left the scope since the storage was swept. */
+  /** Returns true if documents were removed from the scope since the last sweep of the storage. */
   boolean isDue() {
     Erased.Losses losses = erased.losses(scope);
     return !losses.equals(Erased.Losses.NONE) && !Swept.of(losses).equals(lane.call(memory::swept));
   }
 
-  /** True while logs are to be deleted: nothing counts as being there because it is in them. */
+  /**
+   * Returns true while logs are marked for deletion. Blocks in those logs do not count as stored.
+   */
   boolean isDeleting() {
     return !doomed.isEmpty();
   }
 
   /**
-   * Looks through the logs, if that is due.
+   * Scans the logs if a sweep is due.
    *
-   * @param names the records in the folder
-   * @param beginAnew forgets what was known of the storage, and begins a new log
+   * @param names the records in the folder, with their versions
+   * @param beginAnew discards the local state about the storage, and starts a new log
    */
   void begin(SortedMap<String, String> names, Runnable beginAnew) {
     Swept now = Swept.of(erased.losses(scope));
@@ -128,7 +134,10 @@ final class Sweep {
         || known.absent().stream().anyMatch(content -> fetches.get(content).isPresent());
   }
 
-  /** What was known of the storage is forgotten: all is looked through anew. */
+  /**
+   * Resets the sweep after the local state about the storage was discarded, so that all logs are
+   * scanned again.
+   */
   void forget() {
     begun = Optional.empty();
     left.clear();
@@ -145,7 +154,7 @@ final class Sweep {
     try {
       return storage.names().read(name).map(this::look);
     } catch (MalformedException e) {
-      return Optional.empty(); // whoever reads the logs says so
+      return Optional.empty(); // the log reader reports this
     }
   }
 
@@ -172,7 +181,8 @@ final class Sweep {
                   .or(() -> entry.address().flatMap(at -> opened(at, this::holdsErased, absent)))
                   .orElse(false);
     }
-    // A log that was written again may have left to others what its former contents still hold.
+    // The replaced objects of a rewritten log may still contain data that the log now leaves to
+    // other logs.
     isSoiled =
         isSoiled
             || record.replaced().stream()
@@ -199,10 +209,11 @@ final class Sweep {
   }
 
   /**
-   * Deletes the doomed logs of which all is here, and so in the log of this device by now.
+   * Deletes the marked logs that have been ingested completely, and whose data is therefore in this
+   * device's log by now.
    *
-   * @param read what is known of logs, by the names of their records
-   * @return the names of the records that were deleted
+   * @param read the read progress of the logs, by record name
+   * @return the names of the deleted records
    */
   Set<String> end(Map<String, ReadLog> read) {
     if (begun.isEmpty()) {
@@ -229,7 +240,10 @@ final class Sweep {
     return left.values().stream().filter(some).map(Found::log).collect(Collectors.toSet());
   }
 
-  /** The records of one log share their contents, so they go together. */
+  /**
+   * Deletes the logs that have been read completely. The records of one log share their objects, so
+   * they are deleted together.
+   */
   private void deleteRead(Map<String, ReadLog> read, List<Abandoned> abandoned) {
     long discards = erased.losses(scope).discards();
     List<Found> own =
@@ -267,13 +281,16 @@ final class Sweep {
     return look(new NameSystem.Named(log.record(), ""));
   }
 
-  /** The record goes last: if this is cut off, it still says what is left. */
+  /**
+   * Deletes a log. The record is deleted last, so that it still lists the remaining objects if the
+   * deletion is interrupted.
+   */
   private void delete(String name, Found found) {
     found.contents().forEach(storage.contents()::drop);
     storage.names().delete(name);
   }
 
-  /** Deletes all logs of a scope that is erased whole. */
+  /** Deletes all logs of a scope that was erased entirely. */
   void wipe() {
     for (String name : storage.names().list(folder).keySet()) {
       look(name).ifPresentOrElse(found -> delete(name, found), () -> storage.names().delete(name));
@@ -284,7 +301,10 @@ final class Sweep {
     forgetIfDiscarded();
   }
 
-  /** Frees the room of what is known of the storage, if the scope's documents have left. */
+  /**
+   * Deletes the local state about the storage to free disk space, if the scope's documents have
+   * been removed.
+   */
   void forgetIfDiscarded() {
     boolean isStale =
         erased.isWhole(scope)

@@ -1,2 +1,2 @@
-/** Logs in storages, through which replicas keep alike that are never online together. */
+/** Sync through logs in remote storages, for replicas that are never online at the same time. */
 package dev.pleach.replica.internal.remote;

@@ -27,7 +27,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** A log is one record, contents or many pages, by its length; whoever reads it notices nothing. */
+/**
+ * Tests that readers get every block of a log, whether {@link LogWriter} stores it as one record,
+ * as separate objects or as many pages.
+ */
 @Tag("long")
 class LogWriterProperties {
   private static final DocumentName NAME = Histories.name("doc");
@@ -35,7 +38,7 @@ class LogWriterProperties {
   private static final int SHORT_BYTES = 20_000;
   private static final int ENTRIES_MAX = 48;
 
-  /** What lies there, and what names each of the entries. */
+  /** The size limit of a record: the inline messages plus the metadata of each entry. */
   private static final int RECORD_BYTES_MAX = 2 * LogWriter.HERE_BYTES_MAX + 150 * ENTRIES_MAX;
 
   private final ContentStore contents = new InMemStorage().open().contents();
@@ -64,17 +67,20 @@ class LogWriterProperties {
         LogMessage.of(
             SCOPE, DocumentPacks.write(NAME, List.of(SignedBlock.sign(block, Histories.key(1)))));
     page =
-        LogPage.read(writer.append(page, message, number++).page().toBytes()); // as after a start
+        LogPage.read(writer.append(page, message, number++).page().toBytes()); // as after a restart
     assertThat(page.toBytes()).hasSizeLessThan(RECORD_BYTES_MAX);
     assertThat(page.entries()).hasSizeLessThanOrEqualTo(ENTRIES_MAX);
   }
 
-  /** Reads as {@link ScopeReader} does. */
+  /** Reads the log in the same way as {@link ScopeReader}. */
   private final class Reader {
     private final Set<Cid> read = new HashSet<>();
     private List<ReadLog> memory = List.of();
 
-    /** Takes in what is new, but for parts that are not there yet. */
+    /**
+     * Reads the new entries, except for a random percentage of parts that are treated as not yet
+     * available.
+     */
     void read(Random random, int lost) {
       LogRecord record =
           new LogRecord(

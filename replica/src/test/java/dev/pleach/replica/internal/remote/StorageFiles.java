@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads the files of a storage one by one, as somebody might who has the scope's secret. */
+/** Decodes the individual files of a remote storage, as anyone who has the scope's secret could. */
 public final class StorageFiles {
   private StorageFiles() {}
 
@@ -33,7 +33,10 @@ public final class StorageFiles {
     return found;
   }
 
-  /** Returns the next record of a log, which has replaced all its contents by nothing. */
+  /**
+   * Returns the next record of a log, with an empty page and with all of the log's objects marked
+   * as replaced.
+   */
   public static byte[] withAllReplaced(ScopeMembership scope, byte[] record, SigningKey key) {
     Seal seal = new Seal(scope.secret(), SystemPorts.entropy(), false);
     String folder = scope.secret().storageFolder();
