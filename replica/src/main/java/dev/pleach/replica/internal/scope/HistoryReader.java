@@ -7,7 +7,7 @@ import dev.pleach.replica.internal.store.LocalStore;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reads the blocks of documents, and decrypts them. Only tasks of the engine may call. */
+/** Reads the blocks of documents, and decrypts them. Must be used only on the engine thread. */
 public final class HistoryReader {
   private final LocalStore local;
   private final Scopes scopes;

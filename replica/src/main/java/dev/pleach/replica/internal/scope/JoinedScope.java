@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scope that this replica has joined: its documents in the store, and beside them what comparing
- * it with peers needs in memory. For the engine's lane alone.
+ * Presents one joined scope to sync sessions: its documents in the store, and the in-memory summary
+ * that is needed to compare it with peers. Must be used only on the engine thread.
  */
 final class JoinedScope implements ScopeView {
   private final Store store;
@@ -40,7 +40,7 @@ final class JoinedScope implements ScopeView {
   private final ScopeTally tally;
   private final ReadAhead ids = new ReadAhead(this::page);
 
-  /** Begins with what was kept of the scope, or with one scan of its documents. */
+  /** Initializes the scope from its stored summary, or by scanning its documents once. */
   JoinedScope(
       Store store,
       DocumentRows rows,
@@ -65,7 +65,7 @@ final class JoinedScope implements ScopeView {
     }
   }
 
-  /** Returns what spares the next start a look at every document. */
+  /** Returns the summary that lets the next start avoid scanning every document. */
   KeptTallies.Tally kept() {
     return tally.kept();
   }
@@ -94,7 +94,10 @@ final class JoinedScope implements ScopeView {
     }
   }
 
-  /** True if making the sketch begins to take long, so that it is to be there from now on. */
+  /**
+   * Returns true if the scope has just grown so large that building the sketch becomes slow. The
+   * sketch should be maintained from then on.
+   */
   boolean isSketchDue() {
     return tally.documents() == ScopeTally.DOCUMENTS_MANY && tally.sketch().isEmpty();
   }
@@ -105,13 +108,13 @@ final class JoinedScope implements ScopeView {
     return sketch;
   }
 
-  /** Takes a damaged document out of the comparison with peers. */
+  /** Excludes a corrupt document from comparisons with peers. */
   void hide(DocumentId document) {
     ids.forget();
     tally.moved(document, store.heads().heads(document), Frontier.EMPTY);
   }
 
-  /** Takes a document in again that is damaged no longer. */
+  /** Includes a repaired document in comparisons with peers again. */
   void show(DocumentId document) {
     ids.forget();
     tally.moved(document, Frontier.EMPTY, store.heads().heads(document));
@@ -184,7 +187,7 @@ final class JoinedScope implements ScopeView {
     return found;
   }
 
-  /** Reads the ids of up to so many documents, beginning at these bytes. */
+  /** Reads up to {@code size} document ids, starting at the given key. */
   private List<DocumentId> page(byte[] from, int size) {
     List<DocumentId> page = new ArrayList<>();
     rows.forEachOfScope(

@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The tallies of scopes as the last orderly end left them, so that a start need not look at every
- * document, nor the first peer that has something else. State records named {@code tally/} and the
- * scope in hexadecimal hold time(8) documents(8) digest(16) and, of a scope with many documents,
- * the symbols of its sketch as they are sent; they count only at that time, and are deleted as soon
- * as they are read.
+ * Stores the summaries of scopes at a clean shutdown, so that neither the next start nor the first
+ * comparison with a differing peer must scan every document.
+ *
+ * <p>Each state record is named {@code tally/} and the scope id in hexadecimal. It contains the
+ * commit sequence number (8), the number of documents (8), the digest (16) and, for a scope with
+ * many documents, the symbols of its sketch in wire format. A record is valid only at that commit
+ * sequence number, and is deleted as soon as it is read.
  */
 final class KeptTallies {
   private static final String RECORD = StoreSchema.Records.SCOPE_SUMMARIES;
@@ -30,12 +32,17 @@ final class KeptTallies {
 
   private static final int SUMS = 2 * Long.BYTES + Sum128.BYTES;
 
-  /** What is kept of one scope; the sketch only if it takes long to make. */
+  /**
+   * The stored summary of one scope. It includes the sketch only if the sketch is slow to build.
+   */
   record Tally(long documents, Sum128 digest, Optional<Symbols> sketch) {
     static final Tally NONE = new Tally(0, Sum128.ZERO, Optional.empty());
   }
 
-  /** Takes up what the store has, if nothing has moved since. */
+  /**
+   * Loads the stored summaries if no document has changed since they were written, and deletes
+   * their records.
+   */
   void resume(Store store, long now) {
     List<StateRecord> read = new ArrayList<>();
     store
@@ -65,7 +72,7 @@ final class KeptTallies {
     return new Tally(documents, digest, sketch);
   }
 
-  /** Returns what is kept of a scope, once. */
+  /** Removes and returns the loaded summary of a scope. */
   Optional<Tally> take(ScopeId scope) {
     return Optional.ofNullable(kept.remove(scope));
   }

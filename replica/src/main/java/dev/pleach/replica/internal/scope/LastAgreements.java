@@ -18,25 +18,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * When this replica and a peer last had the same in a scope, in the time of {@link StoreTime}: one
- * number stands for what each document was then. State records named {@code agreed/}, the peer's
- * key and the scope in hexadecimal, hold the 8 bytes; they are written along with other things, and
- * whatever is lost costs a longer message. For the engine's lane alone.
+ * Records when this replica and a peer last had the same data in a scope. The time is a {@link
+ * StoreTime} value, so one number identifies the state of every document at that moment.
+ *
+ * <p>Each state record is named {@code agreed/}, the peer's key and the scope id in hexadecimal,
+ * and contains the number (8 bytes). The records are written together with other batches. Losing a
+ * record only causes a longer message. Must be used only on the engine thread.
  */
 public final class LastAgreements {
   static final String RECORD = StoreSchema.Records.AGREEMENTS;
 
-  /** Pairs of peer and scope that are remembered; about 400 bytes each. */
+  /** The maximum number of remembered pairs of peer and scope. Each needs about 400 bytes. */
   public static final int REMEMBERED_MAX = 65_536;
 
   private final Map<String, Long> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
   private final Set<String> forgotten = new HashSet<>();
 
-  /** The same by scope, in hexadecimal. */
+  /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Long>> byScope = new HashMap<>();
 
-  /** Takes up what the store remembers. */
+  /** Loads the stored agreements. */
   void resume(Store store) {
     store
         .states()
@@ -49,7 +51,7 @@ public final class LastAgreements {
             });
   }
 
-  /** Both have the same now. */
+  /** Records that this replica and a peer have the same data in a scope now. */
   public void agreed(PublicKey peer, ScopeId scope, long now) {
     String name = name(peer, scope);
     Long before = times.get(name);
@@ -76,7 +78,7 @@ public final class LastAgreements {
     return name.substring(name.lastIndexOf('/') + 1);
   }
 
-  /** Returns who had the same in a scope at this time, or later. */
+  /** Returns the peers that had the same data in a scope at the given time or later. */
   List<PublicKey> since(ScopeId scope, long time) {
     return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
         .filter(one -> one.getValue() >= time)
@@ -89,7 +91,7 @@ public final class LastAgreements {
     return Optional.ofNullable(times.get(name(peer, scope)));
   }
 
-  /** Returns what is to be written, once. */
+  /** Returns and clears the records that have not been written yet. */
   List<StateRecord> takeUnwritten() {
     if (unwritten.isEmpty() && forgotten.isEmpty()) {
       return List.of();

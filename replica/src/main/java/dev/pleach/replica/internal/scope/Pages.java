@@ -8,14 +8,14 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 
 /**
- * Walks an ordered index page by page, so that no iterator of the store stays open. The first page
- * is short, since most who ask want one document.
+ * Iterates over an ordered index page by page, so that no iterator of the store stays open. The
+ * first page is short, because most callers need only one document.
  */
 final class Pages<T> implements Iterator<T> {
   private static final int SIZE_FIRST = 4;
   private static final int SIZE_MAX = 1_024;
 
-  /** Reads up to so many ids, beginning at these bytes. */
+  /** Reads up to a given number of ids, starting at a given key. */
   interface Reader {
     List<DocumentId> read(byte[] from, int size);
   }
@@ -51,7 +51,7 @@ final class Pages<T> implements Iterator<T> {
     return item.apply(page.get(at++));
   }
 
-  /** The least key greater than an id: the id with one byte more. */
+  /** Returns the smallest key that is greater than an id: the id followed by a zero byte. */
   private static byte[] after(DocumentId document) {
     return ByteBuffer.allocate(33).put(document.bytes()).put((byte) 0).array();
   }

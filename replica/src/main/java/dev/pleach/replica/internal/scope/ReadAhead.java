@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads ids ahead for whoever looks one after the other up, as a session does that pushes a whole
- * scope: to begin a scan takes as long as to read twenty ids. For the engine's lane alone.
+ * Prefetches document ids for callers that look up consecutive ids, such as a session that pushes
+ * an entire scope. Starting a scan takes as long as reading twenty ids. Must be used only on the
+ * engine thread.
  */
 final class ReadAhead implements Pages.Reader {
   private static final int AHEAD_MAX = 256;
@@ -15,7 +16,7 @@ final class ReadAhead implements Pages.Reader {
   private byte[] begin = new byte[0];
   private List<DocumentId> page = List.of();
 
-  /** Index of the first id that is not below {@link #begin}. */
+  /** The index of the first id that is not less than {@link #begin}. */
   private int at;
 
   ReadAhead(Pages.Reader reader) {
@@ -40,7 +41,7 @@ final class ReadAhead implements Pages.Reader {
     return page.subList(at, Math.min(page.size(), at + size));
   }
 
-  /** Ids have come or gone. */
+  /** Discards the prefetched ids because documents were added or removed. */
   void forget() {
     page = List.of();
     at = 0;

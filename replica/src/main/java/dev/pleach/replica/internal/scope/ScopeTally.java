@@ -15,29 +15,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Number, digest and sketch of a scope's documents, kept up to date with every move of heads. The
- * sketch takes 128 KiB; it can be left out, and made again by a scan.
+ * Maintains the document count, the digest and the sketch of a scope as the heads of its documents
+ * change. The sketch needs 128 KiB. It can be dropped, and rebuilt by a scan.
  */
 final class ScopeTally {
   private final ScopeSecret secret;
 
-  /** Made when it is first needed: most scopes of a node with very many never move. */
+  /** Created lazily, because most scopes on a node with very many scopes never change. */
   private @Nullable ScopeDigest hash;
 
   private long documents;
   private Sum128 digest = Sum128.ZERO;
   private Optional<Sketch> sketch;
 
-  /** Begins with no documents. */
+  /** Creates the summary of an empty scope. */
   ScopeTally(ScopeSecret secret) {
     this(secret, KeptTallies.Tally.NONE);
     sketch = Optional.of(emptySketch());
   }
 
-  /** Documents of which looking at each takes some milliseconds: their sketch is kept. */
+  /**
+   * The number of documents at which a scan takes some milliseconds. The sketch of such a scope is
+   * retained.
+   */
   static final int DOCUMENTS_MANY = 1_000;
 
-  /** Begins with documents that were counted before. */
+  /** Creates a summary from stored values. */
   ScopeTally(ScopeSecret secret, KeptTallies.Tally kept) {
     this.secret = secret;
     documents = kept.documents();
@@ -45,7 +48,7 @@ final class ScopeTally {
     sketch = kept.sketch().map(symbols -> new Sketch(key(), symbols));
   }
 
-  /** Returns what spares the next start a look at every document. */
+  /** Returns the values that let the next start avoid scanning every document. */
   KeptTallies.Tally kept() {
     return new KeptTallies.Tally(
         documents, digest, sketch.filter(s -> documents >= DOCUMENTS_MANY).map(Sketch::symbols));
@@ -63,7 +66,9 @@ final class ScopeTally {
     return digest;
   }
 
-  /** Returns the first symbols over all documents, or empty if they are not kept. */
+  /**
+   * Returns the first symbols of the sketch of all documents, or empty if the sketch was dropped.
+   */
   Optional<Sketch> sketch() {
     return sketch;
   }
@@ -72,7 +77,7 @@ final class ScopeTally {
     sketch = Optional.empty();
   }
 
-  /** Makes the sketch again. */
+  /** Rebuilds the sketch. */
   Sketch newSketch(Iterable<DocumentState> all) {
     Sketch made = emptySketch();
     all.forEach(state -> made.add(ScopeSketches.item(state)));

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scopes that this replica takes part in, as state records named {@code scope/} and the id:
- * DAG-CBOR list of the secret (32 bytes) and the canonical policy (bytes). For the engine's lane
- * alone.
+ * Manages the scopes that this replica has joined, and their access rules. Each scope has a state
+ * record named {@code scope/} and its id. The record is a DAG-CBOR list of the secret (32 bytes)
+ * and the canonical policy (bytes). Must be used only on the engine thread.
  */
 public final class Scopes {
   static final String RECORD = StoreSchema.Records.SCOPES;
@@ -42,7 +42,7 @@ public final class Scopes {
   private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
 
-  /** Scopes that are all open. */
+  /** Creates an instance that supports only public scopes. */
   public Scopes() {
     this.logs = Optional.empty();
   }
@@ -52,8 +52,8 @@ public final class Scopes {
   }
 
   /**
-   * Takes up the memberships that the store remembers. One of a policy that this release does not
-   * know waits for a release that does.
+   * Loads the stored memberships. A membership with a policy that this release does not know is
+   * skipped, and remains stored for a later release.
    */
   public void resume(Store store) {
     store
@@ -69,14 +69,14 @@ public final class Scopes {
                   .ifPresentOrElse(
                       this::add,
                       () ->
-                          LOG.error("{} is left out: this release does not know its policy", name));
+                          LOG.error("{} is skipped: this release does not know its policy", name));
             });
     if (byDatabase.size() <= MemberLogs.FEW) {
       logs.ifPresent(all -> byDatabase.keySet().forEach(database -> all.log(database).state()));
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // read at once, never compared
+  @SuppressWarnings("ArrayRecordComponent") // used immediately, never compared
   private record Stored(ScopeSecret secret, byte[] policy) {}
 
   public void add(ScopeMembership membership) {
@@ -105,7 +105,7 @@ public final class Scopes {
     return find(scope).orElseThrow(() -> new UnknownScopeException(scope));
   }
 
-  /** Returns what the members of a scope may do there. */
+  /** Returns the access rules of a scope. */
   public Access access(ScopeId scope) {
     if (byDatabase.isEmpty() || logs.isEmpty()) {
       return Access.OPEN;
@@ -120,22 +120,28 @@ public final class Scopes {
     return known;
   }
 
-  /** Returns the joined scopes of a closed database in the order of their ids. */
+  /** Returns the joined scopes of a private database, ordered by id. */
   public List<ScopeId> of(DatabaseId closed) {
     return List.copyOf(byDatabase.getOrDefault(closed, Set.of()));
   }
 
-  /** Forgets what can be read again of who may do what in a closed database. */
+  /**
+   * Evicts the cached access rules of a private database, except those that cannot be reloaded
+   * because they have a write rule.
+   */
   public void unload(DatabaseId closed) {
     of(closed).forEach(id -> access.computeIfPresent(id, (any, one) -> one.isRuled() ? one : null));
   }
 
-  /** Returns the member logs of closed databases. */
+  /** Returns the member logs of private databases. */
   public MemberLogs logs() {
     return logs.orElseThrow();
   }
 
-  /** A batch has failed: what is in memory of member logs may be ahead of the store. */
+  /**
+   * Marks the member logs to be reloaded after a batch has failed, because the logs in memory may
+   * be ahead of the store.
+   */
   public void failed() {
     logs.ifPresent(MemberLogs::readAgain);
   }
@@ -145,16 +151,16 @@ public final class Scopes {
   }
 
   /**
-   * Returns the record of a membership.
+   * Returns the state record of a membership.
    *
-   * @throws IllegalArgumentException if {@link #resume} would leave it out
+   * @throws IllegalArgumentException if {@link #resume} would skip the record
    */
   public static StateRecord record(ScopeMembership membership) {
     byte[] policy = membership.policy().canonicalBytes();
     if (ScopeMembership.of(membership.secret(), policy).isEmpty()) {
       throw new IllegalArgumentException(
-          "this release knows no policy but Policy.open() and the members of a closed database, and"
-              + " was given another to join with");
+          "cannot join with this policy: this release supports only Policy.open() and the"
+              + " members of a private database");
     }
     byte[] value =
         CborWriter.write(
@@ -164,7 +170,7 @@ public final class Scopes {
     return StateRecord.put(RECORD + membership.scopeId().hex(), value);
   }
 
-  /** For any thread. */
+  /** Returns true if the store has a membership for a scope. Thread-safe. */
   public static boolean isJoined(Store store, ScopeId scope) {
     return store.states().get(RECORD + scope.hex()).isPresent();
   }

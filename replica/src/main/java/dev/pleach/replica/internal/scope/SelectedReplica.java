@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A replica as one peer gets to see it: what is not selected, or of a closed database that it is no
- * member of, is not joined, as far as it knows. Nor is what it has not named, where it is asked.
+ * Filters the replica to the scopes that one peer may see. A scope appears not to be joined if it
+ * is not selected, or if it belongs to a private database of which the peer is not a member. If
+ * scopes are advertised on request, the same applies to scopes that the peer has not requested.
  */
 public final class SelectedReplica implements ReplicaView {
   private final StoredReplica replica;
@@ -22,7 +23,7 @@ public final class SelectedReplica implements ReplicaView {
   private final PublicKey peer;
   private final WallClock clock;
 
-  /** The scopes that the peer has named, if it is shown no others. */
+  /** The scopes that the peer has requested, if no other scopes are advertised to it. */
   private Optional<SortedSet<ScopeId>> named = Optional.empty();
 
   public SelectedReplica(
@@ -37,7 +38,10 @@ public final class SelectedReplica implements ReplicaView {
     return selection;
   }
 
-  /** Shows no scopes but those in a set, which may grow; or all. */
+  /**
+   * Restricts the visible scopes to a set, which may grow later. An empty argument removes the
+   * restriction.
+   */
   public void showOnly(Optional<SortedSet<ScopeId>> some) {
     named = some;
   }

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Which of the joined scopes are exchanged with a peer.
+ * The joined scopes that are exchanged with a peer, and the direction of the exchange.
  *
- * @param isAll whether all are, those joined later too
- * @param scopes which, if not all
- * @param direction which way
+ * @param isAll true if all scopes are selected, including those that are joined later
+ * @param scopes the selected scopes, unless all are selected
+ * @param direction the direction in which blocks are exchanged
  */
 public record Selection(boolean isAll, Set<ScopeId> scopes, Direction direction) {
   public static final Selection ALL = new Selection(true, Set.of(), Direction.BOTH);
@@ -33,7 +33,7 @@ public record Selection(boolean isAll, Set<ScopeId> scopes, Direction direction)
     return isAll || scopes.contains(scope);
   }
 
-  /** Returns what at least one of the two covers, in the direction of this one. */
+  /** Returns the union of the two selections, with the direction of this selection. */
   public Selection and(Selection other) {
     if (isAll || other.isAll) {
       return ALL.with(direction);

@@ -10,15 +10,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Bounds what the sketches of all scopes take: scopes of few documents keep none, since they are
- * listed, and of the others those that were compared last. The symbols beyond the cached ones come
- * from a scan, and the last scan is kept for the next peer that asks. For the engine's lane alone.
+ * Limits the memory that the sketches of all scopes use. Scopes with few documents retain no
+ * sketch, because their documents are listed instead. Of the other scopes, the most recently
+ * compared ones retain their sketch. Symbols beyond the cached ones are computed by a scan, and the
+ * last scan is cached for the next peer. Must be used only on the engine thread.
  */
 final class SketchCache {
-  /** Scopes that keep a sketch, 128 KiB each. */
+  /** The maximum number of scopes that retain a sketch, which needs 128 KiB each. */
   static final int SKETCHES_MAX = 256;
 
-  /** A scope of no more documents keeps none. */
+  /** The number of documents up to which a scope retains no sketch. */
   static final int DOCUMENTS_FEW = 100;
 
   private final Map<ScopeId, ScopeTally> cached = new LinkedHashMap<>(16, 0.75f, true);
@@ -26,7 +27,10 @@ final class SketchCache {
 
   private record Scan(ScopeId scope, Sum128 digest, Symbols symbols) {}
 
-  /** Notes that a scope's sketch was made or used, and drops the one used longest ago. */
+  /**
+   * Records that a scope's sketch was built or used, and evicts the least recently used sketch if
+   * there are too many.
+   */
   void used(JoinedScope scope, ScopeTally tally) {
     if (tally.documents() <= DOCUMENTS_FEW) {
       tally.dropSketch();
@@ -46,7 +50,7 @@ final class SketchCache {
     last = last.filter(scan -> !scan.scope().equals(scope));
   }
 
-  /** Returns symbols beyond the cached ones, out of the last scan if that serves. */
+  /** Returns symbols beyond the cached ones, and reuses the last scan if it contains them. */
   Symbols beyond(JoinedScope scope, int from, int count, Supplier<Symbols> scan) {
     Optional<Symbols> known =
         last.filter(old -> old.scope().equals(scope.id()) && old.digest().equals(scope.digest()))

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A document as the exchange reads it: straight from the store. */
+/** Presents a document to the sync protocol by reading directly from the store. */
 public final class StoredDocument implements DocumentView {
   private final Store store;
   private final DocumentRows rows;
@@ -26,10 +26,13 @@ public final class StoredDocument implements DocumentView {
   private final DocumentRows.Entry entry;
   private final Function<CorruptDataException, RuntimeException> unreadable;
 
-  /** The block that was read last: its header is asked for before it is sent. */
+  /**
+   * The most recently read block. It is cached because a block's header is requested before the
+   * block is sent.
+   */
   private Optional<SignedBlock> last = Optional.empty();
 
-  /** A document whose unreadable blocks throw what the store throws. */
+  /** Creates a view that propagates the store's exception if a block cannot be read. */
   public StoredDocument(
       Store store,
       DocumentRows rows,
@@ -40,9 +43,9 @@ public final class StoredDocument implements DocumentView {
   }
 
   /**
-   * As read by sessions.
+   * Creates a view for sync sessions.
    *
-   * @param unreadable gives what is thrown where the store cannot give back what it should
+   * @param unreadable returns the exception to throw if the store has corrupt data
    */
   StoredDocument(
       Store store,
@@ -76,7 +79,7 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public List<Tip> tips() {
-    if (entry.blockCount() == 1) { // most documents; whoever asks reads that block next
+    if (entry.blockCount() == 1) { // most documents; the caller reads that block next
       List<Cid> heads = heads().heads();
       Optional<SignedBlock> only = heads.size() == 1 ? block(heads.get(0)) : Optional.empty();
       if (only.isPresent() && only.get().block().links().isEmpty()) {

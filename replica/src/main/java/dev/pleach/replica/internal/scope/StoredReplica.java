@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The replica as its sessions with peers read it: the store, and one tally per joined scope. For
- * the engine's lane alone.
+ * Presents the replica to sync sessions, using the store and one summary per joined scope. Must be
+ * used only on the engine thread.
  */
 public final class StoredReplica implements ReplicaView {
   private final Store store;
@@ -75,7 +75,7 @@ public final class StoredReplica implements ReplicaView {
     events.listen(new HideDamaged());
   }
 
-  /** Damaged documents have no part in their scopes. */
+  /** Excludes corrupt documents from their scopes until they are repaired. */
   private final class HideDamaged implements ReplicaEvents.Listener {
     @Override
     public void damaged(ScopeId id, DocumentId document) {
@@ -92,7 +92,7 @@ public final class StoredReplica implements ReplicaView {
     }
   }
 
-  /** Returns what tells of everything that happens. */
+  /** Returns the publisher of the replica's events. */
   public ReplicaEvents events() {
     return events;
   }
@@ -101,7 +101,7 @@ public final class StoredReplica implements ReplicaView {
     return StoreTime.read(store.indexes()).now();
   }
 
-  /** Returns true if some scope is not for every peer. */
+  /** Returns true if some scope is not visible to every peer. */
   boolean isRestricted() {
     return closed > 0;
   }
@@ -110,7 +110,7 @@ public final class StoredReplica implements ReplicaView {
     return memberships.access(scope).isOffered(peer);
   }
 
-  /** Takes up what the store remembers of peers. */
+  /** Loads the stored agreements with peers, the corrupt documents and the scope summaries. */
   public void resume() {
     agreements.resume(store);
     damage.resume();
@@ -118,8 +118,8 @@ public final class StoredReplica implements ReplicaView {
   }
 
   /**
-   * Returns what spares the next start a look at every document; to be written last, when nothing
-   * moves any more.
+   * Returns the records that let the next start avoid scanning every document. They must be written
+   * last, when no document changes any more.
    */
   public List<StateRecord> tallies() {
     long now = now();
@@ -142,20 +142,26 @@ public final class StoredReplica implements ReplicaView {
     return erased;
   }
 
-  /** Returns the peers that had all that was here of a scope at a time of the store, or later. */
+  /**
+   * Returns the peers that had all local data of a scope at the given commit sequence number or
+   * later.
+   */
   public List<PeerId> agreedSince(ScopeId scope, long time) {
     return agreements.since(scope, time).stream().map(PeerId::new).toList();
   }
 
-  /** True if blocks of a scope are needed to judge those of others. */
+  /**
+   * Returns true if a scope is a member log, whose blocks are needed to validate the blocks of
+   * other scopes.
+   */
   boolean isMemberLog(ScopeId scope) {
     return memberLogs.contains(scope);
   }
 
   /**
-   * Nothing is to move between a peer and this replica in a scope now.
+   * Records that a peer and this replica currently have nothing to transfer in a scope.
    *
-   * @param isSent false if that is so because nothing of it is sent to the peer
+   * @param isSent false if the reason is that this scope is not sent to the peer
    */
   public void agreed(PeerId peer, ScopeId scope, boolean isSent) {
     if (isSent && !isInDoubt.getAsBoolean()) {
@@ -166,8 +172,8 @@ public final class StoredReplica implements ReplicaView {
   }
 
   /**
-   * Returns how many documents have moved since a peer and this replica last had the same in their
-   * scopes, up to {@link Replicator#BEHIND_MAX}.
+   * Returns the number of documents that have changed since a peer and this replica last had the
+   * same data in their scopes, up to {@link Replicator#BEHIND_MAX}.
    */
   public long movedSinceAgreed(PublicKey peer, Selection selection) {
     int count = 0;
@@ -182,20 +188,26 @@ public final class StoredReplica implements ReplicaView {
     return count;
   }
 
-  /** Returns what is to be written of that with the next batch. */
+  /** Returns and clears the agreement records that must be written with the next batch. */
   public List<StateRecord> takeUnwritten() {
     return agreements.takeUnwritten();
   }
 
-  /** Scopes of closed databases. */
+  /** The number of scopes that belong to private databases. */
   private int closed;
 
-  /** Begins to offer a scope; unless its tally was kept it is made by one scan of its documents. */
+  /**
+   * Starts to offer a scope. Unless its summary was stored, the summary is built by scanning its
+   * documents once.
+   */
   public void join(ScopeMembership membership) {
     join(membership.scopeId(), membership);
   }
 
-  /** As above, with the scope's id, of which very many are then kept only once. */
+  /**
+   * Starts to offer a scope under an existing id object, so that a node with very many scopes has
+   * each id in memory only once.
+   */
   public void join(ScopeId id, ScopeMembership membership) {
     if (!joined.containsKey(id)) {
       closed += membership.closedDatabase().isPresent() ? 1 : 0;
@@ -222,7 +234,10 @@ public final class StoredReplica implements ReplicaView {
     sketches.forget(id);
   }
 
-  /** Notes that a document has moved; {@link #allMoved} comes after all of a batch. */
+  /**
+   * Records that the heads of a document have changed. Call {@link #allMoved} after the last
+   * document of a batch.
+   */
   public void moved(ScopeId id, DocumentId document, Frontier before, Frontier after) {
     JoinedScope scope = joined.get(id);
     if (scope != null) {
@@ -233,7 +248,10 @@ public final class StoredReplica implements ReplicaView {
     }
   }
 
-  /** All that has moved in the store is noted: it can be looked at again. */
+  /**
+   * Builds the sketches that are due. Call this after all changes of a batch are recorded, when the
+   * store may be scanned again.
+   */
   public void allMoved() {
     sketchDue.forEach(JoinedScope::sketch);
     sketchDue.clear();
@@ -244,7 +262,7 @@ public final class StoredReplica implements ReplicaView {
     return joined.values();
   }
 
-  /** Returns the scopes in the order of their ids, from this one on. */
+  /** Returns the scopes in the order of their ids, starting at the given id. */
   public Collection<? extends ScopeView> scopesFrom(ScopeId first) {
     return joined.tailMap(first).values();
   }

@@ -1,4 +1,5 @@
 /**
- * The joined scopes and their documents as sessions with peers read them: {@code StoredReplica}.
+ * The joined scopes and their documents, as sync sessions read them. The entry point is {@code
+ * StoredReplica}.
  */
 package dev.pleach.replica.internal.scope;

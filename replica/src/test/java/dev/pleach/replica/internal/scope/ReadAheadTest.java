@@ -11,6 +11,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+/** Tests that {@link ReadAhead} returns the same ids as the store, with few scans. */
 class ReadAheadTest {
   private final TreeSet<DocumentId> ids = new TreeSet<>();
   private final ReadAhead ahead = new ReadAhead(this::counted);
