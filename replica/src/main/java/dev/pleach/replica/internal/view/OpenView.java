@@ -26,8 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A view that is open. Rows that the disk has damaged cannot be deleted, so it is made anew in
- * another place of the table then. For the engine's lane, but for {@link #read}.
+ * The in-memory state of an open view. Rows that are corrupt on disk cannot be deleted, so a
+ * corrupt view is rebuilt under a different key prefix of the table.
+ *
+ * <p>Must be used only on the engine thread, except for {@link #read}.
  */
 public final class OpenView {
   private static final Logger LOG = LoggerFactory.getLogger(OpenView.class);
@@ -42,17 +44,20 @@ public final class OpenView {
   private volatile ViewTable table;
   private volatile CompletableFuture<OpenView> caughtUp = new CompletableFuture<>();
 
-  /** Documents that were taken in and not written yet, their rows, and the position behind. */
+  /**
+   * The documents that were processed but not written yet. The next two fields contain their rows
+   * and the position after them.
+   */
   final Set<DocumentId> taken = new HashSet<>();
 
   final List<IndexRow> rows = new ArrayList<>();
   Optional<Position> ahead = Optional.empty();
 
   /**
-   * Opens the rows.
+   * Opens the rows of a view.
    *
-   * @param renewals how often the view was made anew for damage
-   * @param whenDamaged is told by any thread which rows cannot be read
+   * @param renewals the number of times the view was rebuilt because of corruption
+   * @param whenDamaged receives the table whose rows cannot be read; may be called on any thread
    */
   OpenView(
       ScopeId scope,
@@ -72,7 +77,7 @@ public final class OpenView {
     this.table = new ViewTable(indexes, name, renewals);
   }
 
-  /** Completes once the view has caught up with its documents. */
+  /** Returns a future that completes once the view has caught up with its documents. */
   public CompletableFuture<OpenView> caughtUp() {
     return caughtUp;
   }
@@ -86,18 +91,17 @@ public final class OpenView {
   }
 
   /**
-   * Reads rows, by any thread.
+   * Reads rows. Thread-safe.
    *
-   * @throws CorruptDataException if some were damaged; the view is made anew then, and until that
-   *     is done nobody can read it
+   * @throws CorruptDataException if rows are corrupt; the view is then rebuilt, and cannot be read
+   *     until the rebuild is complete
    */
   public <T> T read(Function<ViewTable, T> reader) {
     CompletableFuture<OpenView> ready = caughtUp;
     ViewTable now = table;
-    if (!isCurrent()
-        || ready != caughtUp) { // else these rows might be of a place that is being filled
+    if (!isCurrent() || ready != caughtUp) { // the table may still be being filled
       throw new CorruptDataException(
-          "rows of " + name + " were damaged on disk and are made anew; try again in a moment");
+          "rows of " + name + " were corrupt on disk and are being rebuilt; try again in a moment");
     }
     try {
       return reader.apply(now);
@@ -107,19 +111,24 @@ public final class OpenView {
     }
   }
 
-  /** Begins again where nothing was written yet; nobody reads until it has caught up. */
+  /**
+   * Starts a rebuild under an unused key prefix. The view cannot be read until it has caught up.
+   */
   void renew() {
     caughtUp = new CompletableFuture<>();
     leavePlace();
   }
 
-  /** Leaves rows behind that cannot be read, before anybody reads the view. */
+  /**
+   * Switches to an unused key prefix and abandons the corrupt rows. Must be called while no reader
+   * can use the view.
+   */
   void leavePlace() {
     renewals++;
     table = new ViewTable(indexes, name, renewals);
     taken.clear();
     rows.clear();
-    ahead = Optional.of(Position.START); // whatever is written of the place that is left
+    ahead = Optional.of(Position.START); // overrides the position stored for the old prefix
   }
 
   StateRecord at(Position position) {
@@ -138,18 +147,21 @@ public final class OpenView {
         function.derive(document, state, history, derived::put);
       }
     } catch (RuntimeException | StackOverflowError e) {
-      LOG.error("{} leaves out document {}", name, document, e);
+      LOG.error("{} skips document {}", name, document, e);
       derived = new ViewTable.Rows();
     }
     return isNew ? table.put(document, derived) : table.replace(document, derived);
   }
 
-  /** Returns the name of the view whose rows a new one can be filled from. */
+  /** Returns the name of the view from whose rows this view can be filled, if there is one. */
   Optional<String> source() {
     return function instanceof ViewOfView own ? Optional.of(own.source()) : Optional.empty();
   }
 
-  /** Returns the rows of a document that has had none; empty if its state is needed for them. */
+  /**
+   * Derives the rows of a document that has no rows yet from a row of the source view. Returns
+   * empty if the document's state is needed.
+   */
   Optional<List<IndexRow>> deriveFrom(ViewRow source) {
     ViewTable.Rows derived = new ViewTable.Rows();
     try {
@@ -157,7 +169,7 @@ public final class OpenView {
           ? Optional.of(table.put(source.document(), derived))
           : Optional.empty();
     } catch (RuntimeException | StackOverflowError e) {
-      return Optional.empty(); // if the state fares no better, that is logged
+      return Optional.empty(); // logged if deriving from the state fails too
     }
   }
 }

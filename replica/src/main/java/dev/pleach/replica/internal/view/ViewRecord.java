@@ -13,32 +13,36 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * How far a view has come: state records named {@code view/}, the scope in hexadecimal, {@code /}
- * and the view's name: stage (lowest 2 bits) and renewals (1), reading (4), version (4), {@link
- * Position}.
+ * The persistent progress of a view. The state record is named {@code view/}, the scope id in
+ * hexadecimal, {@code /} and the view's name. It contains the stage (lowest 2 bits) and the rebuild
+ * count (1 byte together), the version of the read semantics (4), the version of the function (4),
+ * and the {@link Position}.
  *
- * @param stage what is being done with it
- * @param renewals how often it was made anew since its rows were damaged, up to 63
- * @param reading by which rules documents were read: {@link #READING} then
- * @param version of the function
- * @param position up to where its rows are there
+ * @param stage the current stage of the view
+ * @param renewals the number of times the view was rebuilt because its rows were corrupt, up to 63
+ * @param reading the value of {@link #READING} when the documents were read
+ * @param version the version of the view function
+ * @param position the position up to which the view's rows are written
  */
 public record ViewRecord(Stage stage, int renewals, int reading, int version, Position position) {
   static final String RECORD = StoreSchema.Records.VIEWS;
 
-  /** To be raised whenever a release shows stored documents in another way: views follow then. */
+  /**
+   * The version of the read semantics. Increment it whenever a release interprets stored documents
+   * differently, so that views are rebuilt.
+   */
   public static final int READING = 4;
 
   private static final int STAGE_BITS = 2;
   private static final int RENEWALS_MAX = 63;
 
-  /** What is being done with a view. */
+  /** The lifecycle stage of a view. */
   public enum Stage {
-    /** Its rows follow the documents. */
+    /** The rows are kept up to date with the documents. */
     FOLLOWING,
-    /** All its rows are deleted, to be made anew. */
+    /** All rows are being deleted, and the view is then rebuilt. */
     CLEARING,
-    /** All its rows are deleted, then it is gone. */
+    /** All rows are being deleted, and the view is then removed. */
     DROPPING
   }
 
@@ -55,7 +59,7 @@ public record ViewRecord(Stage stage, int renewals, int reading, int version, Po
     return namesOf(scope) + view;
   }
 
-  /** Returns what the names of all records of a scope's views begin with, and no others. */
+  /** Returns the name prefix that identifies the records of a scope's views. */
   static String namesOf(ScopeId scope) {
     return RECORD + scope.hex() + "/";
   }
@@ -83,7 +87,7 @@ public record ViewRecord(Stage stage, int renewals, int reading, int version, Po
   StateRecord put(String name) {
     if (renewals > RENEWALS_MAX) {
       throw new StoreException(
-          name + " was damaged on disk " + renewals + " times; move the data to another disk");
+          name + " was corrupted on disk " + renewals + " times; move the data to another disk");
     }
     byte[] place = position.bytes();
     byte[] value =

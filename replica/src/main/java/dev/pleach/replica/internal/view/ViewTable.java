@@ -20,13 +20,17 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The rows of one view. Its name v is the first 16 bytes of SHA-256 over the name of its {@link
- * ViewRecord}, and, if it was made anew for damage, a space and how often. A key k is written so
- * that keys are ordered as they are and end: each byte 00 as 00 FF, and 00 00 behind the last.
+ * Reads the rows of one view, and computes the changes to them.
+ *
+ * <p>The view's key prefix v is the first 16 bytes of the SHA-256 of the name of its {@link
+ * ViewRecord}. If the view was rebuilt because of corruption, a space and the rebuild count are
+ * appended to the name before hashing. A key k is encoded so that it is self-delimiting and keeps
+ * its order: each byte 00 is written as 00 FF, and 00 00 follows the last byte. Below, d is the
+ * document id.
  *
  * <ul>
  *   <li>{@code view}: v(16) k d(32) → value
- *   <li>{@code viewed}: v(16) d(32) k → nothing; what rows a document has
+ *   <li>{@code viewed}: v(16) d(32) k → empty value; lists the rows of each document
  * </ul>
  */
 public final class ViewTable {
@@ -47,14 +51,14 @@ public final class ViewTable {
     this.name = Arrays.copyOf(Digest.sha256(full).bytes(), NAME);
   }
 
-  /** Visits the rows of a key; returns true. */
+  /** Visits the rows with a key. Always returns true. */
   public boolean get(byte[] key, Predicate<ViewRow> visitor) {
     byte[] prefix = join(name, ended(key));
     index.scan(VIEW, prefix, prefix, (row, value) -> visitor.test(read(row, value)));
     return true;
   }
 
-  /** Visits rows from one on, as {@link View#scan} does; returns true. */
+  /** Visits rows starting at a key, like {@link View#scan}. Always returns true. */
   public boolean scan(byte[] prefix, byte[] from, Predicate<ViewRow> visitor) {
     index.scan(
         VIEW,
@@ -64,7 +68,7 @@ public final class ViewTable {
     return true;
   }
 
-  /** Returns up to so many rows that follow one, or the first. */
+  /** Returns up to {@code max} rows after the given row, or from the first row if none is given. */
   List<ViewRow> behind(Optional<ViewRow> last, int max) {
     byte[] from =
         last.map(row -> join(rowKey(ended(row.key()), row.document()), new byte[1])).orElse(name);
@@ -78,7 +82,7 @@ public final class ViewTable {
     return index.get(VIEW, rowKey(ended(key), document));
   }
 
-  /** Returns the last row whose key is less than another. */
+  /** Returns the last row whose key is less than the given key. */
   public Optional<ViewRow> last(byte[] before) {
     List<ViewRow> found = new ArrayList<>();
     index.scanDown(
@@ -99,7 +103,7 @@ public final class ViewTable {
     for (int at = NAME; at < end - 2; at++) {
       key[length++] = row[at];
       if (row[at] == 0) {
-        at++; // the FF behind it
+        at++; // skip the FF that follows
       }
     }
     DocumentId document = DocumentId.of(Arrays.copyOfRange(row, end, row.length));
@@ -130,7 +134,7 @@ public final class ViewTable {
     return Arrays.copyOf(escaped, escaped.length + 2);
   }
 
-  /** What one document has in the view from now on. */
+  /** The new rows of one document in the view. */
   static final class Rows {
     private final Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -151,7 +155,7 @@ public final class ViewTable {
     }
   }
 
-  /** Returns what makes these the rows of a document that has had none. */
+  /** Returns the changes that add the rows of a document that has no rows yet. */
   List<IndexRow> put(DocumentId document, Rows rows) {
     byte[] own = join(name, document.bytes());
     List<IndexRow> changes = new ArrayList<>();
@@ -163,7 +167,7 @@ public final class ViewTable {
     return changes;
   }
 
-  /** Returns what makes these the rows of a document. */
+  /** Returns the changes that replace the rows of a document. */
   List<IndexRow> replace(DocumentId document, Rows rows) {
     SortedSet<byte[]> gone = new TreeSet<>(Arrays::compareUnsigned);
     byte[] own = join(name, document.bytes());
@@ -188,9 +192,9 @@ public final class ViewTable {
   }
 
   /**
-   * Returns what deletes up to so many rows; nothing if there are none.
+   * Returns the deletions of up to {@code max} rows, or an empty list if no rows are left.
    *
-   * @param last the last of those deleted before, behind which the rest is looked for
+   * @param last the last row of the previous deletion, after which the scan continues
    */
   List<IndexRow> clear(Optional<IndexRow> last, int max) {
     List<IndexRow> changes = new ArrayList<>();

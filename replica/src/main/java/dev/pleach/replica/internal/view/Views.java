@@ -47,23 +47,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The views that are open. One that is behind catches up in steps, each a task of its own and one
- * batch of rows and position; from then on its rows are written with the documents they follow
- * from. For the engine's lane alone.
+ * Opens, builds, updates and drops the views of a replica. A view that is behind catches up in
+ * steps. Each step is a separate task, and rows are written in one batch with the position. Once a
+ * view has caught up, its rows are written in the same batch as the documents from which they are
+ * derived. Must be used only on the engine thread.
  */
 public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Views.class);
 
-  /** Documents that are read in one step. */
+  /** The number of documents that are read in one step. */
   private static final int DOCUMENTS_PER_STEP = 32;
 
-  /** Rows of another view that are read in one step. */
+  /** The number of rows of a source view that are read in one step. */
   private static final int ROWS_PER_STEP = 128;
 
-  /** Documents whose rows are written at once: forcing them to disk takes as long as a step. */
+  /**
+   * The number of documents whose rows are written in one batch. A disk sync takes as long as a
+   * step.
+   */
   private static final int DOCUMENTS_PER_WRITE = 1_024;
 
-  /** Rows that are deleted in one step. */
+  /** The number of rows that are deleted in one step. */
   private static final int DELETIONS_PER_STEP = 1_024;
 
   private final Store store;
@@ -78,15 +82,15 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private final TreeMap<String, OpenView> views = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> dropping = new HashMap<>();
 
-  /** Views that are dropped and have rows that cannot be read, and so not deleted. */
+  /** The views that are being dropped and have corrupt rows, which cannot be deleted. */
   private final Set<String> unclear = new HashSet<>();
 
   private boolean closed;
 
   /**
-   * Views of a store.
+   * Creates the manager for the views of a store.
    *
-   * @param reader what a document shows, by the cheapest way there is
+   * @param reader returns the state of a document in the cheapest available way
    */
   public Views(
       Store store,
@@ -109,7 +113,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   // ---- opening and dropping
 
-  /** Opens a view; completes once it has caught up. */
+  /** Opens a view. The result completes once the view has caught up. */
   public CompletableFuture<OpenView> open(
       ScopeId scope, String view, int version, ViewFunction function) {
     scopes.require(scope);
@@ -146,7 +150,10 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return open.caughtUp();
   }
 
-  /** To clear and fill it again is faster than to merge all documents. */
+  /**
+   * Returns true if filling the view from its source was interrupted. Clearing and refilling it is
+   * faster than merging all documents.
+   */
   private static boolean wasBeingFilled(OpenView open, ViewRecord record) {
     return open.source().isPresent() && record.position().equals(Position.START);
   }
@@ -162,7 +169,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
                 });
   }
 
-  // ---- damage
+  // ---- corruption
 
   private void renewIfIn(String name, ViewTable rows) {
     OpenView open = views.get(name);
@@ -171,15 +178,15 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     }
   }
 
-  /** Makes a view anew, as its rows cannot all be read; others go on meanwhile. */
+  /** Rebuilds a view because some of its rows are corrupt. Other work continues in the meantime. */
   private void renew(OpenView open) {
-    LOG.warn("rows of {} were damaged on disk; it is made anew of its documents", open.name);
+    LOG.warn("rows of {} were corrupt on disk; rebuilding the view from its documents", open.name);
     open.renew();
     forgetIfItFails(open);
     start(open, () -> catchUp(open));
   }
 
-  /** Goes on with what was being dropped. */
+  /** Resumes dropping the views whose deletion was interrupted. */
   public void resume() {
     List<String> unfinished = new ArrayList<>();
     store
@@ -205,7 +212,10 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
                         new IllegalStateException("view '" + view + "' was closed")));
   }
 
-  /** Deletes a view, open or not, with all its rows; completes when they are gone. */
+  /**
+   * Deletes a view and all its rows, whether or not the view is open. The result completes when the
+   * rows are deleted.
+   */
   public CompletableFuture<Void> drop(ScopeId scope, String view) {
     String name = ViewRecord.name(scope, view);
     OpenView open = views.remove(name);
@@ -239,7 +249,10 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return gone;
   }
 
-  /** Whoever opens the view again is not to find what could not be deleted. */
+  /**
+   * Returns a record that moves the view to a new key prefix, so that reopening the view does not
+   * find the rows that could not be deleted.
+   */
   private StateRecord elsewhere(String name) {
     int renewals = ViewRecord.find(store.states(), name).map(ViewRecord::renewals).orElse(0);
     return new ViewRecord(Stage.CLEARING, renewals + 1, 0, 0, Position.START).put(name);
@@ -276,7 +289,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
                 });
   }
 
-  /** Notes what is being done, so that it goes on after a crash, and deletes all rows. */
+  /** Persists the stage, so that the work resumes after a crash, and deletes all rows. */
   private void clear(String name, ViewRecord record, CompletableFuture<?> result, Step afterwards) {
     write(List.of(), record.put(name));
     start(result, () -> clearOn(name, record, Optional.empty(), afterwards));
@@ -285,7 +298,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private Optional<Step> clearOn(
       String name, ViewRecord record, Optional<IndexRow> last, Step afterwards) {
     if (ViewRecord.find(store.states(), name).filter(record::equals).isEmpty()) {
-      throw new IllegalStateException(name + " was opened or dropped meanwhile");
+      throw new IllegalStateException(name + " was opened or dropped in the meantime");
     }
     List<IndexRow> rows = rowsToClear(name, record, last);
     if (rows.isEmpty()) {
@@ -296,20 +309,23 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return Optional.of(() -> clearOn(name, record, newLast, afterwards));
   }
 
-  /** Rows that cannot be read stay: nobody looks for them where the view is made anew. */
+  /**
+   * Returns the next deletions. Corrupt rows remain on disk, because the view is rebuilt under a
+   * different key prefix.
+   */
   private List<IndexRow> rowsToClear(String name, ViewRecord record, Optional<IndexRow> last) {
     try {
       return new ViewTable(store.indexes(), name, record.renewals())
           .clear(last, DELETIONS_PER_STEP);
     } catch (CorruptDataException e) {
-      LOG.warn("damaged rows of {} stay on the disk: {}", name, e.getMessage());
+      LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
       Optional.ofNullable(views.get(name))
           .ifPresentOrElse(OpenView::leavePlace, () -> unclear.add(name));
       return List.of();
     }
   }
 
-  /** Begins a view that has no rows: with those of its source, if that can be read. */
+  /** Starts to build an empty view, from the rows of its source view if that view is readable. */
   private Optional<Step> fill(OpenView open) {
     Position now = MovedDocuments.after(StoreTime.read(store.indexes()).now());
     Optional<OpenView> source =
@@ -320,10 +336,11 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   }
 
   /**
-   * Takes the next rows of the source. Until the last the position stays at the start, from where
-   * the view catches up if the source goes.
+   * Processes the next rows of the source view. The position stays at the start until the last row,
+   * so that the view catches up from the start if the source disappears.
    *
-   * @param began what has moved since is taken in afterwards, as by any view that is behind
+   * @param began the position when filling began; later changes are processed afterwards, as for
+   *     any view that is behind
    */
   private Optional<Step> fillOn(
       OpenView open, OpenView source, Optional<ViewRow> last, Position began) {
@@ -350,7 +367,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
             : () -> fillOn(open, source, Optional.of(rows.get(rows.size() - 1)), began));
   }
 
-  /** Returns empty if the source was dropped or is damaged. */
+  /** Returns the next rows of the source view, or empty if the source was dropped or is corrupt. */
   private Optional<List<ViewRow>> page(OpenView source, Optional<ViewRow> last) {
     try {
       return views.get(source.name) == source
@@ -378,12 +395,12 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return hasMore ? Optional.of(() -> catchUp(open)) : Optional.empty();
   }
 
-  /** Takes in the documents that moved next; returns false if there are none. */
+  /** Processes the next changed documents. Returns false if there are none. */
   private boolean step(OpenView open) {
     Position position = open.ahead.orElseGet(() -> stored(open));
     Changes changes = moved.changes(open.scope, position, DOCUMENTS_PER_STEP);
     boolean isOver = changes.documents().isEmpty();
-    // What a document has had is looked up in the store.
+    // The previous rows of a document are read from the store, so they must be written first.
     if (isOver || changes.documents().stream().anyMatch(open.taken::contains)) {
       flush(open);
     }
@@ -403,7 +420,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     try {
       return reader.apply(document);
     } catch (CorruptDataException e) {
-      LOG.error("{} leaves out document {}: {}", open.name, document, e.getMessage());
+      LOG.error("{} skips document {}: {}", open.name, document, e.getMessage());
       return Optional.empty();
     }
   }
@@ -435,14 +452,14 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     store.commit(new Batch(List.of(), List.of(), rows, List.of(record)));
   }
 
-  // ---- what moves
+  // ---- document changes
 
   @Override
   public boolean isIndexed(ScopeId scope) {
     return of(scope).stream().anyMatch(OpenView::isCurrent);
   }
 
-  /** Returns the open views of a scope, whose names begin alike. */
+  /** Returns the open views of a scope. Their names have a common prefix. */
   private List<OpenView> of(ScopeId scope) {
     String first = ViewRecord.namesOf(scope);
     return List.copyOf(views.subMap(first, first + Character.MAX_VALUE).values());
@@ -469,8 +486,9 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   }
 
   /**
-   * Returns the rows of each view that is not damaged, which must not keep a write from its place.
-   * All views are given a document before the next, since they may share what they make of it.
+   * Derives the rows for each view that is not corrupt. A corrupt view must not block a write. Each
+   * document is passed to all views before the next document, because views may share values that
+   * they derive from it.
    */
   private Map<OpenView, List<IndexRow>> follow(ScopeId scope, List<PendingDocument> own) {
     Map<OpenView, List<IndexRow>> rows = new LinkedHashMap<>();
@@ -493,7 +511,9 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     }
   }
 
-  /** Views that are not open have rows of them too. */
+  /**
+   * Returns the rows that remove documents from all views, including the views that are not open.
+   */
   @Override
   public List<IndexRow> delete(Collection<DocumentName> gone) {
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
@@ -511,13 +531,13 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   private void forget(String name, ViewRecord record, List<DocumentId> gone, List<IndexRow> rows) {
     if (record.stage() != Stage.FOLLOWING) {
-      return; // all its rows go
+      return; // all its rows are being deleted
     }
     ViewTable table = new ViewTable(store.indexes(), name, record.renewals());
     try {
       gone.forEach(document -> rows.addAll(table.replace(document, new ViewTable.Rows())));
     } catch (CorruptDataException e) {
-      LOG.warn("damaged rows of {} stay on the disk: {}", name, e.getMessage());
+      LOG.warn("corrupt rows of {} remain on the disk: {}", name, e.getMessage());
       Optional.ofNullable(views.get(name)).filter(OpenView::isCurrent).ifPresent(this::renew);
     }
   }
@@ -532,7 +552,10 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     return found;
   }
 
-  /** Deletes all views of a scope, open or not; completes when their rows are gone. */
+  /**
+   * Deletes all views of a scope, whether or not they are open. The result completes when their
+   * rows are deleted.
+   */
   public CompletableFuture<Void> dropAll(ScopeId scope) {
     Set<String> names = new TreeSet<>(records(scope).keySet());
     of(scope).forEach(open -> names.add(open.name));

@@ -1,2 +1,5 @@
-/** Rows that databases on top derive from documents, kept in step with them. */
+/**
+ * Views: rows that higher layers derive from documents, and that are kept up to date with those
+ * documents.
+ */
 package dev.pleach.replica.internal.view;
