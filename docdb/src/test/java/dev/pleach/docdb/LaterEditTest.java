@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Of what people write apart from each other the later shows. */
+/** Tests that the later of two concurrent writes is the visible one. */
 class LaterEditTest {
   private final Pair pair = new Pair();
   private final Collection hers = pair.hers();

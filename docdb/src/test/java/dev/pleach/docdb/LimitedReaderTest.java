@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members who read some collections of a database alone. */
+/** Tests members that may read only some collections of a private database. */
 class LimitedReaderTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -18,7 +18,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** A watched result is the result of its query, and its changes lead there. */
+/**
+ * Tests that the result of a watched query equals the result of the plain query, and that the
+ * reported changes transform each result into the next.
+ */
 class LiveResultProperties {
   private static final int IDS = 120;
 
@@ -71,7 +74,10 @@ class LiveResultProperties {
     }
   }
 
-  /** The query sees each document at some moment of its own, or twice, or not at all. */
+  /**
+   * Simulates a query that runs concurrently with commits. Such a query may read each changed
+   * document at a different moment, read the document twice, or miss the document.
+   */
   @Property(tries = 300)
   void fill_queryBesideCommits_showsTheResultOrAsksAgain(@ForAll long seed) {
     Random random = new Random(seed);

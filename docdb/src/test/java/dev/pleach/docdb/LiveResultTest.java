@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When a watched query calls, and what that costs. */
+/**
+ * Tests when a watched query calls its listener, and when the query must run again to refill its
+ * result.
+ */
 @Timeout(120)
 class LiveResultTest {
   private final Node node = Node.alone();
@@ -83,7 +86,7 @@ class LiveResultTest {
               screen.changed(documents, changes);
               free.join();
               if (documents.isEmpty()) {
-                throw new IllegalStateException("as the test wants it");
+                throw new IllegalStateException("simulated listener failure");
               }
             });
     screen.next();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members of a closed database lose the only device that they have. */
+/** Tests recovery after a member of a private database loses the member's only device. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LostDeviceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -22,7 +22,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node with more databases than it keeps in memory, and the users for whom it hosts them. */
+/**
+ * Tests a node that has more databases than it keeps in memory, and that hosts databases for users.
+ */
 class ManyDatabasesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final long ROOM = 100_000;
@@ -127,7 +129,7 @@ class ManyDatabasesTest {
     alice.follow(host);
     insertSafely(hers.createCollection("photos"), Document.of("_id", "a", "photo", photo));
 
-    passUntilLoadedAre(); // not before the attachment is here
+    passUntilLoadedAre(); // The database is not unloaded before the attachment is stored locally.
     assertThat(host.pleach().attachments().isHere(photo)).isTrue();
     assertThat(host.database(hers.id()).collection("photos").findById("a")).isPresent();
   }
@@ -140,10 +142,10 @@ class ManyDatabasesTest {
     passUntilLoadedAre();
     alice.follow(host);
     insertSafely(hers.createCollection("todos"), filler("a", 1));
-    host.beforeEachCommit( // as if it crashed: nothing is noted at the end
+    host.beforeEachCommit( // Simulates a crash: no checkpoint is written at shutdown.
         batch -> {
           if (batch.states().stream().anyMatch(one -> one.name().startsWith("docdb/left/"))) {
-            throw new StoreException("the power is cut");
+            throw new StoreException("simulated power failure");
           }
         });
 

@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Converters, times and Kotlin's classes, and the calls of typed collections that take them. */
+/**
+ * Tests object mapping with converters, local date and time types and Kotlin classes, and the
+ * methods of typed collections that use a mapping.
+ */
 class MappingTest {
   record Money(long cents) {}
 
@@ -167,9 +170,10 @@ class MappingTest {
   static final class DefaultConstructorMarker {}
 
   /**
-   * What kotlinc makes of {@code data class Defect(val title: String, val note: String? = "-")}.
+   * The class that kotlinc generates for {@code data class Defect(val title: String, val note:
+   * String? = "-")}.
    */
-  @SuppressWarnings("UnusedVariable") // read by reflection
+  @SuppressWarnings("UnusedVariable") // The fields are read by reflection.
   static final class Defect {
     private final String title;
     private final String note;
@@ -197,7 +201,7 @@ class MappingTest {
         .hasMessageContaining("title");
   }
 
-  @SuppressWarnings("UnusedVariable") // read by reflection
+  @SuppressWarnings("UnusedVariable") // The fields are read by reflection.
   static final class Turned {
     private final String first;
     private final String last;
@@ -208,7 +212,10 @@ class MappingTest {
     }
   }
 
-  /** Whether parameters have names depends on how this is compiled. */
+  /**
+   * Covers both cases, because the compiler options determine whether parameter names are available
+   * at run time.
+   */
   @Test
   void parametersInAnotherOrder_areNeverSwapped() {
     Document stored = json("{'first':'a','last':'z'}");

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages and values that are not stored, between two nodes that are connected. */
+/**
+ * Tests topic messages and ephemeral values, which are never stored, between two connected nodes.
+ */
 class MessagesTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -40,7 +42,7 @@ class MessagesTest {
 
   private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
     T next = queue.poll(60, TimeUnit.SECONDS);
-    assertThat(next).as("something in a minute").isNotNull();
+    assertThat(next).as("an element within one minute").isNotNull();
     return next;
   }
 
@@ -51,7 +53,7 @@ class MessagesTest {
     return heard;
   }
 
-  /** Returns the values of others as they change, until the last is the expected one. */
+  /** Waits until the values of the other peers equal the expected values. */
   private static void awaitOthers(EphemeralValues values, Map<PeerId, Document> expected)
       throws InterruptedException {
     BlockingQueue<Map<PeerId, Document>> changes = new LinkedBlockingQueue<>();

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A node over memory that can be closed and opened again. For one thread. */
+/** A test node with an in-memory store that can be closed and restarted. Not thread-safe. */
 final class Node implements AutoCloseable {
   private volatile Runnable beforeScan = () -> {};
   private final CountedStore store = new CountedStore(InMemStore.create(), () -> beforeScan.run());
@@ -45,7 +45,7 @@ final class Node implements AutoCloseable {
     this.pleach = open();
   }
 
-  /** A node that nobody reaches. */
+  /** Creates a node that no peer can reach. */
   static Node alone() {
     return new Node(InMemNetwork.on(Runnable::run));
   }
@@ -65,12 +65,15 @@ final class Node implements AutoCloseable {
             .build());
   }
 
-  /** Shows each batch to somebody first, who may throw. */
+  /**
+   * Sets a callback that receives each batch before the store commits the batch. The callback may
+   * throw to fail the commit.
+   */
   void beforeEachCommit(Consumer<Batch> watcher) {
     beforeCommit = watcher;
   }
 
-  /** Runs a task before each scan of rows, on the thread that scans. */
+  /** Sets a task that runs before each row scan, on the scanning thread. */
   void beforeEachScan(Runnable task) {
     beforeScan = task;
   }
@@ -88,54 +91,66 @@ final class Node implements AutoCloseable {
     }
   }
 
-  /** Restarts as a program without a rule, which makes no view anew at its start. */
+  /** Restarts the node without a write rule, so that no view is rebuilt at startup. */
   Node restartWithoutRule() {
     rule = Optional.empty();
     return restart();
   }
 
-  /** Restarts as a program with another rule. */
+  /** Restarts the node with another write rule. */
   Node restartWithRule(WriteRule other) {
     rule = Optional.of(other);
     return restart();
   }
 
-  /** Restarts as a node that others rely on, on a given lane. */
+  /**
+   * Restarts the node as a host for other peers, on the given scheduler. The host has no write rule
+   * and stores all attachments.
+   */
   Node restartAsHostOn(Scheduler given) {
     lane = Optional.of(given);
     rule = Optional.empty();
     return restartKeepingAttachments();
   }
 
-  /** Restarts with room for so many collections. */
+  /** Restarts the node with the given maximum number of collections. */
   Node restartWithRoomFor(int collections) {
     collectionsMax = collections;
     return restart();
   }
 
-  /** Restarts as a program that keeps some collections. */
+  /**
+   * Restarts the node so that only the collections whose names match the predicate are synced
+   * automatically.
+   */
   Node restartKeeping(Predicate<String> byName) {
     keeps = byName;
     return restart();
   }
 
-  /** Restarts with a clock that is wrong. */
+  /**
+   * Restarts the node with a wall clock that is ahead by the given duration, or behind if the
+   * duration is negative.
+   */
   Node restartWithClockAheadBy(Duration time) {
     clockAhead = time;
     return restart();
   }
 
-  /** Sets a clock that is wrong, or that has gone on. */
+  /** Sets the offset of the wall clock, to simulate a wrong clock or elapsed time. */
   void setClockAheadBy(Duration time) {
     clockAhead = time;
   }
 
-  /** Restarts as a device that is to have everything. */
+  /** Restarts the node so that it downloads and stores all attachments. */
   Node restartKeepingAttachments() {
     return restartKeepingAttachmentsWhile(() -> true);
   }
 
-  /** Restarts as a device that is to have everything for which there is room. */
+  /**
+   * Restarts the node so that it downloads and stores all attachments while the supplier reports
+   * free disk space.
+   */
   Node restartKeepingAttachmentsWhile(BooleanSupplier hasRoom) {
     keepsAttachments = true;
     roomForAttachments = hasRoom;
@@ -150,7 +165,7 @@ final class Node implements AutoCloseable {
     return store;
   }
 
-  /** Returns how often rows of the store were looked through. */
+  /** Returns the number of row scans in the store. */
   int scans() {
     return store.scans().get();
   }
@@ -173,7 +188,7 @@ final class Node implements AutoCloseable {
     return pleach.database(id);
   }
 
-  /** Keeps a peer up to date from now on. */
+  /** Adds a replicator that keeps the other node up to date from now on. */
   void follow(Node other) {
     pleach
         .replica()
@@ -188,7 +203,7 @@ final class Node implements AutoCloseable {
     store.close();
   }
 
-  /** Returns how often blocks were asked for. */
+  /** Returns the number of block reads from the store. */
   int blockReads() {
     return store.blockReads().get();
   }

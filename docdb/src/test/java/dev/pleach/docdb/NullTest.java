@@ -12,7 +12,9 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
-/** What null means: a value like any other, written {@link Value#NULL}; Java's null is refused. */
+/**
+ * Tests that {@link Value#NULL} is stored like any other value, and that a Java null is rejected.
+ */
 @NullUnmarked
 class NullTest {
   @Test

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests observing all documents of a collection while a concurrent commit adds a document. */
 class ObservationTest {
   private static CompletionStage<?> after(
       Scheduler lane, int tasks, Supplier<CompletionStage<?>> work) {
@@ -21,7 +22,10 @@ class ObservationTest {
             .thenCompose(stage -> stage);
   }
 
-  /** One of these delays puts the commit between the last page and the end. */
+  /**
+   * Tries several delays. One of the delays places the commit between the last page of the initial
+   * scan and the end of the scan.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
   void documentThatComesWhileThoseThereAreAreShown_isShownOnce(int tasksBefore) {

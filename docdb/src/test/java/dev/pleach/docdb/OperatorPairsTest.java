@@ -11,7 +11,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every two operators on one field, at once on two nodes that cannot hear each other. */
+/**
+ * Tests that two disconnected nodes converge after they concurrently apply any pair of update
+ * operators to one field.
+ */
 class OperatorPairsTest {
   private static final List<String> BASES =
       List.of(
@@ -67,7 +70,10 @@ class OperatorPairsTest {
         .toCompletableFuture();
   }
 
-  /** Refused on this type of field, so there is nothing to converge. */
+  /**
+   * Ignores an update that was rejected for this type of field, because such an update leaves
+   * nothing to converge.
+   */
   private static Void unlessRefused(UpdateResult result, Throwable failure) {
     if (failure != null) {
       assertThat(Tasks.unwrapped(failure))

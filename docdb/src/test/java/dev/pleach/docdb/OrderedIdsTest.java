@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Ids that keep the order of writing. */
+/** Tests that generated ids sort in the order in which the documents were written. */
 class OrderedIdsTest {
   private static void say(Collection chat, String text) {
     chat.insertOne(Document.of("_id", chat.nextId(), "text", text));

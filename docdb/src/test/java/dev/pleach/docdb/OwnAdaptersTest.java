@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two programs that put their adapters together themselves. */
+/**
+ * Tests sync between two applications that create their store, key store and transport adapters
+ * explicitly.
+ */
 @Tag("integration")
 class OwnAdaptersTest {
   private static final long SECONDS_MAX = 60;
@@ -50,7 +53,7 @@ class OwnAdaptersTest {
       List<Document> done =
           todos.find(Filter.gt("times", 0)).sort(Sort.descending("times")).toList();
       List<Revision> history = todos.history("hedge");
-      String address = database.address(); // whoever has it may read and write
+      String address = database.address(); // Anyone who has the address may read and write.
       PeerAddress peer = pleach.replica().listenAddresses().get(0);
       assertThat(done).hasSize(1);
       assertThat(history).hasSize(2);
@@ -65,7 +68,7 @@ class OwnAdaptersTest {
     try (Store store = InMemStore.create();
         Pleach pleach =
             Pleach.open(PleachOptions.builder(store, keys).transport(transport).build())) {
-      pleach.replica().addReplicator(peer); // keeps the two up to date
+      pleach.replica().addReplicator(peer); // Keeps both peers up to date.
       Database database = pleach.joinDatabase(DatabaseId.parse(address));
       Collection todos = database.awaitCollection("todos", Duration.ofSeconds(30));
       todos.watch(Filter.all(), WatchStart.EXISTING, event -> System.out.println(event.after()));

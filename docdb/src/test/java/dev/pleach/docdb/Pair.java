@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Two nodes with one collection, who meet when told to. For one thread. */
+/**
+ * Two test nodes, Alice and Bob, that share one collection and sync only on request. Not
+ * thread-safe.
+ */
 final class Pair implements AutoCloseable {
   private static final long SENT_AWAY_NANOS = 1_200_000_000L;
 
@@ -50,7 +53,10 @@ final class Pair implements AutoCloseable {
     network.cut(alice.peerId(), bob.peerId());
   }
 
-  /** Connects them until their histories are equal, then asserts that all else is. */
+  /**
+   * Connects the nodes until their histories are equal, disconnects the nodes, and asserts that
+   * their contents are equal.
+   */
   void meet() {
     network.mend(alice.peerId(), bob.peerId());
     connect();
@@ -60,7 +66,7 @@ final class Pair implements AutoCloseable {
     assertThat(his.find().toList()).isEqualTo(hers.find().toList());
   }
 
-  /** Connects them, and again whenever the connection ends. */
+  /** Connects the nodes, and reconnects the nodes whenever the connection ends. */
   void connectForGood() {
     network.mend(alice.peerId(), bob.peerId());
     alice.follow(bob);
@@ -78,8 +84,9 @@ final class Pair implements AutoCloseable {
   }
 
   /**
-   * Whoever cost much time lately and comes again at once is sent away for a second; on a busy
-   * machine that may be anybody.
+   * Dials again if the nodes are not connected. A peer that recently used much engine time and
+   * reconnects immediately is rejected for one second. On a busy machine this can happen to any
+   * peer.
    */
   private void connectAgainIfApart() {
     if (status(alice).peers().isEmpty() && System.nanoTime() - dialledNanos > SENT_AWAY_NANOS) {
@@ -88,7 +95,8 @@ final class Pair implements AutoCloseable {
   }
 
   private void awaitEqualHistories() {
-    // Roots read every document, so they are looked at once the nodes believe to be equal.
+    // Computing the roots reads every document, so the roots are compared only after both nodes
+    // report that they are in sync.
     await("both nodes are in sync")
         .untilAsserted(
             () -> {

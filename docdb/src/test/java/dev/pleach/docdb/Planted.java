@@ -9,17 +9,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Words that nobody else uses, and where they were planted. For one thread. */
+/**
+ * Generates unique marker words and numbers, and searches bytes for these markers to detect leaked
+ * plaintext. Each marker is labelled with the place where the test uses the marker. Not
+ * thread-safe.
+ */
 final class Planted {
   private static final int LETTERS = 16;
 
-  /** Half a word, which may be all that a record has of it. */
+  /** The length of half a marker word. A record may contain only half of a word. */
   static final int BYTES_MIN = LETTERS / 2;
 
-  /** What to look for, and what it is called. */
+  /** The byte patterns to search for, by label. */
   private final Map<String, byte[]> traces = new LinkedHashMap<>();
 
-  /** Returns a word of 16 letters, some of them capitals. */
+  /**
+   * Returns a marker word of 16 characters, some of them upper case, and registers both halves as
+   * patterns.
+   */
   String word(String place) {
     byte[] digest = Digest.sha256(place.getBytes(StandardCharsets.UTF_8)).bytes();
     StringBuilder word = new StringBuilder();
@@ -32,7 +39,10 @@ final class Planted {
     return word.toString();
   }
 
-  /** Returns a number of 19 digits, which may be written in several ways. */
+  /**
+   * Returns a marker number of 19 digits, and registers several encodings of the number as
+   * patterns.
+   */
   long number(String place) {
     byte[] digest = Digest.sha256(place.getBytes(StandardCharsets.UTF_8)).bytes();
     long number = ByteBuffer.wrap(digest).getLong() >>> 2 | 1L << 61;
@@ -53,12 +63,12 @@ final class Planted {
     traces.put(place, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns all that is looked for. */
+  /** Returns the labels of all patterns. */
   List<String> all() {
     return List.copyOf(traces.keySet());
   }
 
-  /** Returns what of it stands in some bytes, in capitals or not. */
+  /** Returns the labels of the patterns that occur in the given bytes, ignoring case. */
   List<String> in(byte[] bytes) {
     byte[] low = lowered(bytes);
     List<String> found = new ArrayList<>();

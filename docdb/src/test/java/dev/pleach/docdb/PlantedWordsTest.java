@@ -34,14 +34,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is written in a closed database is for its readers, and for no other eyes. */
+/**
+ * Tests that only the readers of a private database can see its contents, by searching all stored
+ * and transmitted bytes for plaintext markers.
+ */
 class PlantedWordsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** So many edits make a document one whose blocks are packed. */
+  /** The number of edits after which the blocks of a document are packed. */
   private static final int EDITS = 80;
 
-  /** What it calls itself, it may know. */
+  /**
+   * The marker label for the device name of the relay. The relay is allowed to know its own name.
+   */
   private static final String RELAY = "relay's device";
 
   private final ExecutorService wires = Executors.newSingleThreadExecutor();
@@ -50,7 +55,7 @@ class PlantedWordsTest {
   private final Planted planted = new Planted();
   private final Device alice = new Device();
 
-  /** A node, and all that it stores, sends and hears. */
+  /** A node that records all bytes that it stores, sends and receives. */
   private final class Device {
     private final Wiretap tap = new Wiretap();
     private final Pleach pleach;
@@ -84,7 +89,10 @@ class PlantedWordsTest {
     wires.shutdown();
   }
 
-  /** Plants a word wherever a document can hold one, and has it change often. */
+  /**
+   * Writes a marker into every part of a document that can contain one, and then edits the document
+   * many times.
+   */
   private void plant(Database database, String when) {
     Collection collection = database.createCollection(planted.word("collection " + when));
     String id = planted.word("_id " + when);
@@ -136,7 +144,7 @@ class PlantedWordsTest {
     return trace.replaceAll(", .*| (as|in|by) .*", "");
   }
 
-  /** Proves that the words would be found. */
+  /** Proves that the search finds the markers if the data is not encrypted. */
   @Test
   void openDatabase_isReadByWhoeverKeepsIt() {
     Database open = alice.pleach.createDatabase();
@@ -222,7 +230,7 @@ class PlantedWordsTest {
     assertThat(bob.tap.heard(planted)).isEmpty();
   }
 
-  /** It asks for every scope that relays are told of, as a program of its own could. */
+  /** The reader requests every scope that is listed for relays, as a modified client could. */
   @Test
   void readerOfOneCollection_learnsNothingOfTheRest() {
     Database closed = alice.pleach.createClosedDatabaseWithKeyPerCollection(planted.word("owner"));
@@ -283,7 +291,8 @@ class PlantedWordsTest {
     closed.members().revoke("Bob");
     carol.awaitInSync();
     String heard = null;
-    for (int i = 0; heard == null && i < 600; i++) { // one that meets the change may get lost
+    // A message sent during the membership change may be lost.
+    for (int i = 0; heard == null && i < 600; i++) {
       closed.topic("typing").publish("secret");
       heard = hers.poll(100, TimeUnit.MILLISECONDS);
     }

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Updates of the elements that a filter has found, of all, and of those that array filters name.
+ * Tests the positional update operators, which select the list element that the filter matched, all
+ * elements, or the elements that match an array filter.
  */
 class PositionsTest {
   private static final Node NODE = Node.alone();
@@ -138,7 +139,7 @@ class PositionsTest {
         .hasValue(Values.of(java.util.List.of(2, 1)));
   }
 
-  /** A tree shows as a list, but its nodes are named by their ids. */
+  /** A tree is read as a list, but its nodes are addressed by their ids. */
   @Test
   void updateOne_everyNodeOfATree_isRefused() {
     todos.insertOne(json("{'_id':1}"));

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An old and a new program write the same documents. */
+/**
+ * Tests an old and a new version of an application that write the same documents through different
+ * mappings.
+ */
 class ProgramsOfSeveralAgesTest {
   record OldItem(String id, int count) {}
 
@@ -151,7 +154,10 @@ class ProgramsOfSeveralAgesTest {
     assertThat(pair.hers().findById(1)).hasValue(json("{'_id':1,'name':'pipe','later':1}"));
   }
 
-  /** The old program counts, the new one notes; both add parts and write the title. */
+  /**
+   * The old version increments counts and the new version writes notes. Both versions add parts and
+   * write the title.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void drawnWritesApart_loseNothing(int seed) {

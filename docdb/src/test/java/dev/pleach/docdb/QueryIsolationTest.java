@@ -13,9 +13,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commits a transaction before each page that a query reads, as a busy peer would. */
+/**
+ * Tests the isolation of queries from concurrent transactions. The tests commit a transaction
+ * before each page that a query reads, as a busy peer would.
+ */
 class QueryIsolationTest {
-  /** A query reads this many documents in more than one page. */
+  /** The number of documents, which is large enough that a query reads more than one page. */
   private static final int COUNT = 100;
 
   private final Node node = Node.alone();
@@ -47,7 +50,10 @@ class QueryIsolationTest {
     return "account-" + (1_000 + index);
   }
 
-  /** Uses the replica, whose transactions wait for no query, like the transactions of peers. */
+  /**
+   * Commits a transfer directly on the replica, because such transactions, like the transactions of
+   * peers, do not wait for queries.
+   */
   private void transfer() {
     long amount = commits.incrementAndGet();
     var transaction = node.pleach().replica().transaction();

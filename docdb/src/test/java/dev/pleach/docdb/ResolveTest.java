@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests resolving conflicts with {@link Update#resolve}. */
 class ResolveTest {
   private static final Update GREATEST =
       Update.resolve("v", values -> Collections.max(values, Sort.ofValues()));

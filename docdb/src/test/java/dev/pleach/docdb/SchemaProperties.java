@@ -19,7 +19,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Schemas join as truth values do, and a collection keeps what they say whoever writes. */
+/**
+ * Tests that combined schemas follow Boolean logic, and that a collection enforces its schema for
+ * arbitrary documents.
+ */
 class SchemaProperties {
   @Provide
   Arbitrary<Value> schemas() {
@@ -84,7 +87,10 @@ class SchemaProperties {
         .isEqualTo(first);
   }
 
-  /** Documents of before stay, others come in if they fit, and the list of misfits is exact. */
+  /**
+   * Documents inserted before the schema was set remain. Later documents are inserted only if they
+   * are valid. The list of schema violations is exact.
+   */
   @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
   void collection_takesWhatFits_andListsTheRest(
       @ForAll("schemas") Value asked,

@@ -16,6 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests how the schema version of a collection is stored, synced and reported, and how the version
+ * affects replacements.
+ */
 class SchemaVersionTest {
   private final BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
 

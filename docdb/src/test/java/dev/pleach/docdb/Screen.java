@@ -8,7 +8,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A list view: it applies the changes of each call, and requires that they give the list. */
+/**
+ * Records the calls of a watched query. Like a list view, the listener applies the changes of each
+ * call to its own list, and asserts that this list equals the reported result.
+ */
 final class Screen implements ResultListener {
   record Call(List<Document> documents, List<ResultChange> changes) {}
 

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Drawn writes of all kinds to two documents; small alphabets make much of it equal. */
+/**
+ * Performs random writes of all kinds on two documents. The values come from small sets, so equal
+ * values are frequent.
+ */
 final class Scribbles {
   private static final List<String> PATHS =
       List.of("n", "s", "t", "l", "o", "o.n", "o.s", "o.l", "l.0", "l.1", "l.0.n", "tree.a.s");
@@ -19,7 +22,10 @@ final class Scribbles {
     random = new Random(seed);
   }
 
-  /** Makes one call, which may be refused or change nothing, and says which. */
+  /**
+   * Performs one random write, which may be rejected or change nothing, and returns a description
+   * of the write.
+   */
   String write(Collection collection) {
     String id = random.nextInt(8) == 0 ? "b" : "a";
     Filter filter = Filter.eq("_id", id);

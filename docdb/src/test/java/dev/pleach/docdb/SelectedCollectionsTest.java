@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Replicators for some collections of a database. */
+/** Tests replicators that sync only selected collections of a database. */
 class SelectedCollectionsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -38,7 +38,7 @@ class SelectedCollectionsTest {
     PeerAddress there = bob.pleach().replica().listenAddresses().get(0);
     hers.addReplicator(there, List.of("todos"));
     Eventually.shows(his.awaitCollection("todos", PATIENCE), json("{'_id':'t'}"));
-    Collection photos = his.awaitCollection("photos", PATIENCE); // its name has come
+    Collection photos = his.awaitCollection("photos", PATIENCE); // Only the name was synced.
     alice.pleach().replica().awaitInSync().toCompletableFuture().join();
     assertThat(photos.countDocuments(Filter.all())).isZero();
     hers.addReplicator(there, List.of("photos"));

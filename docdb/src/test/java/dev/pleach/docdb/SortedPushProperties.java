@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/** What {@code $push} with {@code $sort} makes of a list is what sorting the whole of it gives. */
+/** Tests that {@code $push} with {@code $sort} gives the same result as sorting the entire list. */
 class SortedPushProperties {
   @Provide
   Arbitrary<List<Integer>> numbers() {
@@ -58,7 +58,10 @@ class SortedPushProperties {
     assertThat(copy.shown().list("list")).hasValue(expected(there, added, direction, slice));
   }
 
-  /** What stays where it is costs nothing, and cannot stand in the way of others. */
+  /**
+   * Elements that keep their position cause no writes, and therefore cannot conflict with
+   * concurrent edits.
+   */
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
   void push_listInOrder_writesWhatIsAddedAlone(@ForAll("numbers") List<Integer> there) {
     Copy copy = new Copy(1);

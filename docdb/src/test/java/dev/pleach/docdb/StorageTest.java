@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Databases on devices that are never on at the same time, and a folder between them. */
+/** Tests sync through a shared folder between devices that are never online at the same time. */
 class StorageTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -90,7 +90,10 @@ class StorageTest {
     assertThat(shown()).isEmpty();
   }
 
-  /** An invite is taken by the joining device first, and then by a member. */
+  /**
+   * The joining device processes the invite first. An existing member processes the invite
+   * afterwards.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void closedDatabase_isJoinedAndWrittenTo_thoughNobodyMeets(boolean isViaFromTheStart)
@@ -113,7 +116,7 @@ class StorageTest {
         bob.pleach().database(hers.id()).awaitCollection(planted.word("collection"), PATIENCE);
     first.sync().toCompletableFuture().join();
     assertThatThrownBy(() -> early.insertOne(Document.of("_id", "too early")))
-        .as("nobody has heard of Bob yet")
+        .as("no member has received Bob's join yet")
         .isInstanceOf(NotAllowedException.class);
     off(bob);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The calls of docs/SYNC.md. */
+/** Tests the sync API that docs/SYNC.md describes. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SyncTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -133,7 +133,7 @@ class SyncTest {
     alice.pleach().createDatabase();
     BlockingQueue<Problem> problems = new LinkedBlockingQueue<>();
     alice.pleach().watchProblems(problems::add);
-    StorageException planted = new StorageException("the stick is pulled, as planted");
+    StorageException planted = new StorageException("simulated removal of the USB stick");
     ContentStore contents = failing(ContentStore.class, planted);
     NameSystem names = failing(NameSystem.class, planted);
 

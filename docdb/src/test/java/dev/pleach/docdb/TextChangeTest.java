@@ -13,6 +13,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests computing, applying and merging text changes, and adjusting a cursor position with {@link
+ * TextChange}.
+ */
 class TextChangeTest {
   @Provide
   Arbitrary<String> texts() {
@@ -37,7 +41,7 @@ class TextChangeTest {
     }
   }
 
-  /** Letters that all differ, in words of three. */
+  /** Returns distinct characters in words of three characters. */
   private static String letters(int from, int count) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < count; i++) {
@@ -46,7 +50,7 @@ class TextChangeTest {
     return text.toString();
   }
 
-  /** Deletes some letters and inserts others. */
+  /** Deletes some characters and inserts new characters at random positions. */
   private static String changed(String text, int from, Random random) {
     StringBuilder changed = new StringBuilder(text);
     for (int i = 0; i < 3; i++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Texts that two people edit. */
+/** Tests collaborative editing of text fields by two nodes. */
 class TextTest {
   private static final Filter NOTE = Filter.eq("_id", "note");
 
@@ -67,7 +67,8 @@ class TextTest {
     hers.updateOne(NOTE, Update.text("text", "milk", "milk, eggs"));
     pair.meet();
     hers.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
-    hers.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs")); // said again
+    // The same edit is repeated.
+    hers.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
     assertThat(text()).isEqualTo("oat milk, 6 eggs");
   }
 
@@ -82,13 +83,13 @@ class TextTest {
     assertThat(hers.conflicts("note", "text")).hasSize(1);
   }
 
-  /** What the user of a text area sees, with whoever else is typing. */
+  /** Simulates a text area that submits its entire content while another user is typing. */
   @Test
   void editorWithTheWholeText_keepsWhatOthersType() {
     begin("milk");
     Collection notes = hers;
-    String seen = "milk"; // what the text area was last given
-    String typed = "milk, eggs"; // what it holds by now
+    String seen = "milk"; // The content that was last set in the text area.
+    String typed = "milk, eggs"; // The current content of the text area.
     int cursor = typed.length();
     his.updateOne(NOTE, Update.text("text", "oat milk"));
     pair.meet();
@@ -210,7 +211,7 @@ class TextTest {
     assertThat(hers.indexOf("note", "text", cursor)).hasValue(11);
     assertThat(his.indexOf("note", "text", cursor)).hasValue(11);
     assertThat(his.indexOf("note", "more", cursor)).isEmpty();
-    assertThat(hers.history("note")).hasSize(3); // asking writes nothing
+    assertThat(hers.history("note")).hasSize(3); // Cursor calls write nothing.
     assertThatThrownBy(() -> hers.cursor("note", "text", 99))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("at 99 of 'text', which has 17");

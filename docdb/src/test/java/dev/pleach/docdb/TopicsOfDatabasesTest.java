@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells the network: a topic for a database, whatever is in it. */
+/**
+ * Tests that a node subscribes to one topic per database, regardless of the contents of the
+ * database, up to a limit.
+ */
 class TopicsOfDatabasesTest {
   private final Set<Topic> topics = ConcurrentHashMap.newKeySet();
   private final KeyStore keys = InMemKeyStore.create();
@@ -51,7 +54,10 @@ class TopicsOfDatabasesTest {
     pleach.close();
   }
 
-  /** A call that goes through the lane, behind whatever was begun before. */
+  /**
+   * Returns the number of subscribed topics. First waits for a call on the engine thread, so that
+   * all earlier tasks have finished.
+   */
   private int topics() {
     pleach.replica().status().toCompletableFuture().join();
     return topics.size();

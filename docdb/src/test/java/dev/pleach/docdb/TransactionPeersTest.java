@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a peer shows of a transaction of which it has a part. */
+/** Tests the documents that are visible on a peer that has received only part of a transaction. */
 @Timeout(120)
 class TransactionPeersTest {
-  /** More than come in one batch. */
+  /** The number of documents, which is more than a peer receives in one batch. */
   private static final int COUNT = 400;
 
   private final InMemNetwork network = InMemNetwork.create();
@@ -65,13 +65,16 @@ class TransactionPeersTest {
         });
   }
 
-  /** Bob loses his power after the first batch, and begins again without a network. */
+  /**
+   * Delivers part of the transaction. Bob's store fails after the first batch, as in a power
+   * failure, and Bob restarts without a network connection.
+   */
   private void bringAPart() {
     CompletableFuture<Boolean> isCut = new CompletableFuture<>();
     bob.beforeEachCommit(
         batch -> {
           if (isCut.isDone()) {
-            throw new StoreException("no power");
+            throw new StoreException("simulated power failure");
           }
           if (!batch.headMoves().isEmpty() && batch.headMoves().size() < 2 * COUNT) {
             isCut.complete(true);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Transactions on one device. */
+/** Tests transactions on a single device. */
 @Timeout(120)
 class TransactionTest {
   private final Node node = Node.alone();
@@ -59,7 +59,9 @@ class TransactionTest {
                 database.commit(
                     tx -> {
                       tx.collection("orders").deleteMany(Filter.all());
-                      assertThat(orders.countDocuments()).as("for others").isOne();
+                      assertThat(orders.countDocuments())
+                          .as("count outside the transaction")
+                          .isOne();
                       tx.collection("stock").insertOne(Document.of("_id", "spade"));
                     }))
         .isInstanceOf(DuplicateIdException.class);
@@ -69,7 +71,7 @@ class TransactionTest {
     assertThat(again.collection("stock").countDocuments(Filter.eq("count", 0))).isOne();
   }
 
-  /** The same calls one by one, in another collection, are the oracle. */
+  /** Uses the same calls, made without a transaction in another collection, as the test oracle. */
   @Property(tries = 60)
   void calls_seeAndLeaveWhatTheyWouldOneByOne(@ForAll long seed) {
     try (Node own = Node.alone()) {
@@ -184,7 +186,10 @@ class TransactionTest {
     stock.updateOneAsync(id(1), update, UpdateOptions.defaults()).toCompletableFuture().join();
   }
 
-  /** Returns how often a function runs if the document changes once, behind it. */
+  /**
+   * Returns how often a transaction function runs if the document changes once, after the function
+   * has run and before the commit.
+   */
   private int runs(Consumer<Collection> function, Update meanwhile) {
     stock.replaceOne(id(1), Document.of("n", 0), UpdateOptions.upsert());
     AtomicInteger runs = new AtomicInteger();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Trees in documents, and what two people do to one apart from each other. */
+/** Tests trees in documents, including concurrent edits of one tree by two peers. */
 class TreeTest {
   private final Pair pair = new Pair();
   private final Collection boards = pair.hers();
@@ -154,7 +154,8 @@ class TreeTest {
     assertThatThrownBy(() -> boards.updateOne(json("{'_id':'home'}"), json(update)))
         .isInstanceOf(InvalidQueryException.class)
         .message()
-        .matches(message -> message.matches(".*(node|TREE|REGISTER|_id|itself).*"), "says why");
+        .matches(
+            message -> message.matches(".*(node|TREE|REGISTER|_id|itself).*"), "states the reason");
     assertThat(cards(boards)).isEqualTo(list("[{'_id':'a','children':[]}]"));
   }
 }

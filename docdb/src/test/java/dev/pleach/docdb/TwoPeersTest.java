@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests how two peers sync and merge concurrent edits, deletes and new collections. */
 class TwoPeersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -27,7 +28,9 @@ class TwoPeersTest {
   private Collection hers;
   private Collection his;
 
-  /** Both have the collection and see the same, and then part. */
+  /**
+   * Syncs the collection until both nodes have the same document, and then disconnects the nodes.
+   */
   @BeforeEach
   void meetAndPart() {
     Database database = alice.pleach().createDatabase();
@@ -65,7 +68,7 @@ class TwoPeersTest {
     Document expected = json(document);
     Eventually.shows(hers, expected);
     Eventually.shows(his, expected);
-    // Other documents may still be on their way.
+    // Other documents may still be in transit.
     await().until(() -> roots(alice).equals(roots(bob)));
   }
 
@@ -187,7 +190,10 @@ class TwoPeersTest {
     assertThat(his.findById("x")).isEmpty();
   }
 
-  /** What both have taken away stays away, whoever goes on under the same name. */
+  /**
+   * Fields that both peers have deleted stay deleted, even if a peer inserts a new document with
+   * the same id.
+   */
   @Test
   void delete_andInsertAnew_onBoth_leavesTheNewDocumentsAlone() {
     for (Collection each : List.of(hers, his)) {
@@ -199,7 +205,9 @@ class TwoPeersTest {
     bothShow("{'_id':'x','a':1,'b':1}");
   }
 
-  /** The deleter has restarted meanwhile, so nothing but the history knows the document. */
+  /**
+   * The deleting node restarts before the sync, so the document exists only in the stored history.
+   */
   @Test
   void delete_besideAnUpdate_isOverruledAfterARestartToo() {
     hers.deleteOne(json("{'_id':'x'}"));
@@ -284,7 +292,8 @@ class TwoPeersTest {
     hisDatabase.awaitCollection("gone", PATIENCE);
     hisDatabase.dropCollection("todos");
     herDatabase.dropCollectionEverywhere("gone");
-    // The catalogue is in order, so what is created last is seen last.
+    // The catalogue is synced in order, so the collection that is created last becomes visible
+    // last.
     herDatabase.createCollection("last");
     hisDatabase.awaitCollection("last", PATIENCE);
     assertThat(herDatabase.collectionNames()).containsExactly("last", "todos");
@@ -300,7 +309,7 @@ class TwoPeersTest {
     network.mend(alice.peerId(), bob.peerId());
     bob.restart();
     alice.restart();
-    alice.follow(bob); // in memory an address changes with each start
+    alice.follow(bob); // An in-memory address changes with each restart.
     his = bob.pleach().databases().get(0).collection("todos");
     Eventually.shows(his, json("{'_id':'late'}"));
   }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests reading and writing records and plain classes through {@link TypedCollection}. */
 class TypedCollectionTest {
   enum Priority {
     LOW,
@@ -45,7 +46,10 @@ class TypedCollectionTest {
     }
   }
 
-  /** As people write classes: private fields, getters that are nobody's concern here. */
+  /**
+   * A typical mutable class with private fields. Getters are omitted, because the mapping does not
+   * use them.
+   */
   static class Item {
     private String name = "no name";
     private int count = 7;
@@ -102,7 +106,7 @@ class TypedCollectionTest {
 
   // Example ends
 
-  /** The program of docs/TYPES.md. */
+  /** Runs the example from docs/TYPES.md. */
   @Test
   void todoList() {
     try (Node node = Node.alone()) {
@@ -226,7 +230,7 @@ class TypedCollectionTest {
     assertThat(all.findById(written.id())).get().usingRecursiveComparison().isEqualTo(written);
   }
 
-  /** A newer version of the program may know more constants than this one. */
+  /** A newer version of the application may have more enum constants than this version. */
   @Test
   void documentThatIsNoObject_isLeftOutAndNamed_andCanBeReplaced() throws InterruptedException {
     TypedCollection<Todo> todos = todos(pair.hers());

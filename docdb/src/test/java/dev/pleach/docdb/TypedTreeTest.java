@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests typed collections whose mapping stores a nested list of objects as a tree. */
 class TypedTreeTest {
   record Step(String id, boolean done, List<Step> children) {}
 

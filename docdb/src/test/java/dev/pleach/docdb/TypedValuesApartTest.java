@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A date, a decimal and the like is one value, whatever is done to it by whomever. */
+/**
+ * Tests that a typed value, such as a date or a decimal, stays atomic under all updates, including
+ * concurrent updates.
+ */
 class TypedValuesApartTest {
   private static final String JANUARY = "{'$date':'2026-01-01T00:00:00Z'}";
   private static final String MARCH = "{'$date':'2026-03-01T00:00:00Z'}";

@@ -10,7 +10,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** The laws of undo and redo. */
+/** Tests the properties of undo and redo with random writes. */
 class UndoProperties {
   private static final Filter A = Filter.eq("_id", "a");
 
@@ -32,7 +32,8 @@ class UndoProperties {
       int at = 0;
       for (int round = 0; round < 4; round++) {
         for (int i = random.nextInt(25); i > 0; i--) {
-          // A step takes calls until it shows, since one that shows nothing may be passed over.
+          // Adds writes to the step until the visible state changes, because undo may skip a step
+          // that has no visible effect.
           undo.beginStep();
           do {
             story.add(scribbles.write(all));
@@ -63,8 +64,9 @@ class UndoProperties {
   }
 
   /**
-   * Both type the same letters, push and add, and she deletes. Once she has undone everything, all
-   * of his is there, and nothing of hers.
+   * Both users type the same characters, push list elements and increment a number, and Alice also
+   * deletes. After Alice has undone everything, all of Bob's edits remain and none of Alice's edits
+   * remain.
    */
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
   void withAnother_allOfTheirsStays_andNothingOfOnesOwn(@ForAll long seed) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is one step, and what stays when it is undone. */
+/** Tests which writes form one undo step, and which changes remain after a step is undone. */
 @Timeout(120)
 class UndoTest {
   private static final Filter A = Filter.eq("_id", "a");
@@ -209,7 +209,10 @@ class UndoTest {
     assertBothShow("'n':12");
   }
 
-  /** Texts that began empty, at every kind of place, and all else that merges by its parts. */
+  /**
+   * Creates and returns a document with texts that started empty, at every kind of path, and with
+   * every other kind of container that is merged element by element.
+   */
   private Document typedEverywhere() {
     hers.insertOne(json("{'_id':'a','blank':'','l':[{},0,0]}"));
     hers.updateOne(A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));

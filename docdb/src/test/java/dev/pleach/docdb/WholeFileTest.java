@@ -14,6 +14,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests that {@link WholeFile} writes a regular file atomically, and writes directly into a named
+ * pipe.
+ */
 class WholeFileTest {
   @TempDir private Path folder;
 

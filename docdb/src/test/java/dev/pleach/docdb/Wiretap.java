@@ -25,9 +25,12 @@ import java.util.function.UnaryOperator;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Keeps every byte that a node writes into its store, sends or hears. For any thread. */
+/** Records every byte that a node writes to its store, sends or receives. Thread-safe. */
 final class Wiretap {
-  /** What is deflated may hold what is deflated: rows of packs in an answer. */
+  /**
+   * The maximum nesting depth of deflated data. Deflated data may contain deflated data, such as
+   * pack rows in a response.
+   */
   private static final int DEPTH_MAX = 2;
 
   private final List<byte[]> stored = Collections.synchronizedList(new ArrayList<>());
@@ -67,14 +70,20 @@ final class Wiretap {
     return call;
   }
 
-  /** Messages that are not stored go another way. */
+  /**
+   * Wraps a returned broadcaster, because messages that are not stored use the broadcaster instead
+   * of a connection.
+   */
   private Object carried(Object result) {
     return result instanceof Optional<?> found && found.orElse(null) instanceof Broadcaster carrier
         ? Optional.of(on(Broadcaster.class, carrier, this::frame))
         : result;
   }
 
-  /** Passes all calls on, each argument as it is given back. */
+  /**
+   * Returns a proxy that forwards all calls, after replacing each argument with the result of the
+   * given function.
+   */
   private <T> T on(Class<T> port, T inner, UnaryOperator<Object> argument) {
     InvocationHandler passing =
         (self, method, arguments) -> {
@@ -109,12 +118,15 @@ final class Wiretap {
             });
   }
 
-  /** Returns what was planted and has been stored, deflated or not. */
+  /** Returns the labels of the markers that the node has stored, in plain or deflated form. */
   Set<String> stored(Planted planted) {
     return found(stored, planted);
   }
 
-  /** Returns what was planted and has been sent or heard, deflated or not. */
+  /**
+   * Returns the labels of the markers that the node has sent or received, in plain or deflated
+   * form.
+   */
   Set<String> heard(Planted planted) {
     return found(heard, planted);
   }
@@ -140,7 +152,10 @@ final class Wiretap {
     }
   }
 
-  /** Returns what is deflated from some place on; nothing if it does not look so. */
+  /**
+   * Inflates the data that starts at the given offset. Returns an empty array if no complete
+   * deflate stream starts at the offset.
+   */
   private static byte[] inflated(byte[] bytes, int from, Inflater inflater) {
     inflater.reset();
     inflater.setInput(bytes, from, bytes.length - from);

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a search for words finds, and that its index finds the same. */
+/**
+ * Tests the matches of a full-text search, and that a search with a text index finds the same
+ * documents as a full scan.
+ */
 class WordSearchTest {
   private static final List<String> WORDS =
       List.of(

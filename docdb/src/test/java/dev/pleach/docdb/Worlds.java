@@ -11,7 +11,10 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Small worlds in which random values meet each other often. */
+/**
+ * Provides jqwik generators of values, documents and filters. The generators use small sets of keys
+ * and values, so that random values often match each other.
+ */
 public final class Worlds {
   private static final List<String> KEYS = List.of("a", "b", "0");
 

@@ -12,7 +12,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A rebuild of a view merges each document again, and thereby calls the rule. */
+/**
+ * Tests that the version of a write rule determines whether views are rebuilt at startup. A rebuild
+ * merges each document again and therefore calls the rule, so the tests detect a rebuild by
+ * counting the calls.
+ */
 class WriteRuleVersionTest {
   private static final Index BY_PRICE = Index.of(List.of("price"));
   private static final WriteRule NO_PRICES = write -> !write.fields().contains("price");
@@ -55,7 +59,7 @@ class WriteRuleVersionTest {
     node.pleach().close();
     calls.set(0);
     Collection goods = node.restartWithRule(rule).database(id).collection("goods");
-    goods.createIndex(BY_PRICE); // waits until the index is ready
+    goods.createIndex(BY_PRICE); // Waits until the index is ready.
     return goods;
   }
 
