@@ -21,7 +21,10 @@ import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.assertj.core.data.Offset;
 
-/** An aggregation is what plain loops make of the documents, with indexes and without. */
+/**
+ * Tests that an aggregation returns the same result as simple loops over the documents, with and
+ * without indexes.
+ */
 class AggregationProperties {
   private static Node node;
   private static Collection collection;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What stages mean where it is not plain, and what is refused. */
+/** Tests the edge cases of aggregation stages and the rejection of invalid stages. */
 class AggregationTest {
   private final Node node = Node.alone();
   private final Database database = node.pleach().createDatabase();

@@ -21,7 +21,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** What four people do to one document apart comes to the same everywhere, and to good sense. */
+/**
+ * Tests that concurrent edits of one document by four devices converge to the same state, and that
+ * the state preserves the invariants of the document.
+ */
 class ApartProperties {
   private static final int PEOPLE = 4;
   private static final Document INSERTED =
@@ -45,7 +48,7 @@ class ApartProperties {
     return Document.of(((Value.MapValue) step).entries()).int64("n").orElse(-1);
   }
 
-  /** What one of them does. */
+  /** An action that one device performs. */
   enum Call {
     HEAR,
     HEAR_SOME,
@@ -124,7 +127,10 @@ class ApartProperties {
     return people;
   }
 
-  /** Who writes sees at once what was meant, whatever others left in the list. */
+  /**
+   * Checks that the writing device immediately sees the intended result, regardless of what other
+   * devices have written to the list.
+   */
   private static void checkIntention(Call call, int number, Document before, Document after) {
     List<Value> steps = new ArrayList<>(before.list("steps").orElseThrow());
     List<Value> log = new ArrayList<>(before.list("log").orElse(List.of()));

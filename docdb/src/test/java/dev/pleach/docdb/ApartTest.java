@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What two people write into one list apart from each other. */
+/** Tests how concurrent edits of one list are merged. */
 class ApartTest {
   private final Pair pair = new Pair();
   private final Collection hers = pair.hers();
@@ -36,8 +36,9 @@ class ApartTest {
   }
 
   /**
-   * Dora goes on with one of several documents that were inserted apart; another of them is deleted
-   * for her, and comes back by a third, which nobody has seen who deleted it.
+   * Several devices insert the same document concurrently, and Dora continues to edit one of these
+   * versions. From Dora's point of view, another version is deleted. That version is revived by a
+   * third insert, which none of the devices that deleted the document had seen.
    */
   @Test
   void arrayThatWasDeletedForWhoeverWentOn_isNotJoinedToHers() {
@@ -61,7 +62,10 @@ class ApartTest {
     assertThat(dora.shown().get("l")).hasValue(gone);
   }
 
-  /** Inserts the first, and deletes and inserts for each further one. */
+  /**
+   * Makes one write for each argument. The write inserts the argument if the document does not
+   * exist, and deletes the document otherwise.
+   */
   private static void write(Copy who, String... documents) {
     for (String one : documents) {
       who.write(json(one), Writer.DELETION);
@@ -112,7 +116,7 @@ class ApartTest {
     assertThat(field("tags")).isEqualTo(list("new", "newer", "pushed"));
   }
 
-  /** Nobody has written an array here, so there is none to lose. */
+  /** No device has set the field to an array, so there is no array that could lose a conflict. */
   @Test
   void firstPushes_areAllThere() {
     hers.insertOne(json("{'_id':1}"));
@@ -195,7 +199,10 @@ class ApartTest {
     assertThat(((Value.ListValue) field("todo")).values()).hasSize(5);
   }
 
-  /** Each has put a score where it belongs; the two do not meet between the same others. */
+  /**
+   * Each device inserts a score at its sorted position. The two scores are inserted between
+   * different pairs of elements.
+   */
   @Test
   void pushIntoASortedList_apart_staysSorted() {
     hers.insertOne(json("{'_id':1,'best':[90,50,10]}"));
@@ -218,7 +225,10 @@ class ApartTest {
         .isEqualTo(json("{'a':[{'n':0},{'n':1},{'n':2,'done':true},{'n':3}]}").get("a").get());
   }
 
-  /** What is pushed beside it comes after it, as if nobody had been away. */
+  /**
+   * The concurrent push is ordered after the update, as if the two calls had been made one after
+   * the other.
+   */
   @Test
   void everyElementBesideAPush_leavesThePushedAlone() {
     hers.insertOne(json("{'_id':1,'n':[1,2]}"));

@@ -34,7 +34,10 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When the bytes of attachments go, and when they must not. */
+/**
+ * Tests when garbage collection deletes the bytes of attachments, and when the bytes must be
+ * retained.
+ */
 class AttachmentRoomTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration DAY = Duration.ofDays(1);
@@ -90,7 +93,7 @@ class AttachmentRoomTest {
     return photo;
   }
 
-  /** Lets the device run for a time, and then look for what may go. */
+  /** Advances the uptime of the device by the given duration, then runs garbage collection. */
   private void run(Duration time) {
     pleach.compact();
     runNanos.addAndGet(time.toNanos());
@@ -114,7 +117,10 @@ class AttachmentRoomTest {
     }
   }
 
-  /** Makes the store one of a build that knew no ledger. */
+  /**
+   * Restarts with a store that looks as if it was written by a build without chunk reference
+   * tracking.
+   */
   private void restartAsFromBefore() {
     pleach.close();
     deleteAll("chunk-set", "chunk-of", "chunk-named");

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests storing and reading attachments, and fetching attachments from peers. */
 class AttachmentTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int PIECE = AttachmentLayout.PIECE_BYTES;
@@ -90,7 +91,7 @@ class AttachmentTest {
     assertThatThrownBy(() -> out.write(1)).hasMessageContaining("is finished");
   }
 
-  /** Above it the names of the chunks take more than one chunk. */
+  /** Above this length, the list of chunk hashes needs more than one chunk. */
   @Test
   @Tag("long")
   void aLongOne_hasTwoLevelsOfNames() throws IOException {
@@ -266,7 +267,7 @@ class AttachmentTest {
     bob.restartKeepingAttachmentsWhile(
         () -> {
           isAsked.countDown();
-          return isAsked.getCount() > 0; // for a part of it
+          return isAsked.getCount() > 0; // allows only part of the attachment
         });
     Attachments there = bob.pleach().attachments();
     assertThat(isAsked.await(2, TimeUnit.MINUTES)).isTrue();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What went wrong in AvionDB 0.2.3, each fault under its name. */
+/** Tests that Pleach does not have the bugs of AvionDB 0.2.3, with one test for each bug. */
 class AvionTest {
   private final Pair pair = new Pair();
   private final Collection hers = pair.hers();
@@ -21,7 +21,7 @@ class AvionTest {
     pair.close();
   }
 
-  /** Its replicated operations applied in the order of their arrival and did not commute. */
+  /** AvionDB applied replicated operations in arrival order, and the operations did not commute. */
   @Test
   void avion_orderOfArrival() {
     hers.insertOne(json("{'_id':1,'a':1}"));
@@ -36,7 +36,7 @@ class AvionTest {
     assertThat(hers.findById(1).orElseThrow().int64("a")).hasValue(2);
   }
 
-  /** It removed a key called "field" and wrote "undefined". */
+  /** AvionDB removed a key called "field" and wrote "undefined". */
   @Test
   void avion_renameMovesTheField() {
     hers.insertOne(json("{'_id':1,'field':0,'old':{'x':[1]}}"));
@@ -45,7 +45,7 @@ class AvionTest {
     assertThat(his.findById(1)).hasValue(json("{'_id':1,'field':0,'new':{'x':[1]}}"));
   }
 
-  /** It changed nothing. */
+  /** In AvionDB, {@code $pullAll} changed nothing. */
   @Test
   void avion_pullAllRemoves() {
     hers.insertOne(json("{'_id':1,'a':[1,2,1,{'x':1},'s']}"));
@@ -54,7 +54,7 @@ class AvionTest {
     assertThat(his.findById(1)).hasValue(json("{'_id':1,'a':[2,'s']}"));
   }
 
-  /** It skipped fields that were missing or 0. */
+  /** AvionDB skipped fields that were missing or 0. */
   @Test
   void avion_incFromMissingAndZero() {
     hers.insertOne(json("{'_id':1,'zero':0}"));
@@ -67,7 +67,9 @@ class AvionTest {
     assertThat(hers.findById(1).orElseThrow().int64("n")).hasValue(0);
   }
 
-  /** With any option but one nothing was changed and yet an operation was appended. */
+  /**
+   * With every update option except one, AvionDB changed nothing but still appended an operation.
+   */
   @Test
   void avion_everyUpdateOptionWorks() {
     Filter one = Filter.eq("_id", 1);
@@ -87,7 +89,7 @@ class AvionTest {
         .containsExactly(json("{'_id':1,'a':1}"), json("{'_id':2,'a':1}"));
   }
 
-  /** It knew strings only, and left out 0, false and "". */
+  /** AvionDB supported only strings, and omitted 0, false and "". */
   @Test
   void avion_distinctKeepsTypes() {
     hers.insertMany(
@@ -103,7 +105,9 @@ class AvionTest {
         .containsExactly(Value.of(0L), Value.of(1.5), Value.of(""), Value.of("x"), Value.of(false));
   }
 
-  /** A filter with a sort returned documents that do not match. */
+  /**
+   * In AvionDB, a query with a filter and a sort returned documents that did not match the filter.
+   */
   @Test
   void avion_sortKeepsTheFilter() {
     List<Document> all = new ArrayList<>();
@@ -123,7 +127,7 @@ class AvionTest {
     assertThat(everyOrder).allSatisfy(find -> assertThat(find.toList()).isEqualTo(expected));
   }
 
-  /** The lookup was not awaited, and nothing was deleted. */
+  /** AvionDB did not await the lookup, and therefore deleted nothing. */
   @Test
   void avion_findByIdAndDeleteDeletes() {
     hers.insertOne(json("{'_id':1,'a':1}"));
@@ -135,7 +139,7 @@ class AvionTest {
     assertThat(his.findById(1)).isEmpty();
   }
 
-  /** Results were the index's own objects: changing one changed the database. */
+  /** AvionDB returned the objects of its index, so modifying a result modified the database. */
   @Test
   void avion_resultsAreCopies() {
     byte[] bytes = {1, 2};
@@ -152,7 +156,9 @@ class AvionTest {
         .isInstanceOf(UnsupportedOperationException.class);
   }
 
-  /** findOneAndUpdate gave the old or the new document by chance. */
+  /**
+   * In AvionDB, {@code findOneAndUpdate} unpredictably returned either the old or the new document.
+   */
   @Test
   void avion_beforeOrAfterIsExplicit() {
     hers.insertOne(json("{'_id':1,'n':1}"));

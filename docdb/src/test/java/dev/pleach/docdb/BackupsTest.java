@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Backups and saved documents, between nodes that never meet. */
+/** Tests backups and exported documents, using two nodes that never connect to each other. */
 class BackupsTest {
   @TempDir private Path folder;
   private final Node one = Node.alone();
@@ -76,7 +76,10 @@ class BackupsTest {
     assertThat(folder.toFile().list()).containsExactly("backup.car");
   }
 
-  /** More than is held in memory; each commit moves one from a document to another. */
+  /**
+   * The backup is larger than the amount that is buffered in memory. Each transaction transfers 1
+   * from one document to another.
+   */
   @Test
   @Tag("long")
   void backup_whileSomebodyWrites_isOfOneMoment() throws IOException {
@@ -119,7 +122,10 @@ class BackupsTest {
         .isZero();
   }
 
-  /** Forgetting gives a document another id, which the walk may have passed. */
+  /**
+   * Purging the history gives a document a new id, which the scan of the backup may already have
+   * passed.
+   */
   @Test
   void backup_whileHistoriesAreForgotten_missesNoDocument_andHasALongOneWhole() throws IOException {
     Database database = create(true);

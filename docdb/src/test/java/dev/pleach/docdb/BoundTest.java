@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code $max} and {@code $min} come to that several write apart from each other. */
+/** Tests how concurrent {@code $max} and {@code $min} updates are merged. */
 class BoundTest {
   private static final int PEOPLE = 3;
 
@@ -111,7 +111,7 @@ class BoundTest {
 
   record Step(int who, Call call, int number) {}
 
-  /** A call, and those that its author knew. */
+  /** A call that wrote a block, with the indexes of the calls in its causal past. */
   private record Made(Call call, int number, Set<Integer> past) {}
 
   private static Arbitrary<List<Step>> steps(Call... calls) {
@@ -173,7 +173,7 @@ class BoundTest {
         int before = people.get(step.who()).blocks().size();
         update(people.get(step.who()), "{'" + operator + "':{'f':" + step.number() + "}}");
         boolean isWritten = people.get(step.who()).blocks().size() > before;
-        if (isWritten) { // what changes nothing writes nothing
+        if (isWritten) { // a call without effect writes no block
           made.add(new Made(step.call(), step.number(), Set.copyOf(known.get(step.who()))));
           known.get(step.who()).add(made.size() - 1);
         }

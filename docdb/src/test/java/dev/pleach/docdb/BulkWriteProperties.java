@@ -13,7 +13,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterContainer;
 
-/** Writes that share a commit do what they would do one by one, whichever of them fails. */
+/**
+ * Tests that writes that share a commit have the same effect as the same writes executed one at a
+ * time, whichever write fails.
+ */
 class BulkWriteProperties {
   private static final Node NODE = Node.alone();
   private static final Database DATABASE = NODE.pleach().createDatabase();
@@ -45,7 +48,10 @@ class BulkWriteProperties {
     };
   }
 
-  /** What came of writes, and the place of the one that failed. */
+  /**
+   * The counts that result from a list of writes, and the index of the failed write, or -1 if no
+   * write failed.
+   */
   private record Told(
       long inserted, long upserted, long matched, long modified, long deleted, int failed) {
     Told and(Told next) {

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The calls of MongoDB's driver, in its shorter forms, and what they refuse. */
+/**
+ * Tests the collection methods that mirror the MongoDB driver, including their short overloads and
+ * the arguments that they reject.
+ */
 class CallsTest {
   private Node node;
   private Collection todos;
@@ -234,7 +237,10 @@ class CallsTest {
     assertThat(todos.countDocuments()).isZero();
   }
 
-  /** Each began when nothing was there: two threads do this, or a peer's document comes. */
+  /**
+   * Each upsert starts while the document does not exist. This happens when two threads upsert at
+   * the same time, or when the document arrives from a peer.
+   */
   @Test
   void upserts_ofOneIdAtOneTime_insertOnceAndThenChange() {
     Document room = json("{'_id':'room'}");
@@ -330,7 +336,10 @@ class CallsTest {
     assertThat(todos.countDocuments()).isEqualTo(2);
   }
 
-  /** More than are made at once, and more than a stack holds that grew with each. */
+  /**
+   * There are more writes than are executed at one time, and enough writes to overflow the stack if
+   * the stack grew with each write.
+   */
   @Test
   void bulkWrite_veryManyWrites_areAllMade() {
     insert("{'_id':1,'n':0}");
@@ -348,7 +357,7 @@ class CallsTest {
     assertThat(todos.findById(1)).hasValue(json("{'_id':1,'n':1000}"));
   }
 
-  /** 80 MB are more than one commit takes. */
+  /** The documents total 80 MB, which exceeds the size limit of one commit. */
   @Test
   @Tag("long")
   void insertMany_ofAnyLength_insertsAllOrRefusesAtTheBeginning() {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Alice has a closed database with a collection, and invites others into it. */
+/**
+ * Tests invites, roles, revocation and write rules in a private database that Alice owns and that
+ * contains one collection.
+ */
 class ClosedDatabaseTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -118,7 +121,10 @@ class ClosedDatabaseTest {
     Eventually.shows(todos, json("{'_id':'roses'}"));
   }
 
-  /** One that was off for long has any time until it is online. */
+  /**
+   * The clock of a device that was switched off for a long time can be arbitrarily wrong until the
+   * device is online.
+   */
   @Test
   void deviceWhoseClockIsAYearAhead_joins() {
     Node phone = node().restartWithClockAheadBy(Duration.ofDays(365));
@@ -177,7 +183,7 @@ class ClosedDatabaseTest {
     hers.members().revoke("Bob");
     todos.insertOne(json("{'_id':'news'}"));
     meet(alice, bob);
-    await("both writes are reported as not counted")
+    await("both writes are reported as revoked")
         .until(() -> there.members().ownUncounted().getOrDefault("todos", List.of()).size() >= 2);
     assertThat(there.members().ownUncounted())
         .hasEntrySatisfying(
@@ -203,7 +209,10 @@ class ClosedDatabaseTest {
     assertThat(there.members().ownUncounted()).isEmpty();
   }
 
-  /** A reader's blocks go on coming to everybody, who see nothing of them and overwrite nothing. */
+  /**
+   * The blocks of a member who was demoted to reader still reach all members. The other members do
+   * not see the changes in these blocks, and do not overwrite the changes.
+   */
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void madeAReader_nothingThatOthersWriteTakesWhatTheyHaveNotSeen() {

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A limit keeps new collections out, and never hides one that was there. */
+/**
+ * Tests that the collection limit rejects new collections and never hides an existing collection.
+ */
 class CollectionLimitTest {
   private static final List<String> MINE = List.of("m", "n");
 

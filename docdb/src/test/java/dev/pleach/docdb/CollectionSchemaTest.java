@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests how a collection validates writes against its schema and reports schema violations. */
 class CollectionSchemaTest {
   private static final Document PERSON =
       Document.parse(
@@ -191,14 +192,17 @@ class CollectionSchemaTest {
     }
   }
 
-  /** One peer has a schema and the other not: both keep everything, and show the same. */
+  /**
+   * Only one of the two peers has a schema. Both peers store all documents and return the same
+   * results.
+   */
   @Test
   void peers_withoutTheSchema_loseNothing() {
     try (Pair pair = new Pair()) {
       pair.hers().setSchema(PERSON);
       pair.hers().insertOne(anna());
       pair.his().insertOne(Document.of("_id", "bob", "nick", "B"));
-      pair.meet(); // and asserts that both have the same
+      pair.meet(); // also asserts that both peers have equal data
       assertThat(pair.hers().countDocuments()).isEqualTo(2);
       assertThat(pair.his().schema()).isEqualTo(Document.EMPTY);
       assertThat(pair.hers().misfits()).extracting(Misfit::id).containsExactly(Value.of("bob"));

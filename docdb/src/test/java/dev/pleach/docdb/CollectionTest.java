@@ -17,6 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests the insert, find, update, delete and history methods of {@link Collection} on a single
+ * node.
+ */
 class CollectionTest {
   private Node node;
   private Database database;
@@ -363,7 +367,8 @@ class CollectionTest {
     Thread caller = Thread.currentThread();
     AtomicReference<Thread> ranOn = new AtomicReference<>(caller);
     AtomicReference<Throwable> failure = new AtomicReference<>();
-    // A result that is there already is continued by the caller itself; then this says nothing yet.
+    // If the future is already complete, the continuation runs on the calling thread. Such an
+    // attempt proves nothing, so the loop tries again.
     for (int i = 0; ranOn.get() == caller && i < 10_000; i++) {
       failure.set(null);
       todos

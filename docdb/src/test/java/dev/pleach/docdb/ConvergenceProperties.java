@@ -10,14 +10,17 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Whatever two nodes do apart, their meeting makes them equal, byte by byte. */
+/**
+ * Tests that two nodes have byte-identical state after they sync, whatever they have written
+ * concurrently.
+ */
 class ConvergenceProperties {
   private static final Value SORTED =
       Document.parse("{\"$each\":[2,1,\"x\"],\"$sort\":1}").toValue();
   private static final Value SORTED_AND_CUT =
       Document.parse("{\"$each\":[3],\"$sort\":-1,\"$slice\":2}").toValue();
 
-  /** What one of the two does, or that they meet. */
+  /** One step of a history: either a write by one of the two nodes, or a sync of both nodes. */
   record Step(int who, String call, int id, Value operand) {
     void run(Pair pair) {
       Collection collection = who == 0 ? pair.hers() : pair.his();
@@ -32,7 +35,7 @@ class ConvergenceProperties {
           default -> collection.updateOne(filter, Update.parse(Document.of(call, operand)));
         }
       } catch (DuplicateIdException | InvalidQueryException e) {
-        // A call refused is a call not made; the other side knows nothing of it.
+        // A rejected call has no effect, and the other node never receives anything from the call.
       }
     }
 

@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One document as one device has it, written by the calls of a collection and merged block by block
- * without an engine: thousands of histories a second.
+ * Simulates one device's replica of one document without an engine. Writes use the same changes as
+ * the methods of a collection, and blocks are merged one at a time, so tests can run thousands of
+ * histories per second.
  */
 public final class Copy {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
@@ -55,7 +56,10 @@ public final class Copy {
     return Naming.shown(ID, now());
   }
 
-  /** Inserts a document, or changes the one that is there; as {@link Writer} does. */
+  /**
+   * Inserts the given document if no document exists, and otherwise applies the change, as {@link
+   * Writer} does.
+   */
   public void write(Document inserted, Writer.Change change) {
     DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::is);
     if (now().exists()) {
@@ -74,7 +78,7 @@ public final class Copy {
     }
   }
 
-  /** Takes a block whose parents are here. */
+  /** Merges a block whose parents are already present. */
   void take(Block block) {
     if (blocks.putIfAbsent(block.cid(), block) == null) {
       int from = graph.size();
@@ -85,7 +89,7 @@ public final class Copy {
     }
   }
 
-  /** Takes these blocks in a random order, each as soon as its parents are here. */
+  /** Merges the blocks in a random order in which each block follows its parents. */
   public void takeAll(List<Block> some, Random random) {
     List<Block> waiting = new ArrayList<>(some);
     while (!waiting.isEmpty()) {
@@ -97,7 +101,7 @@ public final class Copy {
     }
   }
 
-  /** Returns the state that all blocks give in one go. */
+  /** Returns the state that results from replaying all blocks in one pass. */
   DocumentSnapshot replayed() {
     return DocumentCrdt.MAP.replay(graph).snapshot();
   }

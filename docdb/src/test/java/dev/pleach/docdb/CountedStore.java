@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 
 /**
- * Passes all on, and counts how often rows are looked through and blocks asked for. For any number
- * of threads.
+ * Forwards all calls to another store, and counts the index scans and the accesses to the block
+ * store. Thread-safe.
  */
 record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
     implements ForwardingStore {

@@ -19,16 +19,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every operator of MongoDB, and every call of its driver and of AvionDB, has a counterpart here or
- * a reason why there is none; and all that there is here stands beside one of theirs or is said to
- * be ours alone. The list is {@code calls.txt}: a new operator, or a new method of a collection, a
- * database or a query, needs a line there.
+ * Tests that the API comparison in {@code calls.txt} is complete. Every MongoDB operator, and every
+ * method of the MongoDB driver and of AvionDB, has either a counterpart in Pleach or a reason why
+ * there is none. Every Pleach operator and method is either mapped to one of theirs or marked as
+ * specific to Pleach. A new operator, or a new method of a collection, a database or a query,
+ * therefore needs a line in {@code calls.txt}.
  */
 class CounterpartsTest {
   private static final Set<Class<?>> COMPARED =
       Set.of(Collection.class, Database.class, Find.class);
 
-  /** One line: their call or -, ours or -, and what to know. */
+  /**
+   * One line of {@code calls.txt}: the MongoDB or AvionDB call or "-", the Pleach call or "-", and
+   * a note.
+   */
   private record Row(String theirs, String ours, String note) {
     static Row parse(String line) {
       List<String> parts = Arrays.stream(line.split("\\|")).map(String::strip).toList();
@@ -89,7 +93,7 @@ class CounterpartsTest {
         .doesNotHaveDuplicates();
   }
 
-  /** An Async twin stands with the call that waits. */
+  /** An {@code Async} method is covered by the line of the corresponding blocking method. */
   @Test
   void ourCalls_standBesideTheirsOrAlone() {
     Set<String> listed = ROWS.stream().map(Row::ours).collect(Collectors.toSet());

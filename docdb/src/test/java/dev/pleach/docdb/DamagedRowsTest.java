@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A disk has damaged rows of what documents show, which are made of the documents anew. */
+/** Tests that view rows that are corrupt on disk are rebuilt from the documents. */
 class DamagedRowsTest {
   private static final int DOCUMENTS = 300;
   private static final byte[] ANY = {};
@@ -34,7 +34,10 @@ class DamagedRowsTest {
   private Pleach pleach = open();
   private Collection people;
 
-  /** For good: where a disk is damaged nothing can be read any more, nor deleted. */
+  /**
+   * A store that simulates permanent disk corruption. A corrupt row can no longer be read or
+   * deleted.
+   */
   private static final class RottenStore implements ForwardingStore {
     private final Store store;
     private final Set<String> rotten = ConcurrentHashMap.newKeySet();
@@ -44,7 +47,7 @@ class DamagedRowsTest {
       this.store = store;
     }
 
-    /** Damages every so many of the rows that a table has now. */
+    /** Corrupts every n-th row that the table currently contains, where n is {@code interval}. */
     void rot(String table, int every) {
       int[] count = {0};
       store
@@ -62,7 +65,7 @@ class DamagedRowsTest {
 
     private boolean require(String table, byte[] key) {
       if (rotten.contains(name(table, key))) {
-        throw new CorruptDataException("a row of " + table + " is damaged, as planted");
+        throw new CorruptDataException("a row of " + table + " is corrupt (injected by the test)");
       }
       return true;
     }
@@ -104,7 +107,7 @@ class DamagedRowsTest {
     @Override
     public CommitResult commit(Batch batch) {
       if (isFull) {
-        throw new StoreException("no room, as planted");
+        throw new StoreException("the disk is full (injected by the test)");
       }
       return store.commit(batch);
     }
@@ -174,7 +177,7 @@ class DamagedRowsTest {
     assertThat(people.find(Filter.eq("age", 1_000)).toList()).isEmpty();
   }
 
-  /** Rows of before cannot be read when the views are opened. */
+  /** The previously written rows cannot be read when the views are opened. */
   @Test
   void whatMovedWhileAViewWasNotOpen_isTakenIn() {
     pleach.close();

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Databases by a name on one device, and by a secret on all. */
+/**
+ * Tests opening a database by a name, which is local to one device, and by a secret, which is the
+ * same on all devices.
+ */
 class DatabaseNamesTest {
   private final Node node = Node.alone();
 

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests creating, reopening and removing databases and their collections on a single node. */
 class DatabaseTest {
   private final Node node = Node.alone();
 

@@ -41,8 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three devices on RocksDB and a shared folder, which is written for all eyes. Each word is long
- * and random and stands beside others of its kind, so compression cannot hide it.
+ * Tests that erased data remains in no file, using three devices on RocksDB and an unencrypted
+ * shared folder. The test searches the files for marker words. Each marker is long and random and
+ * is stored next to other markers, so compression cannot hide the marker.
  */
 @Tag("integration")
 class ErasedWordsTest {
@@ -82,7 +83,9 @@ class ErasedWordsTest {
       pleach = open();
     }
 
-    /** Waits until it has what another device has. */
+    /**
+     * Waits until this device has the same state as another device and has applied all erasures.
+     */
     void catchUp(Device other) {
       await().until(() -> root().equals(other.root()));
       pleach.replica().erasures().obeyed().toCompletableFuture().join();
@@ -92,7 +95,7 @@ class ErasedWordsTest {
       return pleach.replica().roots().toCompletableFuture().join().stateRoot();
     }
 
-    /** Ends the node for it. */
+    /** Exports the database. The node is closed during the export and reopened afterwards. */
     byte[] export(DatabaseId database) throws IOException {
       pleach.close();
       ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -159,7 +162,7 @@ class ErasedWordsTest {
     people.forgetHistory(Filter.all());
     database.eraseCollection(planted.word("collection"));
     sync.sync().toCompletableFuture().join();
-    away.start(); // with its collection unopened
+    away.start(); // does not open its collection
     bob.catchUp(alice);
     away.catchUp(alice);
     bob.pleach.close();

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two devices with one collection; one of them erases. */
+/**
+ * Tests erasing documents and collections, and purging history, with two devices that share one
+ * collection.
+ */
 class ErasingTest {
   private final Pair pair = new Pair();
   private final Collection hers = pair.hers();

@@ -15,7 +15,7 @@ final class Eventually {
 
   private Eventually() {}
 
-  /** A listener that keeps what it hears. */
+  /** A listener that records the change events that it receives. */
   static final class Heard implements ChangeListener {
     private final BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
 
@@ -27,7 +27,7 @@ final class Eventually {
     ChangeEvent next() {
       try {
         ChangeEvent event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        assertThat(event).as("an event in time").isNotNull();
+        assertThat(event).as("an event before the timeout").isNotNull();
         return event;
       } catch (InterruptedException e) {
         throw new AssertionError(e);
@@ -39,13 +39,13 @@ final class Eventually {
     }
   }
 
-  /** Waits until the collection shows this document. */
+  /** Waits until the collection contains the given document. */
   static void shows(Collection collection, Document document) {
     Value id = document.id().orElseThrow();
     await().untilAsserted(() -> assertThat(collection.findById(id)).contains(document));
   }
 
-  /** Waits until the collection does not show the document. */
+  /** Waits until the collection contains no document with the given id. */
   static void showsNo(Collection collection, Object id) {
     await().untilAsserted(() -> assertThat(collection.findById(id)).isEmpty());
   }

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What MongoDB writes goes in and comes out meaning the same. */
+/**
+ * Tests that values in MongoDB Extended JSON keep their meaning when they are parsed, stored and
+ * written again.
+ */
 class ExtendedJsonTest {
   @ParameterizedTest
   @CsvSource(

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a filter means, told a second time and as plainly as can be: one walk per path and operator,
- * nothing compiled, nothing remembered.
+ * Evaluates filters as simply as possible, as a reference implementation for tests. The document is
+ * traversed once for each path and operator, and nothing is compiled or cached.
  */
 final class FilterOracle {
   private static final Map<Value.Kind, Value> TYPES =
@@ -126,7 +126,8 @@ final class FilterOracle {
   }
 
   /**
-   * Collects the ends of the path; tells whether the path broke off at something that is no list.
+   * Collects the values at the end of the path. Returns true if the path could not be followed at a
+   * value that is not a list.
    */
   private static boolean walk(String[] path, int at, Value value, List<Value> ends) {
     if (at == path.length) {
@@ -221,7 +222,10 @@ final class FilterOracle {
     return left.size() - right.size();
   }
 
-  /** Keys of one length each in the arbitraries, so that text order is canonical order. */
+  /**
+   * Returns the keys and values of the map in alternation. The generated keys all have the same
+   * length, so string order equals canonical order.
+   */
   private static List<Value> flat(Value.MapValue map) {
     List<Value> all = new ArrayList<>();
     map.entries()

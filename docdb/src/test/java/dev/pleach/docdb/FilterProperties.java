@@ -10,6 +10,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/**
+ * Tests filter matching and value ordering against {@link FilterOracle}, and JSON round trips, with
+ * generated inputs.
+ */
 class FilterProperties {
   @Provide
   Arbitrary<Value> filters() {

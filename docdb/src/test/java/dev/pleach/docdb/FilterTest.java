@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests how {@link Filter} parses filters, matches documents and rejects invalid filters. */
 public class FilterTest {
   @ParameterizedTest(name = "{0} on {1}: {2}")
   @CsvSource(
@@ -183,7 +184,10 @@ public class FilterTest {
         .hasMessageContaining(named);
   }
 
-  /** Others would try every way to part the text between the two, and not end. */
+  /**
+   * A backtracking engine would try every way to split the string between the two repetitions, and
+   * would not finish.
+   */
   @Test
   void regex_patternMadeToBranch_endsSoon() {
     Document document = Document.of("a", "x".repeat(100_000));
@@ -239,7 +243,10 @@ public class FilterTest {
         .isInstanceOf(InvalidQueryException.class);
   }
 
-  /** Compared, each would match nothing, and negated everything. */
+  /**
+   * If these operands were compared as plain values, each filter would match no document, and its
+   * negation would match every document.
+   */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -283,7 +290,7 @@ public class FilterTest {
     }
   }
 
-  /** A peer, or an earlier release, may have stored names that this one would refuse. */
+  /** A peer or an earlier release may have stored field names that this release would reject. */
   @Test
   void eq_valueOfADocument_isComparedWhateverItsNames() {
     Value odd = Value.of(Map.of("$old", Value.of(1L)));
@@ -293,7 +300,10 @@ public class FilterTest {
     assertThat(stored.toJson()).isEqualTo("{\"a\":{\"$old\":1}}");
   }
 
-  /** Both routes into a list, by number and by key, meet again and again. */
+  /**
+   * A numeric path part can select a list element by index, or a field of an element by key. In
+   * this document, the two alternatives repeatedly lead to the same values.
+   */
   @Test
   void matches_documentMadeToBranch_endsSoon() {
     Value inner = Value.of(1L);

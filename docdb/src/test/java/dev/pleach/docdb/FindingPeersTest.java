@@ -9,7 +9,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that share a database and know one peer of it. */
+/**
+ * Tests peer discovery among nodes that share a database and initially know only one of its peers.
+ */
 class FindingPeersTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final Node alice = new Node(network);
@@ -54,7 +56,7 @@ class FindingPeersTest {
     carol.follow(alice);
     awaitPeers(alice, 2);
     awaitPeers(bob, 1);
-    awaitPeers(carol, 1); // the other end may know of a connection first
+    awaitPeers(carol, 1); // one side may register a connection before the other
     assertThat(status(carol).peers()).hasSize(1);
   }
 }

@@ -12,7 +12,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Checks blocking calls on a scheduler that has no thread. Timeouts elapse at once here. */
+/**
+ * Tests blocking calls on a caller-supplied scheduler that has no thread. Timeouts elapse
+ * immediately on this scheduler.
+ */
 class GivenSchedulerTest {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean runsTasks;

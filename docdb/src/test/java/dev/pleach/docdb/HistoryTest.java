@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 
-/** The history of a field, and differences; {@link Collection#at} is the oracle. */
+/** Tests field histories and diffs, using {@link Collection#at} as the oracle. */
 class HistoryTest {
   @Test
   void revisions_sayWhoHasWrittenWhat() {

@@ -16,7 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What somebody may write who knows the address and goes round the database. */
+/**
+ * Tests how a database handles blocks from a writer who knows the database address and bypasses the
+ * database API.
+ */
 class HostileWriterTest {
   private final Node node = Node.alone();
   private final Database database = node.pleach().createDatabase();

@@ -10,7 +10,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** An engine's lane on which the minutes pass when a test says so. */
+/**
+ * Schedules the tasks of an engine on one thread, and runs tasks with a delay of two minutes or
+ * more only when the test requests it.
+ */
 final class Hurried implements Scheduler, AutoCloseable {
   private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -32,7 +35,7 @@ final class Hurried implements Scheduler, AutoCloseable {
     return () -> timer.cancel(false);
   }
 
-  /** Runs what waits for minutes, and returns when it has run. */
+  /** Runs all tasks that were scheduled with a long delay, and waits until they have finished. */
   void passMinutes() {
     List<Runnable> due = List.copyOf(waiting);
     waiting.removeAll(due);

@@ -17,7 +17,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** An index changes how long a query takes, and nothing else. */
+/** Tests that an index affects only the speed of a query and never its result. */
 class IndexProperties {
   private static final List<Index> INDEXES =
       List.of(

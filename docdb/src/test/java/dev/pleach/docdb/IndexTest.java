@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests creating, using, updating and dropping the indexes of a collection. */
 class IndexTest {
   private static final List<String> CITIES = List.of("Graz", "Linz", "Wien");
 
@@ -81,7 +82,7 @@ class IndexTest {
     people.createIndex(byAge);
     people.insertOne(Document.of("_id", "last").with("age", 300));
     reopen();
-    people.createIndex(byAge); // waits until it is ready again
+    people.createIndex(byAge); // waits until the index is ready again
     assertThat(people.indexes()).extracting(IndexStatus::index).containsExactly(byAge);
     assertThat(people.indexes()).allMatch(IndexStatus::isReady);
     Find oldest = people.find(Filter.gte("age", 99)).sort(Sort.descending("age"));
@@ -131,7 +132,8 @@ class IndexTest {
       Collection many = before.createDatabase().createCollection("many");
       many.insertMany(
           IntStream.range(0, documents).mapToObj(i -> Document.of("_id", i, "n", i)).toList());
-      // On the engine's thread, the definition is queued before the build can make progress.
+      // This call runs on the engine thread, so the index definition is queued before the build can
+      // make progress.
       var unused =
           CompletableFuture.supplyAsync(
                   () -> many.createIndexAsync(Index.ascending("n")), scheduler::run)

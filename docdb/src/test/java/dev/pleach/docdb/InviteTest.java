@@ -24,6 +24,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/**
+ * Tests encoding and parsing the links of an {@link Invite}, and joining a database with an invite.
+ */
 class InviteTest {
   private static final String ALICE = "/p2p/12D3KooWE2SvmZkfBCzcx58pAwcUxDQs5MGoiWHgKDQ5VQ5UKzpR";
   private static final String RELAY = "/p2p/12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo";
@@ -175,7 +178,7 @@ class InviteTest {
       bob.restart();
       assertThat(bob.pleach().replica().status().toCompletableFuture().join().replicators())
           .hasSize(1);
-      alice.pleach().join(Invite.parse(link)); // her own, which leads nowhere
+      alice.pleach().join(Invite.parse(link)); // her own invite, which adds no peer
       assertThat(alice.pleach().replica().status().toCompletableFuture().join().replicators())
           .isEmpty();
       Database third = carol.pleach().join(bob.database(his.id()).invite());

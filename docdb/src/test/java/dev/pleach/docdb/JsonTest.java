@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests parsing and writing documents and sort specifications as JSON. */
 class JsonTest {
   @Test
   void write_bytesAndLinks_comeBack() {

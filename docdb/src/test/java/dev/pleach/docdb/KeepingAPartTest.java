@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A phone keeps some collections of a database that a server has whole. */
+/**
+ * Tests a phone that syncs only some collections of a database, while a server stores all
+ * collections.
+ */
 class KeepingAPartTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("house-5/a", "house-5/b", "house-6/a", "jobs");
