@@ -28,7 +28,10 @@ public interface CollectionAccess {
   /** Returns the document with an id. */
   Optional<Document> get(Value id);
 
-  /** Returns the matching documents in sort order: all documents, or at least the wanted number. */
+  /**
+   * Returns the matching documents in sort order: either all of them, or at least {@code limit}
+   * documents.
+   */
   Stream<Document> find(Filter filter, Sort sort, long wanted);
 
   /** Returns all matching documents, in the order that needs the least memory. */
@@ -46,7 +49,10 @@ public interface CollectionAccess {
   /** Returns a stream that calls {@link #recordRead} for each document that is consumed. */
   Stream<Document> recordReads(Stream<Document> documents);
 
-  /** Throws an {@link IllegalStateException} if the calling thread must not write here. */
+  /**
+   * Throws an {@link IllegalStateException} if the calling thread must not write through this
+   * object.
+   */
   void requireWritable();
 
   /** Returns an edit of the document with an id, for {@link #edit} or {@link #editMany}. */
@@ -58,7 +64,7 @@ public interface CollectionAccess {
   /** Applies edits atomically, and returns only the commits, which needs less memory. */
   CompletionStage<List<Cid>> editMany(List<DocumentEdit> edits);
 
-  /** Makes all writes of a call one step for the undo managers. */
+  /** Groups all writes of a call into one step for the undo managers. */
   <T> CompletionStage<T> asOneUndoStep(Supplier<CompletionStage<T>> call);
 
   /** Returns the document with an id to the application, and records the read. */
@@ -80,7 +86,10 @@ public interface CollectionAccess {
         .toList();
   }
 
-  /** Like {@link #find}, but reads a document directly if the filter names an id. */
+  /**
+   * Returns the same documents as {@link #find}, but reads the document directly if the filter
+   * specifies an id.
+   */
   default Stream<Document> matching(Filter filter, Sort sort, long wanted) {
     Optional<Value> id = ApiBridge.requiredId(filter);
     return id.isPresent()

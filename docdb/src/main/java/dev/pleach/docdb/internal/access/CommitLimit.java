@@ -3,8 +3,9 @@ package dev.pleach.docdb.internal.access;
 /** Limits the number of documents in one commit to what fits into memory. */
 public final class CommitLimit {
   /**
-   * Documents that one commit may change: each takes up to 7 KB until all are written, beside what
-   * a process needs for the rest, and one that runs out of memory ends.
+   * The maximum number of documents that one commit may change. Each document needs up to 7 KB
+   * until all are written, in addition to the memory that the rest of the process needs. A process
+   * that runs out of memory terminates.
    */
   private static final long CHANGED_MAX =
       Math.max(1_000, (Runtime.getRuntime().maxMemory() - (36 << 20)) / 7_168);
@@ -16,9 +17,10 @@ public final class CommitLimit {
       throw new IllegalStateException(
           "this would change "
               + count
-              + " documents in one commit, and the memory of this process is enough for "
+              + " documents in one commit, but this process has memory for only "
               + CHANGED_MAX / copies
-              + ": change them in parts, such as by ranges of _id, or give the JVM more (-Xmx)");
+              + ": change them in batches, for example by ranges of _id, or give the JVM more"
+              + " memory (-Xmx)");
     }
   }
 }

@@ -53,7 +53,7 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   /**
-   * Runs a call in a new transaction without blocking, and repeats the call after a conflict.
+   * Runs a call in a new transaction without blocking, and retries the call after a conflict.
    *
    * @param result combines the result of the call with the commits of the transaction
    */

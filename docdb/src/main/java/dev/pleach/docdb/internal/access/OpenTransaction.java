@@ -42,15 +42,22 @@ public final class OpenTransaction {
   void requireOpen() {
     if (isOver) {
       throw new IllegalStateException(
-          "the transaction has ended: outside its function take collections from the database");
+          "the transaction has ended: outside the transaction function, get collections"
+              + " from the database");
     }
   }
 
-  /** Tries edits that are the first of so many documents. */
+  /**
+   * Applies edits within the transaction, without committing them.
+   *
+   * @param firsts the number of documents that the transaction writes for the first time
+   * @param tried receives the results if the edits succeed
+   */
   CompletionStage<List<EditResult>> edit(
       List<DocumentEdit> some, int firsts, Consumer<List<EditResult>> tried) {
     requireOpen();
-    CommitLimit.requireFewEnough(documentCount.addAndGet(firsts), 2); // each is in memory twice
+    CommitLimit.requireFewEnough(
+        documentCount.addAndGet(firsts), 2); // Each document is in memory twice.
     underWay.incrementAndGet();
     return EditHooks.addTo(edits, some)
         .whenComplete(
@@ -71,13 +78,16 @@ public final class OpenTransaction {
     isOver = true;
   }
 
-  /** Returns the blocks; empty, with nothing written, if what it relies on has changed. */
+  /**
+   * Commits the transaction, and returns the CIDs of the new blocks. Writes nothing and returns
+   * empty if a document that the transaction has read has changed.
+   */
   CompletionStage<Optional<List<Cid>>> commit() {
     end();
     if (underWay.get() > 0) {
       throw new IllegalStateException(
-          "nothing is committed, since a write of the transaction is still under way: wait for"
-              + " each Async call before the function returns");
+          "nothing was committed, because a write of the transaction is still running:"
+              + " wait for each Async call before the transaction function returns");
     }
     return edits
         .commit(

@@ -35,13 +35,16 @@ final class TransactionalAccess implements CollectionAccess {
 
   private final Map<DocumentName, Value> ids = new ConcurrentHashMap<>();
 
-  /** What the transaction leaves of documents. */
+  /** The state of each written document after the writes of the transaction. */
   private final Map<Value, Optional<Document>> written = new ConcurrentHashMap<>();
 
-  /** What documents were when it first wrote them. */
+  /** The state of each written document before the transaction first wrote the document. */
   private final Map<Value, Optional<Document>> before = new ConcurrentHashMap<>();
 
-  /** What documents have to be at the commit, since its function has seen them. */
+  /**
+   * The documents that the transaction function has read, in the state that they must still have at
+   * the commit.
+   */
   private final Map<Value, Optional<Document>> relied = new ConcurrentHashMap<>();
 
   private volatile boolean hasSeenTwo;
@@ -168,7 +171,11 @@ final class TransactionalAccess implements CollectionAccess {
         });
   }
 
-  /** For the lane, where no commit comes between this and the transaction's. */
+  /**
+   * Returns true if all documents that the transaction has read are unchanged. Must be called on
+   * the engine thread, so that no other commit can happen between this check and the commit of the
+   * transaction.
+   */
   boolean isValid() {
     scope.requireOpen();
     return !hasSeenTwo

@@ -19,13 +19,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the transactions of a node, and runs them again if their documents change meanwhile. */
+/**
+ * Runs the transactions of a node, and retries a transaction if its documents change concurrently.
+ */
 public final class Transactions {
   private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
 
   public static final int TRIES_MAX = 100;
 
-  /** How often a query is repeated on the caller's thread before it runs on the engine thread. */
+  /**
+   * The number of times a query is retried on the caller's thread before the query runs on the
+   * engine thread.
+   */
   private static final int QUERY_REPEATS_MAX = 3;
 
   private final Replica replica;
@@ -34,7 +39,10 @@ public final class Transactions {
 
   private volatile @Nullable Thread runner;
 
-  /** Complete when queries end that transactions have come between. */
+  /**
+   * One future for each query that is being retried because a transaction committed during the
+   * query. The future completes when the query ends.
+   */
   private final List<CompletableFuture<Void>> repeated = new CopyOnWriteArrayList<>();
 
   public Transactions(Replica replica, EngineLane lane, UndoManagers undoManagers) {
@@ -49,7 +57,10 @@ public final class Transactions {
     return inTurn(function);
   }
 
-  /** Without turns some of many transactions on one document would lose every time. */
+  /**
+   * Runs one transaction at a time, so that retries cannot starve one of many transactions that
+   * write the same document.
+   */
   private synchronized List<Cid> inTurn(Consumer<OpenTransaction> function) {
     runner = Thread.currentThread();
     try {
@@ -71,7 +82,10 @@ public final class Transactions {
     }
   }
 
-  /** Commits what a call does in one collection; it takes no turn, since it waits for nobody. */
+  /**
+   * Runs a call on one collection as a transaction. The call never blocks, so it is not serialized
+   * with other transactions.
+   */
   <T, R> CompletionStage<R> commitAsync(
       Function<OpenTransaction, CompletionStage<T>> call,
       BiFunction<T, List<Cid>, R> result,
@@ -104,9 +118,9 @@ public final class Transactions {
   /**
    * Runs a query so that the result contains each transaction completely or not at all.
    *
-   * <p>The query is repeated if a transaction commits meanwhile. Local transactions wait for the
-   * repeated runs, but transactions from peers do not wait. The last run therefore uses the engine
-   * thread, where no commit can interleave.
+   * <p>The query is retried if a transaction commits during the query. Local transactions wait for
+   * the retries, but transactions from peers do not wait. The last attempt therefore runs on the
+   * engine thread, where no commit can interleave.
    *
    * @param query must not block, except in its first run
    */
@@ -139,7 +153,7 @@ public final class Transactions {
         return lane.await(() -> lane.call(query));
       } catch (CorruptDataException e) {
         // The engine thread cannot wait for the repair of a view, but the caller's thread can.
-        LOG.debug("a query has read a corrupt view, and is repeated", e);
+        LOG.debug("a query has read a corrupt view and is retried", e);
       }
     }
   }
@@ -149,14 +163,16 @@ public final class Transactions {
   }
 
   /**
-   * A write beside the transaction would stay if that fails, and be made twice if it runs again.
+   * Throws an {@link IllegalStateException} if the calling thread is running a transaction
+   * function. A write that bypasses the transaction would persist if the transaction fails, and
+   * would be repeated if the transaction is retried.
    */
   @SuppressWarnings("ReferenceEquality")
   public void requireOutside() {
     if (runner == Thread.currentThread()) {
       throw new IllegalStateException(
-          "within a transaction write through its own collections, transaction.collection(name),"
-              + " and begin no other");
+          "inside a transaction, write only through transaction.collection(name), and do"
+              + " not start another transaction");
     }
   }
 }
