@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Brings the chunks of an attachment here while no thread waits. Each is kept after those that it
- * names, so what has come serves the next attempt.
+ * Fetches the chunks of an attachment without blocking a thread. Each chunk is stored after its
+ * children, so a later attempt can skip every subtree whose root is already stored.
  */
 public final class AttachmentFetch {
   private final Chunks chunks;
@@ -23,9 +23,9 @@ public final class AttachmentFetch {
   private final AttachmentLayout layout;
 
   /**
-   * Prepares it.
+   * Creates a fetcher for one attachment.
    *
-   * @param name what messages call the attachment
+   * @param name the name of the attachment in error messages
    */
   public AttachmentFetch(Chunks chunks, ChunkHold hold, StoredBytes stored, String name) {
     this.hold = hold;
@@ -35,13 +35,16 @@ public final class AttachmentFetch {
     this.layout = new AttachmentLayout(stored.key());
   }
 
-  /** Completes when all chunks are durable; fails with an {@link IOException} if nobody has one. */
+  /**
+   * Fetches all missing chunks, and completes when they are durable. Fails with an {@link
+   * IOException} if a chunk is not available from any source.
+   */
   public CompletionStage<Void> run() {
     return bring(AttachmentLayout.levels(stored.length()), 0, List.of(stored.chunk()))
         .whenComplete((done, failure) -> hold.close());
   }
 
-  /** Brings chunks that stand side by side on a level, and what they name. */
+  /** Fetches consecutive chunks of one level of the tree, and their descendants. */
   private CompletionStage<Void> bring(int level, long first, List<Digest> names) {
     if (names.isEmpty()) {
       return CompletableFuture.completedFuture(null);

@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds attachments by the bytes that they begin with in DAG-CBOR, wherever they stand and without
- * reading all else.
+ * Finds attachment values anywhere in DAG-CBOR data by searching for their leading bytes, without
+ * decoding the rest of the data.
  */
 public final class AttachmentFinder implements ChunkSet.Finder {
   private static final byte MAP_OF_ONE = (byte) 0xa1;
   private static final byte[] NAME = DagCbor.encode(Value.of(TypedValue.ATTACHMENT));
 
-  /** One with a media type so long that it takes more is not found, and so stays for ever. */
+  /**
+   * The maximum encoded size of an attachment value. An attachment whose media type is so long that
+   * the value exceeds this size is not found, and is therefore never deleted.
+   */
   private static final int VALUE_BYTES_MAX = 2_048;
 
   @Override
@@ -37,7 +40,10 @@ public final class AttachmentFinder implements ChunkSet.Finder {
     return found;
   }
 
-  /** Returns the value that bytes begin with; the decoder's verdict is on what follows it too. */
+  /**
+   * Decodes the value at the start of the bytes. The decoder's result is ignored, because the
+   * decoder also rejects the bytes that follow the value.
+   */
   private static Optional<Value> first(byte[] bytes) {
     List<Value> read = new ArrayList<>();
     var unused =

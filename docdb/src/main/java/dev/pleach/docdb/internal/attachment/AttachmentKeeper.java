@@ -39,15 +39,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the attachments of all documents here, one after the other, on a thread of its own. Those
- * that a collection names are a view of it, so a start looks at no other documents.
+ * Fetches the attachments of all documents to this device, one at a time, on a dedicated thread. A
+ * view of each collection lists the referenced attachments, so startup does not read documents that
+ * have no attachment.
  */
 public final class AttachmentKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentKeeper.class);
   private static final String VIEW = "attachments";
   private static final int VERSION = 1;
 
-  /** After this an attachment that nobody had is asked for again; then after twice as long. */
+  /**
+   * The delay before the first retry of an attachment that was not available. The delay doubles for
+   * each further retry.
+   */
   private static final long FIRST_WAIT_MILLIS = 60_000;
 
   private static final long LONGEST_WAIT_MILLIS = 16 * FIRST_WAIT_MILLIS;
@@ -61,15 +65,18 @@ public final class AttachmentKeeper implements AutoCloseable {
   /** The scheduled fetch of each attachment, so that closing releases the worker's thread. */
   private final Map<Digest, Scheduler.Cancellation> scheduled = new HashMap<>();
 
-  /** Attachments that are not here, and the documents that have named them. */
+  /** The attachments that are not stored locally, with the documents that have referenced them. */
   private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
 
   private final BooleanSupplier hasRoom;
 
-  /** The database stays loaded until {@code over}, so that a start knows what is missing. */
+  /**
+   * A missing attachment. The database stays loaded until {@code finished} completes, so that the
+   * next startup detects which attachments are missing.
+   */
   private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
 
-  /** Makes one that brings nothing here while there is no room. */
+  /** Creates a prefetcher that fetches nothing while there is no free storage capacity. */
   public AttachmentKeeper(
       Replica replica,
       EngineLane lane,
@@ -83,7 +90,7 @@ public final class AttachmentKeeper implements AutoCloseable {
     this.hasRoom = hasRoom;
   }
 
-  /** Looks after a collection that was joined, from now on. */
+  /** Starts to fetch the current and future attachments of a joined collection. */
   public void follow(CollectionScope scope, Holdings holdings) {
     Shown shown = new Shown(scope.naming());
 
@@ -97,18 +104,22 @@ public final class AttachmentKeeper implements AutoCloseable {
             failure -> {
               boolean isGone = failure.getCause() instanceof UnknownScopeException;
               if (!isGone && !isClosed) {
-                LOG.error("the attachments of '{}' are not fetched", scope.name(), failure);
+                LOG.error(
+                    "could not start to fetch the attachments of '{}'", scope.name(), failure);
               }
               return null;
             });
   }
 
-  /** Deletes what this has written down of a collection. */
+  /** Deletes the view that this class maintains for a collection. */
   public static CompletionStage<Void> forget(CollectionScope scope, Replica replica) {
     return replica.dropView(scope.id(), VIEW);
   }
 
-  /** The attachments that documents show: the name of the topmost chunk, and the value. */
+  /**
+   * Derives one row for each attachment of a visible document. The key is the hash of the root
+   * chunk, and the value is the attachment value.
+   */
   private record Rows(Shown shown) implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
@@ -144,7 +155,11 @@ public final class AttachmentKeeper implements AutoCloseable {
         .forEach(one -> want(holdings, document, one));
   }
 
-  /** Most documents name none, and it takes longer to find out whether one is shown. */
+  /**
+   * Returns the attachments of a document, or an empty list if the document is not visible.
+   * Visibility is checked last, because most documents have no attachment and the check is slower
+   * than the search.
+   */
   private static List<Attachment> named(
       DocumentSnapshot state, Supplier<Optional<Document>> shown) {
     List<Attachment> found = new ArrayList<>();
@@ -179,7 +194,10 @@ public final class AttachmentKeeper implements AutoCloseable {
         .ifPresent(one -> one.over().complete(null));
   }
 
-  /** What was erased meanwhile, by itself or with its documents, must not come back. */
+  /**
+   * Returns true if the attachment is still needed. An attachment that was erased in the meantime,
+   * directly or together with its documents, must not be fetched again.
+   */
   private boolean isWanted(Attachment attachment) {
     return !ApiBridge.isErased(attachments, attachment)
         && Optional.ofNullable(missing.get(ApiBridge.chunk(attachment))).stream()
@@ -190,7 +208,7 @@ public final class AttachmentKeeper implements AutoCloseable {
   /**
    * Fetches an attachment after a delay.
    *
-   * @param thenMillis the delay after which it is tried again, if nobody has it
+   * @param thenMillis the delay before the next attempt if the attachment is not available
    */
   private synchronized void fetchAfter(long millis, Attachment attachment, long thenMillis) {
     if (!isClosed) {
@@ -211,13 +229,13 @@ public final class AttachmentKeeper implements AutoCloseable {
       }
       wantNoMore(attachment);
     } catch (IOException e) {
-      LOG.debug("an attachment is fetched later: {}", e.getMessage());
+      LOG.debug("could not fetch an attachment, will retry later: {}", e.getMessage());
       long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
       fetchAfter(waitMillis, attachment, next);
     } catch (RuntimeException e) {
       wantNoMore(attachment);
       if (!isClosed) {
-        LOG.error("an attachment is fetched after the next start", e);
+        LOG.error("could not fetch an attachment, will retry after the next start", e);
       }
     }
   }

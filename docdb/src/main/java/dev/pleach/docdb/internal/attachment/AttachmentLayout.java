@@ -5,18 +5,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * How an attachment lies in chunks. Its bytes are cut into pieces; the names of up to 2,016 chunks
- * are a piece of the level above, until one piece is left. Each is sealed by ChaCha20-Poly1305 (RFC
- * 8439) under the key of the attachment, which is used for nothing else; the nonce is its place.
+ * Defines the tree of encrypted chunks that stores an attachment.
+ *
+ * <p>The content is split into pieces, which form level 0. The hashes of up to 2,016 chunks form
+ * one piece of the next higher level, until only one piece is left. Each piece is encrypted into a
+ * chunk with ChaCha20-Poly1305 (RFC 8439). The key belongs to the attachment and is used for
+ * nothing else. The nonce is the position of the piece in the tree.
  */
 public final class AttachmentLayout {
-  /** Bytes of a piece: sealed, it fits into a chunk, and with its name into a frame. */
+  /**
+   * The size of a piece in bytes. An encrypted piece fits into a chunk, and the chunk together with
+   * its hash fits into a frame.
+   */
   public static final int PIECE_BYTES = 63 << 10;
 
-  /** The SHA-256 of a chunk. */
+  /** The size in bytes of a chunk's SHA-256 hash. */
   public static final int NAME_BYTES = 32;
 
-  /** Names of chunks in a piece. */
+  /** The maximum number of chunk hashes in one piece. */
   public static final int NAMES = PIECE_BYTES / NAME_BYTES;
 
   private final SealingKey key;
@@ -25,7 +31,7 @@ public final class AttachmentLayout {
     this.key = SealingKey.of(key);
   }
 
-  /** Returns the level of the topmost piece; 0 if there is one piece alone. */
+  /** Returns the level of the root piece, which is 0 if there is only one piece. */
   public static int levels(long length) {
     int levels = 0;
     for (long pieces = (length + PIECE_BYTES - 1) / PIECE_BYTES; pieces > 1; levels++) {
@@ -35,19 +41,26 @@ public final class AttachmentLayout {
   }
 
   /**
-   * Seals a piece.
+   * Encrypts a piece.
    *
-   * @param number its place among those of its level
+   * @param number the index of the piece within its level
    */
   byte[] seal(int level, long number, byte[] piece) {
     return key.seal(nonce(level, number), piece);
   }
 
-  /** Opens a chunk; fails if it is another one than that of this place. */
+  /**
+   * Decrypts a chunk.
+   *
+   * @throws IOException if the chunk does not belong at this position
+   */
   byte[] open(int level, long number, byte[] chunk) throws IOException {
     return key.open(nonce(level, number), chunk)
         .orElseThrow(
-            () -> new IOException("a chunk is none of this attachment; its document is damaged"));
+            () ->
+                new IOException(
+                    "a chunk does not belong to this attachment; the document that references the"
+                        + " attachment is corrupt"));
   }
 
   private static byte[] nonce(int level, long number) {

@@ -19,32 +19,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bytes of an attachment, in order. Chunks that are not here come from peers, some ahead, and
- * are kept: each chunk after those that it names. For one thread.
+ * Reads the content of an attachment sequentially. Chunks that are not stored locally are fetched
+ * from peers, with read-ahead, and are stored. Each chunk is stored after its children. Not
+ * thread-safe.
  */
 public final class AttachmentStream extends InputStream {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentStream.class);
 
-  /** Chunks that are read or fetched ahead: a megabyte. */
+  /** The number of chunks that are read or fetched in advance, about one megabyte. */
   private static final int AHEAD = 16;
 
   /**
-   * A chunk.
+   * A chunk that was read from the store or fetched.
    *
-   * @param isNews whether it came from a peer
+   * @param isNews whether the chunk came from a peer
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+  @SuppressWarnings("ArrayRecordComponent") // Instances are only passed on, never compared.
   private record Found(byte[] chunk, boolean isNews) {}
 
-  /** A chunk that names others, while these are read. */
+  /** An inner chunk of the tree whose children are being read. */
   private static final class Node {
-    /** The level of the chunks that it names. */
+    /** The level of the children. */
     private final int level;
 
-    /** The place of the first of them on their level. */
+    /** The index of the first child within its level. */
     private final long first;
 
-    /** The chunk itself if it came from a peer, else nothing. */
+    /** Contains the inner chunk itself if the chunk came from a peer, and is empty otherwise. */
     private final List<byte[]> toKeep;
 
     private final List<Digest> names;
@@ -71,7 +72,9 @@ public final class AttachmentStream extends InputStream {
   private final boolean isForKeeping;
   private final AttachmentLayout layout;
 
-  /** Chunks on the way from the topmost to the piece that is read, the lowest first. */
+  /**
+   * The inner chunks on the path from the root to the current piece, with the lowest level first.
+   */
   private final Deque<Node> path = new ArrayDeque<>();
 
   private final List<byte[]> toKeep = new ArrayList<>();
@@ -81,10 +84,10 @@ public final class AttachmentStream extends InputStream {
   private long left;
 
   /**
-   * Begins to read.
+   * Creates a stream that starts at the beginning of the attachment.
    *
-   * @param name what messages call the attachment
-   * @param isForKeeping whether it is of no use to read on where nothing can be kept
+   * @param name the name of the attachment in error messages
+   * @param isForKeeping whether reading fails if the fetched chunks cannot be stored
    */
   public AttachmentStream(
       EngineLane lane,
@@ -129,7 +132,7 @@ public final class AttachmentStream extends InputStream {
     return count;
   }
 
-  /** Returns what can be read without waiting. */
+  /** Returns the number of bytes that can be read without blocking. */
   @Override
   public int available() {
     return piece.length - at;
@@ -140,7 +143,7 @@ public final class AttachmentStream extends InputStream {
     hold.close();
   }
 
-  /** Takes the next piece, or goes a step towards it. */
+  /** Loads the next piece, or moves one level up or down the tree towards that piece. */
   private void nextPiece() throws IOException {
     Node node = path.element();
     if (node.isOver()) {
@@ -176,7 +179,10 @@ public final class AttachmentStream extends InputStream {
   private void requireWhole() throws IOException {
     if (left < 0 || (path.isEmpty() && left > 0)) {
       throw new IOException(
-          "the attachment (" + name + ") has another length; its document is damaged");
+          "the attachment ("
+              + name
+              + ") does not have its declared length; the document that references the"
+              + " attachment is corrupt");
     }
   }
 
@@ -218,12 +224,16 @@ public final class AttachmentStream extends InputStream {
     return new IOException(
         "the attachment ("
             + name
-            + ") is neither here nor in a storage, and none of the connected peers has all of it;"
-            + " try again when one that has it is connected",
+            + ") is neither on this device nor in a remote storage, and none of the connected"
+            + " peers has all of it; try again when a peer that has the attachment is"
+            + " connected",
         cause);
   }
 
-  /** Whoever reads goes on where there is no room: what is not kept is fetched again. */
+  /**
+   * Stores the fetched chunks. If the store is full, reading continues unless storing is required,
+   * and the chunks are fetched again when they are next needed.
+   */
   private void keep() throws IOException {
     if (toKeep.isEmpty() || !isKept) {
       toKeep.clear();
@@ -237,10 +247,10 @@ public final class AttachmentStream extends InputStream {
     } catch (StoreException e) {
       if (isForKeeping) {
         throw new IOException(
-            "the attachment (" + name + ") cannot be kept here: " + e.getMessage(), e);
+            "the attachment (" + name + ") cannot be stored on this device: " + e.getMessage(), e);
       }
-      isKept = false; // or a chunk would be here without those that it names
-      LOG.warn("an attachment is read and not kept: {}", e.getMessage());
+      isKept = false; // Otherwise, a chunk could be stored without its children.
+      LOG.warn("an attachment is being read, but cannot be stored: {}", e.getMessage());
     }
   }
 }

@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Cuts a stream into chunks and keeps them. A chunk that names others is written after them, so
- * whoever finds it finds all. For one thread.
+ * Splits a stream into encrypted chunks and stores them. An inner chunk is written after its
+ * children, so the presence of a chunk implies the presence of all its descendants. Not
+ * thread-safe.
  */
 public final class AttachmentWriter {
-  /** The names of chunks of one level that are in no piece of the next yet. */
+  /** The chunk hashes of one level that are not yet part of a piece of the next higher level. */
   private static final class Names {
     private final List<Digest> waiting = new ArrayList<>();
     private long pieces;
@@ -38,9 +39,9 @@ public final class AttachmentWriter {
   }
 
   /**
-   * Keeps all that a stream has.
+   * Reads a stream to its end and stores the content.
    *
-   * @param lengthMax the longest that is taken, bytes
+   * @param lengthMax the maximum length of the content, in bytes
    */
   public StoredBytes write(InputStream in, long lengthMax) throws IOException {
     byte[] piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
@@ -52,14 +53,17 @@ public final class AttachmentWriter {
   }
 
   /**
-   * Takes the next piece, which is not to be changed any more. All but the last have {@link
-   * AttachmentLayout#PIECE_BYTES}; that one is empty only if it is the first.
+   * Adds the next piece, which the caller must not modify afterwards. Every piece except the last
+   * has {@link AttachmentLayout#PIECE_BYTES} bytes. The last piece is empty only if it is also the
+   * first.
    */
   public void add(byte[] piece, long lengthMax) throws IOException {
     length += piece.length;
     if (length > lengthMax) {
       throw new IOException(
-          "an attachment has at most " + lengthMax + " bytes; cut it into several");
+          "an attachment can have at most "
+              + lengthMax
+              + " bytes; split the content into several attachments");
     }
     sealed.add(layout.seal(0, pieces++, piece));
     if (sealed.size() == Chunks.TOGETHER) {
@@ -67,7 +71,7 @@ public final class AttachmentWriter {
     }
   }
 
-  /** Returns what was taken, once it is kept. */
+  /** Stores the remaining chunks, and returns the reference to the stored content. */
   public StoredBytes finish() {
     keepSealed();
     StoredBytes stored = new StoredBytes(top(), key, length);
@@ -97,7 +101,7 @@ public final class AttachmentWriter {
     }
   }
 
-  /** Writes the names that wait on a level as a piece of the next. */
+  /** Writes the pending hashes of a level as one piece of the next higher level. */
   private void keepNames(int level) {
     Names names = names(level);
     ByteBuffer piece = ByteBuffer.allocate(names.waiting.size() * AttachmentLayout.NAME_BYTES);
@@ -107,7 +111,7 @@ public final class AttachmentWriter {
     add(level + 1, lane.await(() -> chunks.put(List.of(chunk))).get(0));
   }
 
-  /** Writes what names are left, up to the one chunk that all others hang on. */
+  /** Writes the pending hashes of all levels, and returns the hash of the root chunk. */
   private Digest top() {
     for (int level = 0; ; level++) {
       Names names = names(level);

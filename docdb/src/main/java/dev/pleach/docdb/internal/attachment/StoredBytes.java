@@ -10,22 +10,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the bytes of an attachment are.
+ * The location and encryption key of an attachment's content.
  *
- * @param chunk the name of the topmost chunk
- * @param key what its chunks are sealed under
- * @param length how many bytes it has
+ * @param chunk the hash of the root chunk
+ * @param key the key that encrypts the chunks
+ * @param length the length of the content, in bytes
  */
-@SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances are only passed on, never compared.
 public record StoredBytes(Digest chunk, byte[] key, long length) {
   private static final byte[] ID = "attachment".getBytes(StandardCharsets.US_ASCII);
 
-  /** Returns what the store knows an attachment by, from before its first chunk. */
+  /**
+   * Returns the id of an attachment in the store. The id depends only on the key, so it is known
+   * before the first chunk is written.
+   */
   public static Digest id(byte[] key) {
     return Digest.sha256(ByteBuffer.allocate(ID.length + key.length).put(ID).put(key).array());
   }
 
-  /** Returns its chunks. */
+  /** Returns the chunk set of the attachment. */
   public ChunkSet set() {
     return new ChunkSet(id(key), length, new Part(this, chunk, AttachmentLayout.levels(length), 0));
   }
